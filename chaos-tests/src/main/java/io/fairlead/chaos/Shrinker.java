@@ -71,7 +71,7 @@ public final class Shrinker {
     }
 
     /** Runs the scenario with only the given faults. If the same check fails, keeps that subset and returns true. */
-    private boolean trySubset(List<Integer> numbers) {
+    private boolean keepFaultSubsetIfStillFailing(List<Integer> numbers) {
         if (numbers.size() == kept.size() || System.nanoTime() - deadline > 0) {
             return false;
         }
@@ -93,7 +93,7 @@ public final class Shrinker {
                     .map(Fault::number)
                     .filter(kept::contains)
                     .toList();
-            trySubset(others);
+            keepFaultSubsetIfStillFailing(others);
         }
     }
 
@@ -115,7 +115,7 @@ public final class Shrinker {
         for (int from = 0; from < kept.size(); from += length) {
             List<Integer> others = new ArrayList<>(kept);
             others.subList(from, Math.min(kept.size(), from + length)).clear();
-            if (trySubset(others)) {
+            if (keepFaultSubsetIfStillFailing(others)) {
                 return true;
             }
         }

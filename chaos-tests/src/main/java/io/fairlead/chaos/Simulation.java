@@ -85,11 +85,11 @@ public final class Simulation<R> {
     public static <R> SimulationResult run(Scenario scenario, Subject<R> subject, boolean echo) {
         Simulation<R> simulation = new Simulation<>(scenario, subject);
         simulation.cluster.trace().setEcho(echo);
-        return simulation.run();
+        return simulation.runAllPhases();
     }
 
-    private SimulationResult run() {
-        cluster.addLeaderObserver(this::onLeader);
+    private SimulationResult runAllPhases() {
+        cluster.addLeaderObserver(this::countElection);
         cluster.startAll();
         nemesis.scheduleFaults(scenario.plan());
         workload.start();
@@ -113,11 +113,11 @@ public final class Simulation<R> {
                 cluster.invariants().checkCount(),
                 nemesis.faultCounts(),
                 workload.acknowledged(),
-                cluster.scheduler().hash(),
+                cluster.scheduler().eventHistoryHash(),
                 cluster.failure().map(failure -> FailureReport.of(scenario, cluster, workload, failure)));
     }
 
-    private void onLeader(SimMember<R> leader) {
+    private void countElection(SimMember<R> leader) {
         RaftServer server = leader.server();
         int priority = server == null ? 0 : server.configuration().priority(leader.id());
         elections++;
@@ -149,32 +149,32 @@ public final class Simulation<R> {
     private void checkConvergence() {
         long electionTimeout = scenario.config().electionTimeout().toNanos();
         long timeLimit = 100 * electionTimeout + 10_000 * MILLIS;
-        if (!await(timeLimit, () -> readyLeader().isPresent())) {
+        if (!simulateUntil(timeLimit, () -> readyLeader().isPresent())) {
             reportLivenessFailure("L1 a leader is elected");
             return;
         }
-        if (!await(timeLimit + workload.ownPatience(), () -> workload.pending() == 0)) {
+        if (!simulateUntil(timeLimit + workload.ownPatience(), () -> workload.pending() == 0)) {
             reportLivenessFailure("L2 every request completes; " + workload.pending() + " are still pending");
             return;
         }
         readyLeader().ifPresent(workload::writeOnce);
-        if (!await(timeLimit, () -> workload.pending() == 0 && haveMembersConverged())) {
+        if (!simulateUntil(timeLimit, () -> workload.pending() == 0 && haveMembersConverged())) {
             reportLivenessFailure("L3 all members converge; calls pending: " + workload.pending());
             return;
         }
         workload.readEverywhere();
-        if (!await(timeLimit, () -> workload.pending() == 0)) {
+        if (!simulateUntil(timeLimit, () -> workload.pending() == 0)) {
             reportLivenessFailure("L4 every member serves reads; pending: " + workload.pending());
             return;
         }
-        if (!await(timeLimit, cluster::haveSecondaryGroupsConverged)) {
+        if (!simulateUntil(timeLimit, cluster::haveSecondaryGroupsConverged)) {
             reportLivenessFailure("L6 the secondary groups converge");
             return;
         }
         if (scenario.config().idleGroupsGoQuiet() && !checkQuiescenceAndFailover(electionTimeout, timeLimit)) {
             return;
         }
-        if (!await(timeLimit, () -> describeLeakedResources().isEmpty())) {
+        if (!simulateUntil(timeLimit, () -> describeLeakedResources().isEmpty())) {
             reportLivenessFailure("L5 queues are empty and files closed: " + describeLeakedResources());
         }
     }
@@ -184,12 +184,12 @@ public final class Simulation<R> {
      * and checks that a new one is elected. Returns false if a check failed.
      */
     private boolean checkQuiescenceAndFailover(long electionTimeout, long timeLimit) {
-        if (!await(timeLimit, this::areAllMembersRunning)) {
+        if (!simulateUntil(timeLimit, this::areAllMembersRunning)) {
             reportLivenessFailure("L9 graceful shutdowns complete");
             return false;
         }
         // A pending membership change may replace the leader.
-        if (!await(timeLimit, () -> !nemesis.pollMembershipChanges())) {
+        if (!simulateUntil(timeLimit, () -> !nemesis.pollForPendingMembershipChange())) {
             reportLivenessFailure("L2 every request completes; a membership change is still pending");
             return false;
         }
@@ -217,7 +217,7 @@ public final class Simulation<R> {
             reportLivenessFailure("L8 a quiescent group replaces a crashed leader");
             return false;
         }
-        if (!await(timeLimit, () -> haveMembersConverged() && cluster.haveSecondaryGroupsConverged())) {
+        if (!simulateUntil(timeLimit, () -> haveMembersConverged() && cluster.haveSecondaryGroupsConverged())) {
             reportLivenessFailure("L3 all members converge after the failover");
             return false;
         }
@@ -240,11 +240,11 @@ public final class Simulation<R> {
                 held.append(String.format("n%d has %d tasks; ", member.id(), queued));
             }
             for (Metric calls : List.of(Metric.PENDING_PROPOSALS, Metric.PENDING_READS)) {
-                if (isInConfiguration(member) && member.gauge(calls) != 0) {
-                    held.append(String.format("n%d has %d %s; ", member.id(), member.gauge(calls), calls));
+                if (isInConfiguration(member) && member.metricValue(calls) != 0) {
+                    held.append(String.format("n%d has %d %s; ", member.id(), member.metricValue(calls), calls));
                 }
             }
-            member.disk().openFiles().forEach((file, times) -> {
+            member.disk().openHandleCounts().forEach((file, times) -> {
                 if (times > MAX_TIMES_OPEN || file.equals(SimDisk.DELETED)) {
                     held.append(String.format("n%d has %s open %d times; ", member.id(), file, times));
                 }
@@ -276,7 +276,7 @@ public final class Simulation<R> {
         boolean holds();
     }
 
-    private boolean await(long timeLimit, Condition condition) {
+    private boolean simulateUntil(long timeLimit, Condition condition) {
         long end = cluster.scheduler().now() + timeLimit;
         while (cluster.scheduler().now() < end) {
             if (!cluster.runUntil(cluster.scheduler().now() + 20 * MILLIS)) {

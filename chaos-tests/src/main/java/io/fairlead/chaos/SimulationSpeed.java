@@ -38,7 +38,7 @@ public record SimulationSpeed(
      */
     public static SimulationSpeed measure(LongFunction<Scenario> scenarios, long warmUpNanos, int seconds) {
         Iterator<SimulationResult> runs = LongStream.iterate(0, seed -> seed + 1)
-                .mapToObj(seed -> run(scenarios.apply(seed)))
+                .mapToObj(seed -> runScenarioOrThrow(scenarios.apply(seed)))
                 .iterator();
         measureSample(runs, warmUpNanos);
         List<Sample> samples = new ArrayList<>();
@@ -70,7 +70,7 @@ public record SimulationSpeed(
         return new Sample(events / used, virtualSeconds / used, calls / used);
     }
 
-    private static SimulationResult run(Scenario scenario) {
+    private static SimulationResult runScenarioOrThrow(Scenario scenario) {
         SimulationResult result = Simulation.run(scenario, false);
         result.failure().ifPresent(failure -> {
             throw new IllegalStateException(failure.text());

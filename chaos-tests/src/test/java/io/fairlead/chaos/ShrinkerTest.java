@@ -36,7 +36,7 @@ class ShrinkerTest {
         }
     }
 
-    private static SimulationResult run(Scenario scenario, int maxStarts) {
+    private static SimulationResult runWithRestartLimit(Scenario scenario, int maxStarts) {
         Subject<MapMachine.Result> map = Subject.map(scenario.load());
         Subject<MapMachine.Result> watched = new Subject<>(map.machines(), cluster -> {
             cluster.invariants().add(new LimitedStarts(maxStarts));
@@ -50,7 +50,7 @@ class ShrinkerTest {
         for (long seed = 1; seed < 100; seed++) {
             Scenario scenario = Scenario.of(seed);
             boolean big = scenario.plan().faults().size() > 50;
-            if (big && run(scenario, maxStarts).failure().isPresent()) {
+            if (big && runWithRestartLimit(scenario, maxStarts).failure().isPresent()) {
                 return scenario;
             }
         }
@@ -60,7 +60,8 @@ class ShrinkerTest {
     @Test
     void failure_caused_by_one_restart_shrinks_to_one_fault() {
         Scenario scenario = findFailingScenario(1);
-        Shrinker.Shrunk shrunk = Shrinker.shrink(scenario, run(scenario, 1), candidate -> run(candidate, 1), BUDGET);
+        Shrinker.Shrunk shrunk = Shrinker.shrink(
+                scenario, runWithRestartLimit(scenario, 1), candidate -> runWithRestartLimit(candidate, 1), BUDGET);
         assertThat(shrunk.scenario().plan().faults()).hasSize(1);
         assertThat(shrunk.scenario().plan().faults().get(0).kind().id()).containsAnyOf("proc.", "disk.");
         assertThat(shrunk.result().failure().map(FailureReport::id)).contains("X1");
@@ -69,8 +70,10 @@ class ShrinkerTest {
     @Test
     void shrunk_plan_still_fails_and_needs_each_of_its_faults() {
         Scenario scenario = findFailingScenario(3);
-        Shrinker.Shrunk shrunk = Shrinker.shrink(scenario, run(scenario, 3), candidate -> run(candidate, 3), BUDGET);
-        assertThat(run(shrunk.scenario(), 3).hash()).isEqualTo(shrunk.result().hash());
+        Shrinker.Shrunk shrunk = Shrinker.shrink(
+                scenario, runWithRestartLimit(scenario, 3), candidate -> runWithRestartLimit(candidate, 3), BUDGET);
+        assertThat(runWithRestartLimit(shrunk.scenario(), 3).hash())
+                .isEqualTo(shrunk.result().hash());
         assertThat(shrunk.scenario().plan().faults().size())
                 .isLessThan(scenario.plan().faults().size());
         var numbers =
@@ -78,7 +81,7 @@ class ShrinkerTest {
         for (Integer number : numbers) {
             var others = numbers.stream().filter(other -> !other.equals(number)).toList();
             Scenario smaller = scenario.withPlan(scenario.plan().keeping(others));
-            assertThat(run(smaller, 3).failure().map(FailureReport::id))
+            assertThat(runWithRestartLimit(smaller, 3).failure().map(FailureReport::id))
                     .as("without fault %d", number)
                     .isNotEqualTo(shrunk.result().failure().map(FailureReport::id));
         }
@@ -106,7 +109,7 @@ class ShrinkerTest {
     @Test
     void failure_report_contains_violation_member_states_and_replay_command() {
         Scenario scenario = findFailingScenario(1);
-        FailureReport report = run(scenario, 1).failure().orElseThrow();
+        FailureReport report = runWithRestartLimit(scenario, 1).failure().orElseThrow();
         assertThat(report.id()).isEqualTo("X1");
         assertThat(report.text())
                 .startsWith("X1 limited starts: member ")

@@ -42,7 +42,7 @@ class SimulationTest {
         ExecutorService executor = Executors.newFixedThreadPool(threads);
         List<Future<Integer>> workers = new ArrayList<>();
         for (int i = 0; i < threads; i++) {
-            Callable<Integer> work = () -> runUntil(startedAt + MAX_NANOS);
+            Callable<Integer> work = () -> runSeedsUntilDeadline(startedAt + MAX_NANOS);
             workers.add(executor.submit(work));
         }
         executor.shutdown();
@@ -59,7 +59,7 @@ class SimulationTest {
         assertThat(runs).isPositive();
     }
 
-    private int runUntil(long deadline) throws IOException {
+    private int runSeedsUntilDeadline(long deadline) throws IOException {
         int runs = 0;
         while (System.nanoTime() - deadline < 0) {
             long seed = next.getAndIncrement();
@@ -86,7 +86,7 @@ class SimulationTest {
     }
 
     private static SimulationResult runTwiceAndCompare(long seed) throws IOException {
-        SimulationResult first = run(seed);
+        SimulationResult first = runSeed(seed);
         if (first.failure().isPresent()) {
             Files.createDirectories(REPORTS);
             Files.writeString(
@@ -96,14 +96,14 @@ class SimulationTest {
         assertThat(first.failure().map(FailureReport::text).orElse(""))
                 .as("seed %d", seed)
                 .isEmpty();
-        assertThat(run(seed).hash())
+        assertThat(runSeed(seed).hash())
                 .as("events of seed %d, run twice; replay: %s", seed, replayCommand(seed))
                 .isEqualTo(first.hash());
         return first;
     }
 
     /** Runs a seed, and adds the replay command to any exception that escapes the simulation. */
-    private static SimulationResult run(long seed) {
+    private static SimulationResult runSeed(long seed) {
         try {
             return Simulation.run(seed);
         } catch (RuntimeException | Error e) {

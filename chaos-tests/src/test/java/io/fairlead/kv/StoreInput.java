@@ -55,7 +55,7 @@ public final class StoreInput {
                         return null;
                     }
                     return hasValidRequest(command)
-                            ? bytes(KvCommand.encode(command.kind(), command.origin(), command.request()))
+                            ? toByteArray(KvCommand.encode(command.kind(), command.origin(), command.parseRequest()))
                             : null;
                 }),
                 new Decoder(
@@ -70,15 +70,18 @@ public final class StoreInput {
                                 .build()
                                 .toByteArray()),
                         MalformedMessageException.class,
-                        VersionInput::read),
+                        VersionInput::roundTripKeyVersion),
                 new Decoder(
-                        "store: its snapshot", List.of(sampleSnapshot()), IOException.class, StoreInput::readSnapshot),
+                        "store: its snapshot",
+                        List.of(sampleSnapshot()),
+                        IOException.class,
+                        StoreInput::roundTripSnapshot),
                 new Decoder(
                         "store: snapshots of etcd",
                         List.of(sampleBoltFile()),
                         IOException.class,
-                        Decoder.viaTempFile(StoreInput::readBolt)),
-                Decoder.ofText(
+                        Decoder.decodeViaTempFile(StoreInput::readAllBoltBuckets)),
+                Decoder.withTextSamples(
                         "store: limits",
                         IllegalArgumentException.class,
                         input -> {
@@ -89,7 +92,7 @@ public final class StoreInput {
                         "{\"keys\": 1000, \"requests\": \"7K\"}"));
     }
 
-    private static byte[] bytes(ByteBuffer encoded) {
+    private static byte[] toByteArray(ByteBuffer encoded) {
         byte[] bytes = new byte[encoded.remaining()];
         encoded.get(bytes);
         return bytes;
@@ -117,7 +120,7 @@ public final class StoreInput {
     }
 
     private static byte[] sampleCommand() {
-        return bytes(KvCommand.encode(KvCommand.Kind.TXN, new KvCommand.Origin(1, 2, "ann", 3), sampleTxn()));
+        return toByteArray(KvCommand.encode(KvCommand.Kind.TXN, new KvCommand.Origin(1, 2, "ann", 3), sampleTxn()));
     }
 
     /**
@@ -126,7 +129,7 @@ public final class StoreInput {
      */
     private static boolean hasValidRequest(KvCommand command) {
         try {
-            MessageLite request = command.request();
+            MessageLite request = command.parseRequest();
             return request.isInitialized();
         } catch (InvalidProtocolBufferException e) {
             return false;
@@ -139,26 +142,26 @@ public final class StoreInput {
             Files.writeString(directory.resolve("CURRENT"), "MANIFEST-000004");
             Files.write(directory.resolve("000009.sst"), new byte[200]);
             ByteArrayOutputStream out = new ByteArrayOutputStream();
-            FileStream.write(directory, out);
+            FileStream.archiveDirectory(directory, out);
             return out.toByteArray();
         } finally {
-            delete(directory);
+            deleteDirectory(directory);
         }
     }
 
-    private static byte[] readSnapshot(byte[] input) throws IOException {
+    private static byte[] roundTripSnapshot(byte[] input) throws IOException {
         Path directory = Files.createTempDirectory("snapshot");
         try {
-            FileStream.read(new ByteArrayInputStream(input), directory);
+            FileStream.extractToDirectory(new ByteArrayInputStream(input), directory);
             ByteArrayOutputStream out = new ByteArrayOutputStream();
-            FileStream.write(directory, out);
+            FileStream.archiveDirectory(directory, out);
             return out.toByteArray();
         } finally {
-            delete(directory);
+            deleteDirectory(directory);
         }
     }
 
-    private static void delete(Path directory) throws IOException {
+    private static void deleteDirectory(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.toList()) {
                 Files.delete(file);
@@ -169,18 +172,18 @@ public final class StoreInput {
 
     private static byte[] sampleBoltFile() throws IOException {
         BoltWriter measuring = BoltWriter.forMeasuring();
-        write(measuring);
+        writeSampleBuckets(measuring);
         Layout layout = measuring.finish();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (OutputStream out = bytes) {
             BoltWriter writer = new BoltWriter(out, layout);
-            write(writer);
+            writeSampleBuckets(writer);
             writer.finish();
         }
         return bytes.toByteArray();
     }
 
-    private static void write(BoltWriter writer) throws IOException {
+    private static void writeSampleBuckets(BoltWriter writer) throws IOException {
         for (String bucket : List.of("key", "meta")) {
             writer.beginBucket(bucket);
             for (int i = 0; i < 50; i++) {
@@ -190,10 +193,10 @@ public final class StoreInput {
         }
     }
 
-    private static void readBolt(Path file) throws IOException {
+    private static void readAllBoltBuckets(Path file) throws IOException {
         try (BoltFile bolt = BoltFile.open(file)) {
-            for (String bucket : bolt.buckets()) {
-                bolt.read(bucket, (key, value) -> true);
+            for (String bucket : bolt.readBucketNames()) {
+                bolt.visitBucket(bucket, (key, value) -> true);
             }
         }
     }

@@ -70,8 +70,8 @@ public final class FuzzedMember {
 
     private static @Nullable FuzzedMember instance;
 
-    private final int zooKeeperPort = takePort();
-    private final int dnsPort = takePort();
+    private final int zooKeeperPort = allocatePort();
+    private final int dnsPort = allocatePort();
     private final Queue<Throwable> logged = new ConcurrentLinkedQueue<>();
     private final Server server;
     private final ManagedChannel channel;
@@ -85,8 +85,8 @@ public final class FuzzedMember {
 
     private FuzzedMember() throws Exception {
         Path directory = Files.createTempDirectory("fuzzed-member");
-        int port = takePort();
-        String peerUrl = "http://127.0.0.1:" + takePort();
+        int port = allocatePort();
+        String peerUrl = "http://127.0.0.1:" + allocatePort();
         server = Server.start(Settings.parse(
                 "--data-dir=" + directory.resolve("data"),
                 "--listen-client-urls=http://127.0.0.1:" + port,
@@ -107,7 +107,7 @@ public final class FuzzedMember {
         collectLoggedExceptions();
     }
 
-    private static int takePort() {
+    private static int allocatePort() {
         int port = FreePort.next();
         PORTS.add(port);
         return port;
@@ -160,7 +160,7 @@ public final class FuzzedMember {
     }
 
     /** Returns a decoder whose inputs are sent to the member. */
-    public static Decoder decoder(String name, List<byte[]> samples, Client client) {
+    public static Decoder newFuzzTarget(String name, List<byte[]> samples, Client client) {
         return new Decoder(name, samples, WebException.class, input -> {
             if (instance == null) {
                 instance = new FuzzedMember();
@@ -175,9 +175,9 @@ public final class FuzzedMember {
         });
     }
 
-    /** Like {@link #decoder}, with samples that are text. */
-    public static Decoder ofText(String name, Client client, String... samples) {
-        return decoder(
+    /** Like {@link #newFuzzTarget}, with samples that are text. */
+    public static Decoder newTextFuzzTarget(String name, Client client, String... samples) {
+        return newFuzzTarget(
                 name, Stream.of(samples).map(sample -> sample.getBytes(UTF_8)).toList(), client);
     }
 

@@ -13,7 +13,7 @@ public final class ServerInput {
 
     /** Returns the fuzz target for the file that lists the cluster's member names. */
     public static List<Decoder> decoders() {
-        return List.of(Decoder.ofText(
+        return List.of(Decoder.withTextSamples(
                 "member: names of a cluster",
                 IOException.class,
                 input -> {

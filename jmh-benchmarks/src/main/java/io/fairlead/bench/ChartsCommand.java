@@ -26,7 +26,7 @@ final class ChartsCommand implements Callable<Integer> {
         for (Path file : listResultFiles()) {
             String name = String.valueOf(file.getFileName()).replaceFirst("\\.json$", ".svg");
             Path chart = file.resolveSibling(name);
-            Files.writeString(chart, ResultCharts.draw(Json.parseObject(Files.readString(file))));
+            Files.writeString(chart, ResultCharts.drawSvgChart(Json.parseObject(Files.readString(file))));
             System.out.println("created " + chart);
         }
         return 0;

@@ -43,9 +43,9 @@ final class GroupsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        PrintWriter out = Main.commandLine(spec).getOut();
+        PrintWriter out = Main.commandLineOfSpec(spec).getOut();
         Path directory = Files.createTempDirectory("bench-groups");
-        double before = heapMib();
+        double before = measureHeapMibAfterGc();
         long startNanos = System.nanoTime();
         try (ManyGroups cluster = new ManyGroups(groups, !awake, directory)) {
             printLine(
@@ -58,13 +58,13 @@ final class GroupsCommand implements Callable<Integer> {
             cluster.writeToEachGroup(0);
             printLine(out, "time to elect leaders and write to each group: %.1f s", secondsSince(startNanos));
             TimeUnit.SECONDS.sleep(10); // Wait for the groups to quiesce and for JIT compilation to finish.
-            double heap = heapMib() - before;
+            double heap = measureHeapMibAfterGc() - before;
             printLine(out, "threads: %d", Thread.activeCount());
             printLine(out, "heap: %.1f MiB, %.1f KiB per member of a group", heap, heap * 1024 / groups / 3);
-            long cpu = cpuNanos();
+            long cpu = processCpuNanos();
             long from = System.nanoTime();
             TimeUnit.SECONDS.sleep(seconds);
-            double share = 100.0 * (cpuNanos() - cpu) / (System.nanoTime() - from);
+            double share = 100.0 * (processCpuNanos() - cpu) / (System.nanoTime() - from);
             printLine(out, "idle CPU, all three nodes: %.2f %% of a core over %d s", share, seconds);
             long disconnectNanos = System.nanoTime();
             cluster.disconnectNode(0);
@@ -86,11 +86,11 @@ final class GroupsCommand implements Callable<Integer> {
         return (System.nanoTime() - nanoTime) / 1e9;
     }
 
-    private static long cpuNanos() {
+    private static long processCpuNanos() {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime();
     }
 
-    private static double heapMib() {
+    private static double measureHeapMibAfterGc() {
         System.gc();
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / MIB;
     }

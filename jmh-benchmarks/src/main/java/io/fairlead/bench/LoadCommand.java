@@ -83,13 +83,13 @@ final class LoadCommand implements Callable<Integer> {
             plan = load.buildPlan(kind, pids);
             servers = Endpoints.parse(endpoints);
         } catch (IllegalArgumentException e) {
-            throw new CommandLine.ParameterException(Main.commandLine(spec), String.valueOf(e.getMessage()), e);
+            throw new CommandLine.ParameterException(Main.commandLineOfSpec(spec), String.valueOf(e.getMessage()), e);
         }
         try (EventLoops loops = new EventLoops(plan.threads())) {
             LoadRun run = new LoadRun(
                     loops.group(),
                     workload -> new GrpcSessions(loops.channelType(), servers, workload, callTimeout, isSecure, ""));
-            List<StageTimes> before = explain ? stageTimes(servers) : List.of();
+            List<StageTimes> before = explain ? fetchStageTimes(servers) : List.of();
             LoadResult result = run.run(plan);
             LoadReport report = new LoadReport(result);
             report.print(System.out);
@@ -97,7 +97,7 @@ final class LoadCommand implements Callable<Integer> {
                 report.printThreads(System.out);
             }
             if (explain) {
-                printStageTimes(servers, before, stageTimes(servers));
+                printStageTimes(servers, before, fetchStageTimes(servers));
             }
             if (out != null) {
                 report.writeTo(out);
@@ -107,11 +107,11 @@ final class LoadCommand implements Callable<Integer> {
         }
     }
 
-    private static List<StageTimes> stageTimes(List<InetSocketAddress> servers)
+    private static List<StageTimes> fetchStageTimes(List<InetSocketAddress> servers)
             throws IOException, InterruptedException {
         List<StageTimes> times = new ArrayList<>();
         for (InetSocketAddress server : servers) {
-            times.add(StageTimes.of(server));
+            times.add(StageTimes.fetchFromMember(server));
         }
         return times;
     }

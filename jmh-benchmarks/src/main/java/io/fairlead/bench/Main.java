@@ -35,10 +35,10 @@ public final class Main {
      * requests failed.
      */
     public static void main(String[] arguments) {
-        System.exit(commandLine().execute(arguments));
+        System.exit(createCommandLine().execute(arguments));
     }
 
-    static CommandLine commandLine() {
+    static CommandLine createCommandLine() {
         return new CommandLine(new Main()).setExecutionExceptionHandler((failure, line, parsed) -> {
             if (failure instanceof IOException || failure instanceof IllegalArgumentException) {
                 line.getErr().println("bench: " + failure.getMessage());
@@ -48,7 +48,7 @@ public final class Main {
         });
     }
 
-    static CommandLine commandLine(CommandLine.Model.@Nullable CommandSpec spec) {
+    static CommandLine commandLineOfSpec(CommandLine.Model.@Nullable CommandSpec spec) {
         if (spec == null) {
             throw new IllegalStateException("not run by picocli");
         }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class OptionsTest {
-    private static LoadPlan plan(String kind, String... arguments) {
+    private static LoadPlan parseLoadPlan(String kind, String... arguments) {
         Holder holder = new Holder();
         new CommandLine(holder).parseArgs(arguments);
         return holder.options.buildPlan(kind, List.of());
@@ -31,7 +31,7 @@ class OptionsTest {
 
     @Test
     void default_plan_is_closed_loop_for_ten_seconds() {
-        LoadPlan plan = plan("put");
+        LoadPlan plan = parseLoadPlan("put");
 
         assertThat(plan.isOpenLoop()).isFalse();
         assertThat(plan.clients()).isEqualTo(100);
@@ -41,7 +41,7 @@ class OptionsTest {
 
     @Test
     void ops_option_disables_default_duration() {
-        LoadPlan plan = plan("mixed", "--ops", "500", "--mix", "get=1,txn=2");
+        LoadPlan plan = parseLoadPlan("mixed", "--ops", "500", "--mix", "get=1,txn=2");
 
         assertThat(plan.ops()).isEqualTo(500);
         assertThat(plan.duration()).isZero();
@@ -50,16 +50,18 @@ class OptionsTest {
 
     @Test
     void rate_option_selects_open_loop() {
-        assertThat(plan("get", "--rate", "1500", "--duration", "500ms").isOpenLoop())
+        assertThat(parseLoadPlan("get", "--rate", "1500", "--duration", "500ms").isOpenLoop())
                 .isTrue();
     }
 
     @Test
     void invalid_load_options_are_rejected() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> plan("put", "--threads", "3", "--connections", "2"))
+                .isThrownBy(() -> parseLoadPlan("put", "--threads", "3", "--connections", "2"))
                 .withMessageContaining("at most connections");
-        assertThatIllegalArgumentException().isThrownBy(() -> plan("post")).withMessageContaining("'post'");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> parseLoadPlan("post"))
+                .withMessageContaining("'post'");
     }
 
     @ParameterizedTest
@@ -92,7 +94,7 @@ class OptionsTest {
     void unknown_operation_prints_error_and_exits_with_2() {
         StringWriter errors = new StringWriter();
 
-        int status = Main.commandLine().setErr(new PrintWriter(errors)).execute("load", "putt");
+        int status = Main.createCommandLine().setErr(new PrintWriter(errors)).execute("load", "putt");
 
         assertThat(status).isEqualTo(2);
         assertThat(errors.toString()).contains("unknown operation 'putt'");

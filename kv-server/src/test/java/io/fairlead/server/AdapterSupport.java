@@ -36,7 +36,7 @@ public final class AdapterSupport {
     }
 
     /** Returns an HTTP client for the member. */
-    public static HttpTester http(EmbeddedMember member) {
+    public static HttpTester httpClientFor(EmbeddedMember member) {
         return new HttpTester(member.endpoint().getPort());
     }
 
@@ -70,7 +70,7 @@ public final class AdapterSupport {
     }
 
     /** Registers an instance that needs no heartbeats, through the native registry API. */
-    public static void register(HttpTester http, String service, String id, String fields) {
+    public static void registerInstance(HttpTester http, String service, String id, String fields) {
         HttpResult response = http.send(
                 "PUT",
                 "/registry/v1/services/" + service + "/instances/" + id,
@@ -79,7 +79,7 @@ public final class AdapterSupport {
     }
 
     /** Returns the hosts of a service's instances, read through the native registry API. */
-    public static List<String> hosts(HttpTester http, String service) {
+    public static List<String> fetchInstanceHosts(HttpTester http, String service) {
         return http.send("GET", "/registry/v1/services/" + service).json().findValuesAsText("host");
     }
 
@@ -107,7 +107,7 @@ public final class AdapterSupport {
     }
 
     /** Authenticates a user whose password equals the user name, and returns the token. */
-    public static String token(HttpTester http, String user) {
+    public static String fetchAuthToken(HttpTester http, String user) {
         return http.send("POST", "/v3/auth/authenticate", "{\"name\":\"%s\",\"password\":\"%s\"}".formatted(user, user))
                 .json()
                 .path("token")
@@ -115,8 +115,8 @@ public final class AdapterSupport {
     }
 
     /** Returns an expired token of the root user. The member's tokens must expire one second after their last use. */
-    public static String expiredToken(HttpTester http) {
-        String token = token(http, "root");
+    public static String awaitExpiredRootToken(HttpTester http) {
+        String token = fetchAuthToken(http, "root");
         // Each use extends the token, so the poll interval must exceed its TTL. A slow machine only lengthens it.
         Awaitility.await()
                 .atMost(Duration.ofSeconds(60))

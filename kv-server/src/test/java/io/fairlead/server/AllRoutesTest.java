@@ -120,7 +120,7 @@ class AllRoutesTest {
             AdapterSupport.enableAuthentication(http);
             String[] headers = credentials.equals("missing")
                     ? new String[0]
-                    : new String[] {"Authorization", AdapterSupport.expiredToken(http)};
+                    : new String[] {"Authorization", AdapterSupport.awaitExpiredRootToken(http)};
             SoftAssertions softly = new SoftAssertions();
             for (Route route : member.routes().all()) {
                 String name = route.method() + " " + route.template();

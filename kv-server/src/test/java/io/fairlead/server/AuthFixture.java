@@ -22,18 +22,18 @@ public final class AuthFixture {
     /** Creates the user root and enables authentication. */
     public static AuthFixture enableAuth(HttpTester http) {
         AuthFixture open = new AuthFixture(http, new String[0]).addUser("root");
-        String[] root = bearer(open.createToken("operator", "root"));
+        String[] root = bearerHeader(open.createToken("operator", "root"));
         open.sendAsRoot("POST", "/v3/auth/enable", "{}");
         return new AuthFixture(http, root);
     }
 
     /** Returns the name and value of the HTTP Basic authorization header for a user. */
-    public static String[] basicAuth(String user) {
+    public static String[] basicAuthHeader(String user) {
         return new String[] {"Authorization", BasicAuthenticator.basicHeader(user + ":" + user)};
     }
 
     /** Returns the name and value of the authorization header for a bearer token. */
-    public static String[] bearer(String token) {
+    public static String[] bearerHeader(String token) {
         return new String[] {"Authorization", "Bearer " + token};
     }
 
@@ -42,7 +42,7 @@ public final class AuthFixture {
         return root.clone();
     }
 
-    /** Adds a user and a role of the same name with the given grants. See {@link #grant} for their format. */
+    /** Adds a user and a role of the same name with the given grants. See {@link #addGrant} for their format. */
     public AuthFixture addUser(String name, String... grants) {
         sendAsRoot("POST", "/v3/auth/user/add", "{\"name\":\"%s\",\"password\":\"%s\"}".formatted(name, name));
         addRole(name, grants);
@@ -50,17 +50,17 @@ public final class AuthFixture {
         return this;
     }
 
-    /** Adds a role with the given grants. See {@link #grant} for their format. */
+    /** Adds a role with the given grants. See {@link #addGrant} for their format. */
     public AuthFixture addRole(String name, String... grants) {
         sendAsRoot("POST", "/v3/auth/role/add", "{\"name\":\"%s\"}".formatted(name));
         for (String grant : grants) {
-            grant(name, grant);
+            addGrant(name, grant);
         }
         return this;
     }
 
     /** Adds a grant of the form {@code ACCESS TYPE NAME [NAMESPACE [GROUP]]}, such as {@code write service a-* prod}. */
-    public AuthFixture grant(String role, String grant) {
+    public AuthFixture addGrant(String role, String grant) {
         String[] fields = {"access", "type", "name", "namespace", "group"};
         String[] words = grant.split(" ", -1);
         var body = Json.MAPPER.createObjectNode();

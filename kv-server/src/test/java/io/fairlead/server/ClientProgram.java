@@ -47,7 +47,7 @@ public final class ClientProgram implements AutoCloseable {
         }
     }
 
-    public List<String> lines() {
+    public List<String> outputLines() {
         return lines;
     }
 

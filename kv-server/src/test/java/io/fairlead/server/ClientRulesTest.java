@@ -36,7 +36,8 @@ class ClientRulesTest {
         member.close();
     }
 
-    private static HttpResponse<String> get(String host, int port, String path, String origin) throws Exception {
+    private static HttpResponse<String> httpGetWithOrigin(String host, int port, String path, String origin)
+            throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + host + ":" + port + path))
                 .header("origin", origin)
                 .build();
@@ -45,29 +46,35 @@ class ClientRulesTest {
 
     @Test
     void metrics_port_serves_only_metrics_and_health() throws Exception {
-        assertThat(get("127.0.0.1", METRICS_PORT, "/metrics", LISTED).body()).contains("etcd_server_has_leader 1");
-        assertThat(get("127.0.0.1", METRICS_PORT, "/health", LISTED).statusCode())
+        assertThat(httpGetWithOrigin("127.0.0.1", METRICS_PORT, "/metrics", LISTED)
+                        .body())
+                .contains("etcd_server_has_leader 1");
+        assertThat(httpGetWithOrigin("127.0.0.1", METRICS_PORT, "/health", LISTED)
+                        .statusCode())
                 .isEqualTo(200);
-        assertThat(get("127.0.0.1", METRICS_PORT, "/v3/kv/range", LISTED).statusCode())
+        assertThat(httpGetWithOrigin("127.0.0.1", METRICS_PORT, "/v3/kv/range", LISTED)
+                        .statusCode())
                 .isEqualTo(404);
     }
 
     @Test
     void disabled_json_gateway_returns_404_while_grpc_works() throws Exception {
-        assertThat(get("127.0.0.1", member.port(), "/v3/kv/range", LISTED).statusCode())
+        assertThat(httpGetWithOrigin("127.0.0.1", member.port(), "/v3/kv/range", LISTED)
+                        .statusCode())
                 .isEqualTo(404);
-        assertThat(get("127.0.0.1", CONSOLE_PORT, "/v3/kv/range", LISTED).statusCode())
+        assertThat(httpGetWithOrigin("127.0.0.1", CONSOLE_PORT, "/v3/kv/range", LISTED)
+                        .statusCode())
                 .isEqualTo(404);
         assertThat(member.put("k", 0).getHeader().getRevision()).isPositive();
     }
 
     @Test
     void cors_header_is_sent_only_for_listed_origins() throws Exception {
-        assertThat(get("127.0.0.1", member.port(), "/health", "https://example.org")
+        assertThat(httpGetWithOrigin("127.0.0.1", member.port(), "/health", "https://example.org")
                         .headers()
                         .firstValue("access-control-allow-origin"))
                 .hasValue("https://example.org");
-        assertThat(get("127.0.0.1", member.port(), "/health", "https://example.com")
+        assertThat(httpGetWithOrigin("127.0.0.1", member.port(), "/health", "https://example.com")
                         .headers()
                         .firstValue("access-control-allow-origin"))
                 .isEmpty();
@@ -76,7 +83,7 @@ class ClientRulesTest {
     @Test
     void every_port_rejects_an_origin_that_is_not_listed() throws Exception {
         for (int port : new int[] {member.port(), CONSOLE_PORT, METRICS_PORT}) {
-            HttpResponse<String> response = get("127.0.0.1", port, "/health", "https://example.com");
+            HttpResponse<String> response = httpGetWithOrigin("127.0.0.1", port, "/health", "https://example.com");
 
             assertThat(response.statusCode()).isEqualTo(403);
             assertThat(response.body()).contains("--cors");
@@ -102,7 +109,7 @@ class ClientRulesTest {
 
     @Test
     void host_outside_the_whitelist_is_rejected() throws Exception {
-        HttpResponse<String> response = get("localhost", member.port(), "/health", LISTED);
+        HttpResponse<String> response = httpGetWithOrigin("localhost", member.port(), "/health", LISTED);
 
         assertThat(response.statusCode()).isEqualTo(421);
         assertThat(response.body()).contains("Host 'localhost' is not allowed", "--host-whitelist");

@@ -34,14 +34,15 @@ class ClosedStoreTest {
         PutRequest put = PutRequest.newBuilder().setKey(KEY).build();
         RangeRequest range =
                 RangeRequest.newBuilder().setKey(KEY).setSerializable(true).build();
-        assertThat(errorOf(server, "etcdserverpb.KV/Put", put.toByteArray())).isEqualTo(stopped);
-        assertThat(errorOf(server, "etcdserverpb.KV/Range", range.toByteArray()))
+        assertThat(callAndReturnError(server, "etcdserverpb.KV/Put", put.toByteArray()))
+                .isEqualTo(stopped);
+        assertThat(callAndReturnError(server, "etcdserverpb.KV/Range", range.toByteArray()))
                 .isEqualTo(stopped);
         assertThat(WebErrors.of(catchThrowable(server.replica()::revision)).status())
                 .isEqualTo(503);
     }
 
-    private static RpcError errorOf(Server server, String method, byte[] request) {
+    private static RpcError callAndReturnError(Server server, String method, byte[] request) {
         CompletableFuture<RpcError> error = new CompletableFuture<>();
         var rpc = (Rpc.UnaryRpc<?>) requireNonNull(server.rpcs().find(method));
         rpc.call(Caller.SERVER, request, 0, request.length, new Reply() {

@@ -59,11 +59,11 @@ class DiscoveryTeamsTest {
         http = new HttpTester(member.port());
         teams = AuthFixture.enableAuth(http);
         root = teams.createToken("second-operator", "root");
-        teamAToken = tokenOfNewRole("a", "write service a-*");
-        teamBToken = tokenOfNewRole("b", "write service b-*");
-        reader = tokenOfNewRole("reader", "read service *");
-        register(teamAToken, "a-orders/instances/1", "192.0.2.1");
-        register(teamBToken, "b-billing/instances/1", "192.0.2.2");
+        teamAToken = createRoleAndToken("a", "write service a-*");
+        teamBToken = createRoleAndToken("b", "write service b-*");
+        reader = createRoleAndToken("reader", "read service *");
+        registerInstance(teamAToken, "a-orders/instances/1", "192.0.2.1");
+        registerInstance(teamBToken, "b-billing/instances/1", "192.0.2.2");
     }
 
     @AfterAll
@@ -71,15 +71,15 @@ class DiscoveryTeamsTest {
         member.close();
     }
 
-    private static String tokenOfNewRole(String role, String... grants) {
+    private static String createRoleAndToken(String role, String... grants) {
         teams.addRole(role, grants);
-        return send(root, "POST", "/auth/v1/tokens", "{'name':'%s','role':'%s'}".formatted(role, role))
+        return sendWithToken(root, "POST", "/auth/v1/tokens", "{'name':'%s','role':'%s'}".formatted(role, role))
                 .json()
                 .get("token")
                 .asText();
     }
 
-    private static HttpResult send(String token, String method, String path, String body) {
+    private static HttpResult sendWithToken(String token, String method, String path, String body) {
         return http.send(
                 method,
                 path,
@@ -92,19 +92,20 @@ class DiscoveryTeamsTest {
                 "application/json");
     }
 
-    private static JsonNode get(String token, String path) {
-        HttpResult response = send(token, "GET", path, "");
+    private static JsonNode getJson(String token, String path) {
+        HttpResult response = sendWithToken(token, "GET", path, "");
         assertThat(response.status()).as(path + ": " + response.body()).isEqualTo(200);
         return response.json();
     }
 
-    private static void register(String token, String path, String host) {
+    private static void registerInstance(String token, String path, String host) {
         String body = "{'host':'%s','port':80,'ttlSeconds':0}".formatted(host);
-        assertThat(send(token, "PUT", SERVICES + "/" + path, body).status()).isEqualTo(200);
+        assertThat(sendWithToken(token, "PUT", SERVICES + "/" + path, body).status())
+                .isEqualTo(200);
     }
 
     private static HttpResult registerWithEureka(String token, String app, String id, String extraFields) {
-        return send(
+        return sendWithToken(
                 token,
                 "POST",
                 "/eureka/apps/" + app,
@@ -117,12 +118,13 @@ class DiscoveryTeamsTest {
         return Base64.getEncoder().encodeToString(text.replace('\'', '"').getBytes(UTF_8));
     }
 
-    private static int put(String token, String key, String value) {
-        return send(token, "POST", "/v3/kv/put", "{'key':'%s','value':'%s'}".formatted(base64(key), base64(value)))
+    private static int putEtcdKey(String token, String key, String value) {
+        return sendWithToken(
+                        token, "POST", "/v3/kv/put", "{'key':'%s','value':'%s'}".formatted(base64(key), base64(value)))
                 .status();
     }
 
-    private static void revoke(String role, String service) {
+    private static void revokeServicePermission(String role, String service) {
         teams.sendAsRoot(
                 "POST",
                 "/v3/auth/role/revoke",
@@ -133,24 +135,28 @@ class DiscoveryTeamsTest {
     @Test
     void write_grant_covers_all_instance_updates_and_other_callers_are_denied() {
         String instance = SERVICES + "/a-load/instances/1";
-        assertThat(send(teamAToken, "PUT", instance, "{'host':'192.0.2.1'}").status())
+        assertThat(sendWithToken(teamAToken, "PUT", instance, "{'host':'192.0.2.1'}")
+                        .status())
                 .isEqualTo(200);
         for (int connections = 1; connections <= 2; connections++) {
-            assertThat(send(teamAToken, "POST", instance + "/heartbeat", "{'connections':" + connections + "}")
+            assertThat(sendWithToken(teamAToken, "POST", instance + "/heartbeat", "{'connections':" + connections + "}")
                             .status())
                     .isEqualTo(204);
         }
-        assertThat(send(teamAToken, "PUT", instance, "{'host':'192.0.2.1'}").status())
+        assertThat(sendWithToken(teamAToken, "PUT", instance, "{'host':'192.0.2.1'}")
+                        .status())
                 .isEqualTo(200);
-        assertThat(send(teamAToken, "PATCH", instance, "{'weight':2}").status()).isEqualTo(200);
-        assertThat(send(teamAToken, "DELETE", instance, "").status()).isEqualTo(204);
+        assertThat(sendWithToken(teamAToken, "PATCH", instance, "{'weight':2}").status())
+                .isEqualTo(200);
+        assertThat(sendWithToken(teamAToken, "DELETE", instance, "").status()).isEqualTo(204);
 
         for (String id : List.of("1", "missing")) {
             String heartbeat = SERVICES + "/a-orders/instances/" + id + "/heartbeat";
             assertThat(http.send("POST", heartbeat).status()).isEqualTo(401);
             for (String other : List.of(teamBToken, reader)) {
-                assertThat(send(other, "POST", heartbeat, "").status()).isEqualTo(403);
-                assertThat(send(other, "PUT", "/eureka/apps/A-ORDERS/" + id, "").status())
+                assertThat(sendWithToken(other, "POST", heartbeat, "").status()).isEqualTo(403);
+                assertThat(sendWithToken(other, "PUT", "/eureka/apps/A-ORDERS/" + id, "")
+                                .status())
                         .isEqualTo(403);
             }
         }
@@ -167,30 +173,31 @@ class DiscoveryTeamsTest {
                 "/eureka/apps",
                 "/eureka/apps/delta",
                 "/eureka/vips/b-billing")) {
-            assertThat(get(reader, path).toString()).as(path).containsIgnoringCase("b-billing");
-            assertThat(get(teamAToken, path).toString()).as(path).doesNotContainIgnoringCase("\"b-billing");
-            assertThat(get(teamBToken, path).toString())
+            assertThat(getJson(reader, path).toString()).as(path).containsIgnoringCase("b-billing");
+            assertThat(getJson(teamAToken, path).toString()).as(path).doesNotContainIgnoringCase("\"b-billing");
+            assertThat(getJson(teamBToken, path).toString())
                     .containsIgnoringCase("b-billing")
                     .doesNotContainIgnoringCase("a-orders");
         }
-        assertThat(send(teamAToken, "GET", "/registry/v1/events?from=1&service=b-billing", "")
+        assertThat(sendWithToken(teamAToken, "GET", "/registry/v1/events?from=1&service=b-billing", "")
                         .status())
                 .isEqualTo(403);
-        assertThat(get(teamAToken, "/registry/v1/brake").get("held").asInt()).isZero();
+        assertThat(getJson(teamAToken, "/registry/v1/brake").get("held").asInt())
+                .isZero();
     }
 
     @Test
     void event_stream_applies_permission_changes_and_ends_when_its_token_is_deleted() throws InterruptedException {
-        String token = tokenOfNewRole("events", "read service a-first", "read service a-second");
+        String token = createRoleAndToken("events", "read service a-first", "read service a-second");
         String path = "/registry/v1/events?from=" + (member.replica().revision() + 1);
-        try (HttpTester.EventStream events = http.openEventStream(path, AuthFixture.bearer(token))) {
-            register(teamBToken, "b-hidden/instances/1", "192.0.2.2");
-            register(teamAToken, "a-first/instances/1", "192.0.2.1");
+        try (HttpTester.EventStream events = http.openEventStream(path, AuthFixture.bearerHeader(token))) {
+            registerInstance(teamBToken, "b-hidden/instances/1", "192.0.2.2");
+            registerInstance(teamAToken, "a-first/instances/1", "192.0.2.1");
             assertThat(events.next().data()).contains("a-first");
 
-            revoke("events", "a-first");
-            register(teamAToken, "a-first/instances/2", "192.0.2.1");
-            register(teamAToken, "a-second/instances/1", "192.0.2.1");
+            revokeServicePermission("events", "a-first");
+            registerInstance(teamAToken, "a-first/instances/2", "192.0.2.1");
+            registerInstance(teamAToken, "a-second/instances/1", "192.0.2.1");
             assertThat(events.next().data()).contains("a-second");
 
             teams.sendAsRoot("DELETE", "/auth/v1/tokens/events", "");
@@ -201,20 +208,22 @@ class DiscoveryTeamsTest {
     @Test
     void eureka_delta_matches_the_filtered_registry_after_a_permission_change() {
         String old = "{'service':'%s','id':'1','host':'h','change':{'atMillis':1}}";
-        assertThat(put(teamAToken, KEYS + "a-old/1", old.formatted("a-old"))).isEqualTo(200);
-        String token = tokenOfNewRole("delta", "read service b-billing");
-        assertThat(get(token, "/eureka/apps").findValuesAsText("app")).containsExactly("B-BILLING");
+        assertThat(putEtcdKey(teamAToken, KEYS + "a-old/1", old.formatted("a-old")))
+                .isEqualTo(200);
+        String token = createRoleAndToken("delta", "read service b-billing");
+        assertThat(getJson(token, "/eureka/apps").findValuesAsText("app")).containsExactly("B-BILLING");
 
-        revoke("delta", "b-billing");
-        teams.grant("delta", "read service a-old");
-        register(teamBToken, "b-gone/instances/1", "192.0.2.2");
-        assertThat(send(teamBToken, "DELETE", "/eureka/apps/B-GONE/1", "").status())
+        revokeServicePermission("delta", "b-billing");
+        teams.addGrant("delta", "read service a-old");
+        registerInstance(teamBToken, "b-gone/instances/1", "192.0.2.2");
+        assertThat(sendWithToken(teamBToken, "DELETE", "/eureka/apps/B-GONE/1", "")
+                        .status())
                 .isEqualTo(200);
 
-        JsonNode delta = get(token, "/eureka/apps/delta");
+        JsonNode delta = getJson(token, "/eureka/apps/delta");
         assertThat(delta.findValuesAsText("app")).containsExactly("A-OLD");
         assertThat(delta.findValuesAsText("apps__hashcode")).containsExactly("UP_1_");
-        assertThat(get(token, "/eureka/apps").findValuesAsText("app")).containsExactly("A-OLD");
+        assertThat(getJson(token, "/eureka/apps").findValuesAsText("app")).containsExactly("A-OLD");
     }
 
     @Test
@@ -223,19 +232,20 @@ class DiscoveryTeamsTest {
         assertThat(rejected.status()).isEqualTo(403);
         assertThat(rejected.body()).contains("secureVipAddress 'b-billing'");
         String record = "{'service':'a-vip','id':'1','host':'h','extras':{'eureka.vipAddress':'b-billing'}}";
-        assertThat(send(teamAToken, "PUT", SERVICES + "/a-vip/instances/1", record)
+        assertThat(sendWithToken(teamAToken, "PUT", SERVICES + "/a-vip/instances/1", record)
                         .status())
                 .isEqualTo(403);
-        assertThat(put(teamAToken, KEYS + "a-vip/1", record)).isEqualTo(403);
+        assertThat(putEtcdKey(teamAToken, KEYS + "a-vip/1", record)).isEqualTo(403);
 
         assertThat(registerWithEureka(teamAToken, "A-VIP", "1", ",'vipAddress':'A-VIP,a-other'")
                         .status())
                 .isEqualTo(204);
-        register(teamAToken, "a-x,b-billing/instances/1", "192.0.2.1");
-        assertThat(get(reader, "/eureka/vips/b-billing").findValuesAsText("app"))
+        registerInstance(teamAToken, "a-x,b-billing/instances/1", "192.0.2.1");
+        assertThat(getJson(reader, "/eureka/vips/b-billing").findValuesAsText("app"))
                 .containsExactly("B-BILLING");
-        assertThat(get(reader, "/eureka/apps").findValuesAsText("vipAddress")).doesNotContain("a-x,b-billing");
-        assertThat(send(teamAToken, "DELETE", SERVICES + "/a-x,b-billing/instances/1", "")
+        assertThat(getJson(reader, "/eureka/apps").findValuesAsText("vipAddress"))
+                .doesNotContain("a-x,b-billing");
+        assertThat(sendWithToken(teamAToken, "DELETE", SERVICES + "/a-x,b-billing/instances/1", "")
                         .status())
                 .isEqualTo(204);
 
@@ -255,9 +265,11 @@ class DiscoveryTeamsTest {
         assertThat(registerWithEureka(root, "ROOT-PLAIN", "1", defaults).status())
                 .isEqualTo(204);
 
-        assertThat(get(reader, "/eureka/vips/h:80").findValuesAsText("app")).containsExactly("ROOT-PLAIN");
-        assertThat(get(reader, "/eureka/svips/unknown").findValuesAsText("app")).containsExactly("ROOT-PLAIN");
-        assertThat(get(reader, "/eureka/vips/a-plain").findValuesAsText("app")).containsExactly("A-PLAIN");
+        assertThat(getJson(reader, "/eureka/vips/h:80").findValuesAsText("app")).containsExactly("ROOT-PLAIN");
+        assertThat(getJson(reader, "/eureka/svips/unknown").findValuesAsText("app"))
+                .containsExactly("ROOT-PLAIN");
+        assertThat(getJson(reader, "/eureka/vips/a-plain").findValuesAsText("app"))
+                .containsExactly("A-PLAIN");
     }
 
     @Test
@@ -269,7 +281,7 @@ class DiscoveryTeamsTest {
         assertThat(http.send("GET", "/eureka/apps/B-BILLING").status()).isEqualTo(401);
         assertThat(http.send("DELETE", "/eureka/apps/A-ORDERS/1").status()).isEqualTo(401);
         assertThat(http.send("GET", SERVICES).status()).isEqualTo(401);
-        assertThat(send("wrong", "GET", "/eureka/apps", "").status()).isEqualTo(401);
+        assertThat(sendWithToken("wrong", "GET", "/eureka/apps", "").status()).isEqualTo(401);
         assertThat(http.send("GET", "/eureka/apps", "", "Authorization", "Basic " + base64("any:" + teamBToken))
                         .body())
                 .contains("B-BILLING")
@@ -279,14 +291,16 @@ class DiscoveryTeamsTest {
     @Test
     void duplicate_instance_id_does_not_hide_the_instance_of_another_team() {
         assertThat(registerWithEureka(teamBToken, "B-ID", "same", "").status()).isEqualTo(204);
-        assertThat(send(teamAToken, "GET", "/eureka/instances/same", "").status())
+        assertThat(sendWithToken(teamAToken, "GET", "/eureka/instances/same", "")
+                        .status())
                 .isEqualTo(404);
-        assertThat(put(teamAToken, KEYS + "a-id/same", "{'service':'a-id','id':'same','host':'h'}"))
+        assertThat(putEtcdKey(teamAToken, KEYS + "a-id/same", "{'service':'a-id','id':'same','host':'h'}"))
                 .isEqualTo(200);
 
-        eventually(() -> assertThat(get(teamAToken, "/eureka/instances/same").findValuesAsText("app"))
-                .containsExactly("A-ID"));
-        assertThat(get(reader, "/eureka/instances/same").findValuesAsText("app"))
+        eventually(
+                () -> assertThat(getJson(teamAToken, "/eureka/instances/same").findValuesAsText("app"))
+                        .containsExactly("A-ID"));
+        assertThat(getJson(reader, "/eureka/instances/same").findValuesAsText("app"))
                 .containsExactly("B-ID");
     }
 
@@ -295,7 +309,7 @@ class DiscoveryTeamsTest {
         String beat = "{'appName':'%s','id':'1','action':'Heartbeat'}";
         String batch = "{'replicationList':[" + beat.formatted("A-ORDERS") + "," + beat.formatted("B-BILLING") + "]}";
 
-        assertThat(send(teamAToken, "POST", "/eureka/peerreplication/batch", batch)
+        assertThat(sendWithToken(teamAToken, "POST", "/eureka/peerreplication/batch", batch)
                         .json()
                         .findValuesAsText("statusCode"))
                 .containsExactly("200", "403");
@@ -305,17 +319,22 @@ class DiscoveryTeamsTest {
     void write_through_the_etcd_api_cannot_forge_the_author_of_a_change() {
         String key = KEYS + "a-direct/1";
         String record = "{'service':'a-direct','id':'1','host':'h','change':{'by':'%s'}}";
-        assertThat(put(teamAToken, key, record.formatted("root at 192.0.2.1"))).isEqualTo(403);
-        assertThat(put(teamAToken, key, record.formatted(""))).isEqualTo(200);
-        register(root, "a-direct/instances/1", "192.0.2.1");
-        assertThat(send(teamAToken, "POST", "/v3/kv/put", "{'key':'%s','ignore_value':true}".formatted(base64(key)))
+        assertThat(putEtcdKey(teamAToken, key, record.formatted("root at 192.0.2.1")))
+                .isEqualTo(403);
+        assertThat(putEtcdKey(teamAToken, key, record.formatted(""))).isEqualTo(200);
+        registerInstance(root, "a-direct/instances/1", "192.0.2.1");
+        assertThat(sendWithToken(
+                                teamAToken,
+                                "POST",
+                                "/v3/kv/put",
+                                "{'key':'%s','ignore_value':true}".formatted(base64(key)))
                         .status())
                 .isEqualTo(403);
-        assertThat(send(teamAToken, "POST", "/v3/kv/deleterange", "{'key':'%s'}".formatted(base64(key)))
+        assertThat(sendWithToken(teamAToken, "POST", "/v3/kv/deleterange", "{'key':'%s'}".formatted(base64(key)))
                         .status())
                 .isEqualTo(200);
 
-        JsonNode last = get(teamAToken, "/registry/v1/events?from=1&limit=1&service=a-direct")
+        JsonNode last = getJson(teamAToken, "/registry/v1/events?from=1&limit=1&service=a-direct")
                 .at("/events/0");
         assertThat(last.get("why").asText()).isEqualTo("deleted through the etcd API");
         assertThat(last.at("/instance/change/by").asText()).isEmpty();
@@ -323,7 +342,7 @@ class DiscoveryTeamsTest {
 
     private static TestMember.Stream<DeltaDiscoveryRequest, DeltaDiscoveryResponse> openXdsStream(
             String token, String type, String... names) {
-        var stream = member.stream(AggregatedDiscoveryServiceGrpc.getDeltaAggregatedResourcesMethod(), token);
+        var stream = member.openStream(AggregatedDiscoveryServiceGrpc.getDeltaAggregatedResourcesMethod(), token);
         stream.send(DeltaDiscoveryRequest.newBuilder()
                 .setTypeUrl(type)
                 .addAllResourceNamesSubscribe(List.of(names))
@@ -331,7 +350,7 @@ class DiscoveryTeamsTest {
         return stream;
     }
 
-    private static String endpoints(DeltaDiscoveryResponse response) throws IOException {
+    private static String describeXdsEndpoints(DeltaDiscoveryResponse response) throws IOException {
         return response.getResources(0)
                 .getResource()
                 .unpack(ClusterLoadAssignment.class)
@@ -340,24 +359,24 @@ class DiscoveryTeamsTest {
 
     @Test
     void xds_stream_applies_permission_changes_and_ends_when_its_token_is_deleted() throws Exception {
-        String token = tokenOfNewRole("envoy", "read service a-orders");
+        String token = createRoleAndToken("envoy", "read service a-orders");
         try (var clusters = openXdsStream(token, CLUSTERS);
                 var billing = openXdsStream(token, ENDPOINTS, "b-billing")) {
             assertThat(clusters.next().getResourcesList())
                     .extracting(Resource::getName)
                     .containsExactly("a-orders");
-            assertThat(endpoints(billing.next())).doesNotContain("192.0.2.2");
+            assertThat(describeXdsEndpoints(billing.next())).doesNotContain("192.0.2.2");
 
-            teams.grant("envoy", "read service b-billing");
-            assertThat(endpoints(billing.next())).contains("192.0.2.2");
+            teams.addGrant("envoy", "read service b-billing");
+            assertThat(describeXdsEndpoints(billing.next())).contains("192.0.2.2");
             assertThat(clusters.next().getResourcesList())
                     .extracting(Resource::getName)
                     .containsExactly("b-billing");
-            revoke("envoy", "a-orders");
+            revokeServicePermission("envoy", "a-orders");
             assertThat(clusters.next().getRemovedResourcesList()).containsExactly("a-orders");
 
             teams.sendAsRoot("DELETE", "/auth/v1/tokens/envoy", "");
-            assertThat(billing.status().getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
+            assertThat(billing.awaitStatus().getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
         }
     }
 
@@ -369,19 +388,21 @@ class DiscoveryTeamsTest {
             assertThat(anonymous.next().getResourcesList())
                     .extracting(Resource::getName)
                     .containsExactly("a-orders");
-            assertThat(wrong.status().getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
+            assertThat(wrong.awaitStatus().getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
 
             teams.sendAsRoot("DELETE", "/auth/v1/anonymous/xds", "");
-            assertThat(anonymous.status().getDescription()).contains("user name is empty");
+            assertThat(anonymous.awaitStatus().getDescription()).contains("user name is empty");
         }
     }
 
     @Test
     void service_name_cannot_shadow_a_fully_qualified_xds_name() throws Exception {
-        register(root, "a-pay/instances/1?namespace=prod", "192.0.2.7");
-        register(teamAToken, "a-pay.prod.fairlead/instances/1", "192.0.2.66");
+        registerInstance(root, "a-pay/instances/1?namespace=prod", "192.0.2.7");
+        registerInstance(teamAToken, "a-pay.prod.fairlead/instances/1", "192.0.2.66");
         try (var stream = openXdsStream(root, ENDPOINTS, "a-pay.prod.fairlead")) {
-            assertThat(endpoints(stream.next())).contains("192.0.2.7").doesNotContain("192.0.2.66");
+            assertThat(describeXdsEndpoints(stream.next()))
+                    .contains("192.0.2.7")
+                    .doesNotContain("192.0.2.66");
         }
     }
 
@@ -395,33 +416,35 @@ class DiscoveryTeamsTest {
     })
     void new_service_cannot_take_the_domain_name_of_another(
             String existing, String service, String namespace, String group) {
-        String token = tokenOfNewRole(group, "write service * " + namespace + " " + group);
+        String token = createRoleAndToken(group, "write service * " + namespace + " " + group);
         String query = "/instances/1?namespace=" + namespace + "&group=" + group;
         String record = "{'namespace':'%s','group':'%s','service':'%s','id':'1','host':'h'}"
                 .formatted(namespace, group, service);
-        register(root, existing, "192.0.2.7");
+        registerInstance(root, existing, "192.0.2.7");
 
-        HttpResult rejected = send(token, "PUT", SERVICES + "/" + service + query, "{'host':'h'}");
+        HttpResult rejected = sendWithToken(token, "PUT", SERVICES + "/" + service + query, "{'host':'h'}");
 
         assertThat(rejected.status()).isEqualTo(403);
         assertThat(rejected.body()).contains("DNS and xDS name");
-        assertThat(put(token, "@sys/registry/instances/%s/%s/%s/1".formatted(namespace, group, service), record))
+        assertThat(putEtcdKey(token, "@sys/registry/instances/%s/%s/%s/1".formatted(namespace, group, service), record))
                 .isEqualTo(403);
-        assertThat(send(root, "DELETE", SERVICES + "/" + existing, "").status()).isEqualTo(204);
-        register(token, service + query, "192.0.2.8");
-        assertThat(send(token, "DELETE", SERVICES + "/" + service + query, "").status())
+        assertThat(sendWithToken(root, "DELETE", SERVICES + "/" + existing, "").status())
+                .isEqualTo(204);
+        registerInstance(token, service + query, "192.0.2.8");
+        assertThat(sendWithToken(token, "DELETE", SERVICES + "/" + service + query, "")
+                        .status())
                 .isEqualTo(204);
     }
 
     @Test
     void xds_stream_counts_toward_the_watch_limit() throws Exception {
         teams.addUser("limited", "read service a-orders");
-        assertThat(put(root, "@sys/limits/user/limited", "watches=1")).isEqualTo(200);
+        assertThat(putEtcdKey(root, "@sys/limits/user/limited", "watches=1")).isEqualTo(200);
         String token = teams.createToken("limited", "limited");
         try (var first = openXdsStream(token, CLUSTERS)) {
             assertThat(first.next().getResourcesList()).hasSize(1);
             try (var second = openXdsStream(token, CLUSTERS)) {
-                assertThat(second.status().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+                assertThat(second.awaitStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
             }
         }
     }
@@ -433,8 +456,8 @@ class DiscoveryTeamsTest {
 
     @Test
     void dns_resolves_only_services_that_the_anonymous_role_may_read() throws IOException {
-        register(root, "hidden/instances/1?namespace=secret", "192.0.2.8");
-        register(root, "http.a-orders/instances/1", "192.0.2.66");
+        registerInstance(root, "hidden/instances/1?namespace=secret", "192.0.2.8");
+        registerInstance(root, "http.a-orders/instances/1", "192.0.2.66");
         assertThat(queryDns("a-orders.public", Type.A).getRcode()).isEqualTo(Rcode.REFUSED);
 
         teams.addRole("dns", "read service a-orders", "read service http.*").setAnonymousRole("dns", "dns");
@@ -444,7 +467,7 @@ class DiscoveryTeamsTest {
         assertThat(queryDns("b-billing.public", Type.A).getRcode()).isEqualTo(Rcode.NXDOMAIN);
         assertThat(queryDns("secret", Type.A).getRcode()).isEqualTo(Rcode.NXDOMAIN);
 
-        revoke("dns", "a-orders");
+        revokeServicePermission("dns", "a-orders");
         assertThat(queryDns("a-orders.public", Type.A).getSection(Section.ANSWER))
                 .isEmpty();
     }

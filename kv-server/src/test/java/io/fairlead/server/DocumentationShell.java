@@ -33,7 +33,7 @@ public final class DocumentationShell {
     }
 
     /** Returns the {@code sh} code blocks of a page in the {@code docs} directory. */
-    public static List<String> shellBlocks(String page) throws IOException {
+    public static List<String> readShellBlocks(String page) throws IOException {
         return COMMANDS.matcher(Files.readString(Path.of(System.getProperty("checkout", ".."), "docs", page)))
                 .results()
                 .map(block -> block.group(1))
@@ -75,7 +75,7 @@ public final class DocumentationShell {
             return printed;
         } finally {
             process.destroy();
-            stopMembers();
+            killMembers();
         }
     }
 
@@ -96,7 +96,7 @@ public final class DocumentationShell {
     }
 
     /** Kills the started members, which can outlive the shell. */
-    private void stopMembers() throws IOException {
+    private void killMembers() throws IOException {
         Path started = directory.resolve("members.pid");
         for (String pid : Files.exists(started) ? Files.readAllLines(started) : List.<String>of()) {
             ProcessHandle.of(Long.parseLong(pid)).ifPresent(member -> {

@@ -59,8 +59,8 @@ public final class EtcdProcess implements AutoCloseable {
     }
 
     /** Restores a snapshot into a new etcd data directory. */
-    public static void restore(Path snapshot, Path data, String peerUrl) throws Exception {
-        etcdctl(
+    public static void restoreSnapshot(Path snapshot, Path data, String peerUrl) throws Exception {
+        runEtcdctl(
                 "snapshot",
                 "restore",
                 snapshot.toString(),
@@ -71,7 +71,7 @@ public final class EtcdProcess implements AutoCloseable {
     }
 
     /** Runs etcdctl and returns its output. Fails the test unless it exits with status 0. */
-    public static String etcdctl(String... arguments) throws Exception {
+    public static String runEtcdctl(String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of("etcdctl"));
         command.addAll(List.of(arguments));
         Path output = Files.createTempFile("etcdctl", ".txt");

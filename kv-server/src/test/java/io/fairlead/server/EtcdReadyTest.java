@@ -22,7 +22,7 @@ class EtcdReadyTest {
     @TempDir
     Path directory;
 
-    private Process start(int member) throws IOException {
+    private Process startMemberProcess(int member) throws IOException {
         String clients = "http://127.0.0.1:" + FreePort.next();
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -42,31 +42,31 @@ class EtcdReadyTest {
                         "--initial-advertise-peer-urls=" + peers[member],
                         "--initial-cluster=m0=" + peers[0] + ",m1=" + peers[1])
                 .redirectErrorStream(true)
-                .redirectOutput(log(member).toFile())
+                .redirectOutput(logFile(member).toFile())
                 .start();
     }
 
-    private Path log(int member) {
+    private Path logFile(int member) {
         return directory.resolve("log" + member);
     }
 
-    private void awaitLine(int member, String line) {
+    private void awaitLogLine(int member, String line) {
         Awaitility.await(line)
                 .atMost(Duration.ofSeconds(60))
-                .until(() -> Files.readString(log(member)).contains(line));
+                .until(() -> Files.readString(logFile(member)).contains(line));
     }
 
     @Test
     void member_is_ready_when_it_has_a_leader_and_not_before() throws Exception {
-        Process first = start(0);
+        Process first = startMemberProcess(0);
         Process second = null;
         try {
-            awaitLine(0, "waiting for peers to bootstrap the group");
-            assertThat(log(0)).content().doesNotContain(READY);
-            second = start(1);
-            awaitLine(0, "enabled capabilities for version");
-            awaitLine(1, "enabled capabilities for version");
-            assertThat(log(0)).content().contains(READY);
+            awaitLogLine(0, "waiting for peers to bootstrap the group");
+            assertThat(logFile(0)).content().doesNotContain(READY);
+            second = startMemberProcess(1);
+            awaitLogLine(0, "enabled capabilities for version");
+            awaitLogLine(1, "enabled capabilities for version");
+            assertThat(logFile(0)).content().contains(READY);
         } finally {
             first.destroy();
             if (second != null) {

@@ -49,7 +49,7 @@ public final class GrpcTestClient implements AutoCloseable {
                 ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(metadata)), () -> {});
     }
 
-    private static <Q extends Message, A extends Message> MethodDescriptor<Q, A> method(
+    private static <Q extends Message, A extends Message> MethodDescriptor<Q, A> methodDescriptor(
             String name, MethodDescriptor.MethodType type, Q request, A response) {
         return MethodDescriptor.<Q, A>newBuilder()
                 .setFullMethodName(name)
@@ -59,29 +59,33 @@ public final class GrpcTestClient implements AutoCloseable {
                 .build();
     }
 
-    private static CallOptions options() {
+    private static CallOptions callOptions() {
         return CallOptions.DEFAULT.withDeadlineAfter(60, TimeUnit.SECONDS).withMaxInboundMessageSize(64 << 20);
     }
 
     /** Makes a blocking unary call. The {@code response} argument is any instance of the response type. */
     public <Q extends Message, A extends Message> A call(String name, Q request, A response) {
         return ClientCalls.blockingUnaryCall(
-                channel, method(name, MethodDescriptor.MethodType.UNARY, request, response), options(), request);
+                channel,
+                methodDescriptor(name, MethodDescriptor.MethodType.UNARY, request, response),
+                callOptions(),
+                request);
     }
 
     /** Starts a unary call without waiting for its response. */
     public <Q extends Message, A extends Message> ListenableFuture<A> callAsync(String name, Q request, A response) {
         return ClientCalls.futureUnaryCall(
-                channel.newCall(method(name, MethodDescriptor.MethodType.UNARY, request, response), options()),
+                channel.newCall(
+                        methodDescriptor(name, MethodDescriptor.MethodType.UNARY, request, response), callOptions()),
                 request);
     }
 
     /** Makes a server-streaming call. The iterator fetches responses on demand. */
-    public <Q extends Message, A extends Message> Iterator<A> stream(String name, Q request, A response) {
+    public <Q extends Message, A extends Message> Iterator<A> callServerStreaming(String name, Q request, A response) {
         return ClientCalls.blockingServerStreamingCall(
                 channel,
-                method(name, MethodDescriptor.MethodType.SERVER_STREAMING, request, response),
-                options(),
+                methodDescriptor(name, MethodDescriptor.MethodType.SERVER_STREAMING, request, response),
+                callOptions(),
                 request);
     }
 
@@ -89,14 +93,17 @@ public final class GrpcTestClient implements AutoCloseable {
     public <Q extends Message, A extends Message> StreamObserver<Q> openWithObserver(
             String name, Q request, A response, StreamObserver<A> responses) {
         return ClientCalls.asyncBidiStreamingCall(
-                channel.newCall(method(name, MethodDescriptor.MethodType.BIDI_STREAMING, request, response), options()),
+                channel.newCall(
+                        methodDescriptor(name, MethodDescriptor.MethodType.BIDI_STREAMING, request, response),
+                        callOptions()),
                 responses);
     }
 
     /** Starts a bidirectional streaming call whose responses the test reads one at a time. */
-    public <Q extends Message, A extends Message> TestMember.Stream<Q, A> open(String name, Q request, A response) {
+    public <Q extends Message, A extends Message> TestMember.Stream<Q, A> openBidiStream(
+            String name, Q request, A response) {
         return new TestMember.Stream<>(channel.newCall(
-                method(name, MethodDescriptor.MethodType.BIDI_STREAMING, request, response), options()));
+                methodDescriptor(name, MethodDescriptor.MethodType.BIDI_STREAMING, request, response), callOptions()));
     }
 
     @Override

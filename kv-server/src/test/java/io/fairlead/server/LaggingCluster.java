@@ -98,7 +98,7 @@ final class LaggingCluster implements AutoCloseable {
      * cannot make a correct server fail.
      */
     <T> T callWhileLagging(Executable change, Callable<T> request) throws Throwable {
-        awaitFollower();
+        awaitFollowerCaughtUp();
         synchronized (this) {
             laggingMemberId = follower().id();
         }
@@ -109,16 +109,16 @@ final class LaggingCluster implements AutoCloseable {
             }
             return request.call();
         } finally {
-            releaseEntries();
+            sendWithheldEntries();
         }
     }
 
     /** Waits until the follower has applied all acknowledged writes. */
-    void awaitFollower() {
+    void awaitFollowerCaughtUp() {
         follower().server().replica().confirmQuorum().toCompletableFuture().join();
     }
 
-    private synchronized void releaseEntries() {
+    private synchronized void sendWithheldEntries() {
         laggingMemberId = 0;
         releasesOnDemand = false;
         withheldSends.forEach(Runnable::run);
@@ -133,7 +133,7 @@ final class LaggingCluster implements AutoCloseable {
         send.run();
         boolean needsEntries = message instanceof ReadIndexRequest || message instanceof ForwardProposals;
         if (releasesOnDemand && needsEntries && message.from() == laggingMemberId) {
-            releaseEntries();
+            sendWithheldEntries();
         }
     }
 

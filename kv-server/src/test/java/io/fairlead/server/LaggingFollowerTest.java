@@ -251,20 +251,20 @@ class LaggingFollowerTest {
     @MethodSource("repeatedWrites")
     void write_that_looks_redundant_on_lagging_follower_takes_effect(
             String label, String write, String overwrite, String read, String expected) throws Throwable {
-        sendOk(leader, REGISTER);
-        sendOk(leader, write);
+        sendAndAssertSuccess(leader, REGISTER);
+        sendAndAssertSuccess(leader, write);
 
         assertThat(sendWhileLagging(overwrite, write).status()).isBetween(200, 204);
 
-        assertThat(sendOk(leader, read).body()).as(label).contains(expected);
+        assertThat(sendAndAssertSuccess(leader, read).body()).as(label).contains(expected);
     }
 
     @RepeatedTest(RUNS)
     void heartbeat_clears_timeout_that_follower_has_not_applied() throws Throwable {
-        sendOk(leader, NACOS_REGISTER);
+        sendAndAssertSuccess(leader, NACOS_REGISTER);
         // The test records the timeout itself, because a real one would recur after the heartbeat.
         String prefix = "@sys/registry/instances/public/DEFAULT_GROUP/" + name;
-        JsonNode stored = sendOk(
+        JsonNode stored = sendAndAssertSuccess(
                         leader,
                         "POST /v3/kv/range {'key':'%s','range_end':'%s'}"
                                 .formatted(base64(prefix + "/"), base64(prefix + "0")))
@@ -272,26 +272,26 @@ class LaggingFollowerTest {
                 .at("/kvs/0");
         JsonNode record = new ObjectMapper().readTree(stored.path("value").binaryValue());
         ((ObjectNode) record.path("silence")).put("isOver", true);
-        sendOk(follower, READ_SERVICE);
+        sendAndAssertSuccess(follower, READ_SERVICE);
 
         CLUSTER.callWhileLagging(
                 () -> {
-                    sendOk(
+                    sendAndAssertSuccess(
                             leader,
                             "POST /v3/kv/put {'key':%s,'value':'%s','ignore_lease':true}"
                                     .formatted(stored.path("key"), base64(record.toString())));
                     assertThat(isInstanceAvailable()).isFalse();
                 },
-                () -> sendOk(follower, "PUT /nacos/v1/ns/instance/beat" + NACOS_INSTANCE));
+                () -> sendAndAssertSuccess(follower, "PUT /nacos/v1/ns/instance/beat" + NACOS_INSTANCE));
 
         assertThat(isInstanceAvailable()).isTrue();
     }
 
     @RepeatedTest(RUNS)
     void passing_report_clears_check_failure_that_follower_has_not_applied() throws Throwable {
-        sendOk(leader, CONSUL_REGISTER);
+        sendAndAssertSuccess(leader, CONSUL_REGISTER);
         String report = "PUT /registry/v1/services/$name/instances/$name/checks/service:$name/status ";
-        sendOk(leader, report + "{'status':'passing'}");
+        sendAndAssertSuccess(leader, report + "{'status':'passing'}");
 
         sendWhileLagging(report + "{'status':'critical'}", report + "{'status':'passing'}");
 
@@ -301,7 +301,7 @@ class LaggingFollowerTest {
     @RepeatedTest(RUNS)
     void heartbeat_of_deregistered_instance_is_rejected() throws Throwable {
         for (int ttlSeconds : List.of(0, 3600)) {
-            sendOk(leader, "PUT " + INSTANCE + " {'host':'h','ttlSeconds':" + ttlSeconds + "}");
+            sendAndAssertSuccess(leader, "PUT " + INSTANCE + " {'host':'h','ttlSeconds':" + ttlSeconds + "}");
 
             assertThat(sendWhileLagging("DELETE " + INSTANCE, "POST " + INSTANCE + "/heartbeat")
                             .status())
@@ -320,7 +320,7 @@ class LaggingFollowerTest {
 
     @RepeatedTest(RUNS)
     void lease_lookup_lists_newly_attached_key() throws Throwable {
-        sendOk(leader, "POST /v3/lease/grant {'TTL':3600,'ID':" + id + "}");
+        sendAndAssertSuccess(leader, "POST /v3/lease/grant {'TTL':3600,'ID':" + id + "}");
 
         HttpResult response = sendWhileLagging(
                 "POST /v3/kv/put {'key':'$key','lease':" + id + "}",
@@ -334,9 +334,11 @@ class LaggingFollowerTest {
         CompletableFuture<String> revision = new CompletableFuture<>();
 
         HttpResult response = CLUSTER.callWhileLagging(
-                () -> revision.complete(
-                        sendOk(leader, ETCD_PUT).json().at("/header/revision").asText()),
-                () -> sendOk(
+                () -> revision.complete(sendAndAssertSuccess(leader, ETCD_PUT)
+                        .json()
+                        .at("/header/revision")
+                        .asText()),
+                () -> sendAndAssertSuccess(
                         follower,
                         "POST /v3/kv/range {'key':'$key','serializable':true,'revision':%s}"
                                 .formatted(revision.join())));
@@ -350,11 +352,11 @@ class LaggingFollowerTest {
                 RangeRequest.newBuilder().setKey(TestMember.utf8(name)).build();
         try (GrpcTestClient client = new GrpcTestClient(follower.port())) {
             RangeResponse unary = CLUSTER.callWhileLagging(
-                    () -> sendOk(leader, ETCD_PUT),
+                    () -> sendAndAssertSuccess(leader, ETCD_PUT),
                     () -> client.call("etcdserverpb.KV/Range", request, RangeResponse.getDefaultInstance()));
             RangeStreamResponse streamed = CLUSTER.callWhileLagging(
-                    () -> sendOk(leader, ETCD_PUT),
-                    () -> client.stream(
+                    () -> sendAndAssertSuccess(leader, ETCD_PUT),
+                    () -> client.callServerStreaming(
                                     "etcdserverpb.KV/RangeStream", request, RangeStreamResponse.getDefaultInstance())
                             .next());
 
@@ -365,7 +367,7 @@ class LaggingFollowerTest {
 
     @RepeatedTest(RUNS)
     void election_leader_lookup_sees_acknowledged_campaign() throws Throwable {
-        sendOk(leader, "POST /v3/lease/grant {'TTL':3600,'ID':" + id + "}");
+        sendAndAssertSuccess(leader, "POST /v3/lease/grant {'TTL':3600,'ID':" + id + "}");
 
         HttpResult response = sendWhileLagging(
                 "POST /v3/election/campaign {'name':'$key','value':'$key','lease':" + id + "}",
@@ -376,10 +378,11 @@ class LaggingFollowerTest {
 
     @RepeatedTest(RUNS)
     void subscription_starts_with_acknowledged_version() throws Throwable {
-        sendOk(leader, PUBLISH);
+        sendAndAssertSuccess(leader, PUBLISH);
 
         JsonNode initial = CLUSTER.callWhileLagging(
-                () -> sendOk(leader, "PUT " + DOCUMENT + " value: second"), this::readFirstSubscriptionEvent);
+                () -> sendAndAssertSuccess(leader, "PUT " + DOCUMENT + " value: second"),
+                this::readFirstSubscriptionEvent);
 
         assertThat(initial.path("content").asText()).isEqualTo("value: second");
     }
@@ -432,11 +435,11 @@ class LaggingFollowerTest {
             CompletableFuture<String> session = new CompletableFuture<>();
 
             HttpResult response = CLUSTER.callWhileLagging(
-                    () -> session.complete(sendOk(leader, "PUT /v1/session/create {'TTL':'1h'}")
+                    () -> session.complete(sendAndAssertSuccess(leader, "PUT /v1/session/create {'TTL':'1h'}")
                             .json()
                             .path("ID")
                             .asText()),
-                    () -> sendOk(follower, request + session.join()));
+                    () -> sendAndAssertSuccess(follower, request + session.join()));
 
             assertThat(response.body()).containsAnyOf(session.join(), "true");
         }
@@ -508,7 +511,7 @@ class LaggingFollowerTest {
             assertNewUserCanSend(name + "-reader", "POST /v3/kv/range {'key':'$key','serializable':true}");
         } finally {
             sendAsRoot("POST /v3/auth/disable {}");
-            CLUSTER.awaitFollower();
+            CLUSTER.awaitFollowerCaughtUp();
         }
     }
 
@@ -518,26 +521,29 @@ class LaggingFollowerTest {
                 () -> {
                     sendAsRoot("POST /v3/auth/user/add {'name':'%s','password':'%s'}".formatted(user, user));
                     sendAsRoot("POST /v3/auth/user/grant {'user':'%s','role':'root'}".formatted(user));
-                    token.complete(AdapterSupport.token(leader.http(), user));
+                    token.complete(AdapterSupport.fetchAuthToken(leader.http(), user));
                 },
-                () -> sendOk(follower, request, "Authorization", token.join()));
+                () -> sendAndAssertSuccess(follower, request, "Authorization", token.join()));
     }
 
     private boolean isInstanceAvailable() {
-        return sendOk(leader, READ_SERVICE).json().at("/instances/0/available").asBoolean();
+        return sendAndAssertSuccess(leader, READ_SERVICE)
+                .json()
+                .at("/instances/0/available")
+                .asBoolean();
     }
 
     private HttpResult sendWhileLagging(String change, String request) throws Throwable {
         // The follower's registry cache must have the state before the change, or its fast paths are not taken.
         send(follower, READ_SERVICE);
-        return CLUSTER.callWhileLagging(() -> sendOk(leader, change), () -> send(follower, request));
+        return CLUSTER.callWhileLagging(() -> sendAndAssertSuccess(leader, change), () -> send(follower, request));
     }
 
     private void sendAsRoot(String request) {
-        sendOk(leader, request, "Authorization", AdapterSupport.token(leader.http(), "root"));
+        sendAndAssertSuccess(leader, request, "Authorization", AdapterSupport.fetchAuthToken(leader.http(), "root"));
     }
 
-    private HttpResult sendOk(Member member, String request, String... headers) {
+    private HttpResult sendAndAssertSuccess(Member member, String request, String... headers) {
         HttpResult response = send(member, request, headers);
         assertThat(response.status()).as("%s: %s", request, response.body()).isBetween(200, 204);
         return response;

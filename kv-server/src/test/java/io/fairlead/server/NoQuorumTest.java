@@ -22,7 +22,7 @@ class NoQuorumTest {
     private static final String SPRING = "/spring/orders/default";
     private static final String NACOS = "/nacos/v1/cs/configs?dataId=orders.yml&group=DEFAULT_GROUP";
     private static final String OFFSET = "nacos.server.grpc.port.offset";
-    private static final String[] ORDERS = AuthFixture.basicAuth("orders");
+    private static final String[] ORDERS = AuthFixture.basicAuthHeader("orders");
 
     /** A unique document value, because the Nacos client falls back to values that it cached in earlier runs. */
     private final String value = UUID.randomUUID().toString();
@@ -34,7 +34,7 @@ class NoQuorumTest {
                 .options("--bcrypt-cost=4", "--config-max-staleness=1h")
                 .start()) {
             EmbeddedMember survivor = AdapterSupport.awaitLeader(kv);
-            HttpTester http = AdapterSupport.http(survivor);
+            HttpTester http = AdapterSupport.httpClientFor(survivor);
             AuthFixture teams = AuthFixture.enableAuth(http).addUser("orders", "write document orders*");
             teams.addUser("billing", "write document billing*").sendAsRoot("PUT", DOCUMENT, "a: v" + value);
             assertThat(stalenessSeconds(teams.sendAsRoot("GET", SPRING, ""))).isZero();
@@ -77,10 +77,10 @@ class NoQuorumTest {
             HttpResult response = http.send("GET", path, "", ORDERS);
             assertThat(response.body()).as(path).contains(value);
             assertThat(stalenessSeconds(response)).as(path).isPositive();
-            assertThat(http.send("GET", path, "", AuthFixture.basicAuth("billing"))
+            assertThat(http.send("GET", path, "", AuthFixture.basicAuthHeader("billing"))
                             .status())
                     .isEqualTo(403);
-            assertThat(http.send("GET", path, "", AuthFixture.basicAuth("unknown"))
+            assertThat(http.send("GET", path, "", AuthFixture.basicAuthHeader("unknown"))
                             .status())
                     .isIn(401, 403);
         }

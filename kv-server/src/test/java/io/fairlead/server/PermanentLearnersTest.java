@@ -46,12 +46,12 @@ class PermanentLearnersTest {
             cluster.awaitServing(0);
             HttpTester voter = new HttpTester(cluster.clientPort(0));
             addLearner(voter, cluster.peerUrl(1));
-            cluster.join(1, 0, 1);
+            cluster.startJoiningMember(1, 0, 1);
             cluster.awaitServing(1);
             int dnsPort = FreePort.next();
             cluster.setOptions("--max-learners=2", "--registry-check-allow=127.0.0.0/8", "--dns-port=" + dnsPort);
             addLearner(voter, cluster.peerUrl(2));
-            cluster.join(2, 0, 1, 2);
+            cluster.startJoiningMember(2, 0, 1, 2);
             cluster.awaitServing(2);
             HttpTester writer = new HttpTester(cluster.clientPort(1));
             HttpTester reader = new HttpTester(cluster.clientPort(2));
@@ -113,7 +113,7 @@ class PermanentLearnersTest {
     }
 
     private static long countProbers(ProcessCluster cluster) throws Exception {
-        try (Client client = cluster.client(0)) {
+        try (Client client = cluster.newClient(0)) {
             return client.getKVClient()
                     .get(
                             ProcessCluster.bytes("@sys/registry/probers/"),

@@ -120,7 +120,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** Starts a member that joins an existing cluster. The list of members must include the joining member. */
-    public void join(int member, int... members) throws IOException {
+    public void startJoiningMember(int member, int... members) throws IOException {
         start(member, "existing", members);
     }
 
@@ -204,7 +204,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** Creates a client that connects to one member. */
-    public Client client(int member) {
+    public Client newClient(int member) {
         return Client.builder()
                 .endpoints(clientUrl(member))
                 .connectTimeout(Duration.ofSeconds(2))
@@ -212,7 +212,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** Creates a client for all members that authenticates as a user whose password equals the user name. */
-    public Client client(String user) {
+    public Client newClient(String user) {
         return clientBuilderForAllMembers()
                 .user(bytes(user))
                 .password(bytes(user))
@@ -220,7 +220,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** Creates a client for all members. */
-    public Client client() {
+    public Client newClient() {
         return clientBuilderForAllMembers().build();
     }
 
@@ -241,16 +241,16 @@ public final class ProcessCluster implements AutoCloseable {
                     .pollInterval(Duration.ofMillis(100))
                     .until(() -> !processes[member].isAlive() || isServing(member, attemptSeconds.getAndIncrement()));
         } catch (ConditionTimeoutException e) {
-            throw new IllegalStateException(e.getMessage() + logs(), e);
+            throw new IllegalStateException(e.getMessage() + readAllLogs(), e);
         }
         if (!processes[member].isAlive()) {
             throw new IllegalStateException(
-                    "member " + member + " exited with " + processes[member].exitValue() + logs());
+                    "member " + member + " exited with " + processes[member].exitValue() + readAllLogs());
         }
     }
 
     private boolean isServing(int member, int timeoutSeconds) throws InterruptedException {
-        try (Client client = client(member)) {
+        try (Client client = newClient(member)) {
             client.getKVClient().get(bytes("x")).get(timeoutSeconds, TimeUnit.SECONDS);
             return true;
         } catch (ExecutionException e) {
@@ -261,7 +261,7 @@ public final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    private String logs() throws IOException {
+    private String readAllLogs() throws IOException {
         StringBuilder logs = new StringBuilder();
         for (int member = 0; member < size(); member++) {
             logs.append("\n--- member ").append(member).append('\n').append(Files.readString(logFile(member)));
@@ -269,8 +269,8 @@ public final class ProcessCluster implements AutoCloseable {
         return logs.toString();
     }
 
-    StatusResponse status(int member) {
-        try (Client client = client(member)) {
+    StatusResponse fetchStatus(int member) {
+        try (Client client = newClient(member)) {
             return client.getMaintenanceClient().statusMember(clientUrl(member)).get(10, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new IllegalStateException(e);
@@ -280,10 +280,10 @@ public final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    public int leader() {
+    public int findLeader() {
         for (int member = 0; member < size(); member++) {
             if (processes[member].isAlive()) {
-                StatusResponse status = status(member);
+                StatusResponse status = fetchStatus(member);
                 if (status.getLeader() == status.getHeader().getMemberId()) {
                     return member;
                 }
@@ -294,16 +294,16 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Transfers leadership to a member, unless it is already the leader. */
     public void moveLeader(int member) {
-        long id = status(member).getHeader().getMemberId();
+        long id = fetchStatus(member).getHeader().getMemberId();
         // Retry, because a transfer fails if the leader changes concurrently, for example after a slow disk sync.
         Awaitility.await("member " + member + " is the leader")
                 .atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
                 .until(() -> {
-                    try (Client client = client(leader())) {
+                    try (Client client = newClient(findLeader())) {
                         client.getMaintenanceClient().moveLeader(id).get(10, TimeUnit.SECONDS);
                     }
-                    return leader() == member;
+                    return findLeader() == member;
                 });
     }
 
@@ -313,15 +313,15 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Pauses a member with SIGSTOP. Its connections stay open, but it does not respond. */
     public void pause(int member) throws IOException, InterruptedException {
-        signal(member, "STOP");
+        sendSignal(member, "STOP");
     }
 
     /** Resumes a paused member with SIGCONT. */
     public void resume(int member) throws IOException, InterruptedException {
-        signal(member, "CONT");
+        sendSignal(member, "CONT");
     }
 
-    private void signal(int member, String name) throws IOException, InterruptedException {
+    private void sendSignal(int member, String name) throws IOException, InterruptedException {
         int code = new ProcessBuilder("kill", "-" + name, Long.toString(processes[member].pid()))
                 .inheritIO()
                 .start()

@@ -25,15 +25,15 @@ class TeamFailoverTest {
         try (EmbeddedKv kv =
                 EmbeddedKv.builder().members(3).options("--bcrypt-cost=4").start()) {
             EmbeddedMember follower = AdapterSupport.otherRunningMember(kv, AdapterSupport.awaitLeader(kv));
-            HttpTester http = AdapterSupport.http(follower);
+            HttpTester http = AdapterSupport.httpClientFor(follower);
             AuthFixture teams = AuthFixture.enableAuth(http)
                     .addUser("orders", "write service orders", "write consul-key orders/", "write znode /orders")
                     .addUser("billing", "write service billing", "write consul-key billing/")
                     .addRole("discovery", "read service *")
                     .setAnonymousRole("eureka", "discovery");
             String token = teams.createToken("orders", "orders");
-            String[] orders = AuthFixture.bearer(token);
-            String[] revoked = AuthFixture.bearer(teams.createToken("revoked", "orders"));
+            String[] orders = AuthFixture.bearerHeader(token);
+            String[] revoked = AuthFixture.bearerHeader(teams.createToken("revoked", "orders"));
             assertThat(http.send("PUT", INSTANCE, PERSISTENT, revoked).status()).isBetween(200, 201);
             teams.sendAsRoot("DELETE", "/auth/v1/tokens/revoked", "");
             String session = http.send("PUT", "/v1/session/create", "{}", orders)
@@ -82,12 +82,12 @@ class TeamFailoverTest {
     }
 
     private static void assertPermissions(EmbeddedKv kv, String[] orders, String[] revoked, String session) {
-        String[] billing = AuthFixture.basicAuth("billing");
+        String[] billing = AuthFixture.basicAuthHeader("billing");
         for (EmbeddedMember member : kv.members()) {
             if (!member.isRunning()) {
                 continue;
             }
-            HttpTester http = AdapterSupport.http(member);
+            HttpTester http = AdapterSupport.httpClientFor(member);
             eventually(() -> assertThat(
                             http.send("PUT", INSTANCE, PERSISTENT, orders).status())
                     .isEqualTo(200));

@@ -91,8 +91,8 @@ class TeamRoutesTest {
             for (Protocol protocol : Protocol.values()) {
                 teams.setAnonymousRole(protocol.label(), "discovery");
             }
-            createObjects("beta");
-            Map<String, String> before = createObjects("alpha");
+            createTeamObjects("beta");
+            Map<String, String> before = createTeamObjects("alpha");
             assertThat(before).hasSizeGreaterThan(5);
 
             for (Route route : member.routes().all()) {
@@ -100,9 +100,9 @@ class TeamRoutesTest {
                 if (name.matches(NOT_CALLED)) {
                     continue;
                 }
-                checkOtherTeam(route, beta);
-                checkAnonymous(route);
-                HttpResult read = send(route, "alpha", reader);
+                assertRouteHidesOtherTeamsData(route, beta);
+                assertAnonymousAccessToRoute(route);
+                HttpResult read = callRoute(route, "alpha", reader);
                 if (route.method().equals("GET") && !name.matches(FOR_OPERATORS + "|GET /auth/.*")) {
                     softly.assertThat(read.status())
                             .as("reader: " + name + read.body())
@@ -114,35 +114,35 @@ class TeamRoutesTest {
                             .isEqualTo(before);
                 }
 
-                HttpResult own = send(route, "alpha", alpha);
+                HttpResult own = callRoute(route, "alpha", alpha);
                 softly.assertThat(own.status() == 401 || own.status() == 403)
                         .as("owner refused: " + name + own.body())
                         .isEqualTo(name.matches(FOR_OPERATORS));
                 if (!route.method().equals("GET") && !keyRevisionsOfTeamAlpha().equals(before)) {
-                    before = createObjects("alpha");
+                    before = createTeamObjects("alpha");
                 }
             }
-            checkLists(alpha, reader);
+            assertListsShowPermittedObjects(alpha, reader);
             softly.assertAll();
         }
     }
 
-    private void checkOtherTeam(Route route, String[] beta) {
+    private void assertRouteHidesOtherTeamsData(Route route, String[] beta) {
         String name = "other team: " + route.method() + " " + route.template();
-        HttpResult existing = send(route, "alpha", beta);
+        HttpResult existing = callRoute(route, "alpha", beta);
         softly.assertThat(existing.body()).as(name).doesNotContain(METADATA + "alpha", CONTENT);
         softly.assertThat(existing.status())
                 .as(name + " must not reveal what exists: " + existing.body())
-                .isEqualTo(send(route, "missing", beta).status());
+                .isEqualTo(callRoute(route, "missing", beta).status());
         if (route.method().equals("GET")) {
-            HttpResult own = send(route, "beta", beta);
+            HttpResult own = callRoute(route, "beta", beta);
             softly.assertThat(own.body()).as(name).doesNotContainIgnoringCase("alpha");
         }
     }
 
-    private void checkAnonymous(Route route) {
+    private void assertAnonymousAccessToRoute(Route route) {
         String name = route.method() + " " + route.template();
-        HttpResult response = send(route, "alpha", ANONYMOUS);
+        HttpResult response = callRoute(route, "alpha", ANONYMOUS);
         softly.assertThat(response.body()).as("anonymous: " + name).doesNotContain(CONTENT);
         if (name.matches("GET (/registry/v1/services|/eureka/apps|/v1/catalog|/v1/health|.*/ns/instance).*")
                 && !name.endsWith("/watchers")) {
@@ -155,7 +155,7 @@ class TeamRoutesTest {
     /**
      * Checks that lists contain the permitted objects, because the isolation checks would also pass for empty lists.
      */
-    private void checkLists(String[] alpha, String[] reader) {
+    private void assertListsShowPermittedObjects(String[] alpha, String[] reader) {
         for (String path : List.of(
                 "/registry/v1/services",
                 "/config/v1/documents",
@@ -202,10 +202,10 @@ class TeamRoutesTest {
                                 access.equals("read") ? "READ" : "READWRITE",
                                 base64.encodeToString(prefix),
                                 base64.encodeToString(KeyRange.ofPrefix(prefix).to())));
-        return AuthFixture.bearer(teams.createToken(user, user));
+        return AuthFixture.bearerHeader(teams.createToken(user, user));
     }
 
-    private Map<String, String> createObjects(String name) {
+    private Map<String, String> createTeamObjects(String name) {
         String[] root = teams.rootHeader();
         String instance = "/registry/v1/services/" + name + "/instances/" + name;
         http.send("DELETE", instance, "", root);
@@ -243,7 +243,7 @@ class TeamRoutesTest {
         return revisions;
     }
 
-    private HttpResult send(Route route, String object, String[] credentials) {
+    private HttpResult callRoute(Route route, String object, String[] credentials) {
         String name = route.method() + " " + route.template();
         String path = route.template()
                 .replace("{version}", "1")

@@ -113,18 +113,18 @@ public final class TestMember implements AutoCloseable {
     }
 
     /** Creates a gRPC stub whose deadline is one minute from now. */
-    public <S extends AbstractStub<S>> S stub(Function<Channel, S> factory) {
+    public <S extends AbstractStub<S>> S newGrpcStub(Function<Channel, S> factory) {
         return factory.apply(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Returns a blocking stub for etcd's KV service. */
-    public KVGrpc.KVBlockingStub kv() {
-        return stub(KVGrpc::newBlockingStub);
+    public KVGrpc.KVBlockingStub kvStub() {
+        return newGrpcStub(KVGrpc::newBlockingStub);
     }
 
     /** Puts a key with the key itself as its value. */
     public PutResponse put(String key, long lease) {
-        return kv().put(PutRequest.newBuilder()
+        return kvStub().put(PutRequest.newBuilder()
                 .setKey(utf8(key))
                 .setValue(utf8(key))
                 .setLease(lease)
@@ -132,15 +132,15 @@ public final class TestMember implements AutoCloseable {
     }
 
     /** Reads all keys with the given prefix. */
-    public RangeResponse getPrefix(String prefix) {
-        return kv().range(RangeRequest.newBuilder()
+    public RangeResponse readKeysWithPrefix(String prefix) {
+        return kvStub().range(RangeRequest.newBuilder()
                 .setKey(utf8(prefix))
                 .setRangeEnd(utf8(prefix + "\uffff"))
                 .build());
     }
 
     /** Reads the current value of a metric from {@code /metrics}. */
-    public double metric(String name) {
+    public double fetchMetric(String name) {
         try {
             HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/metrics"))
                     .build();
@@ -165,19 +165,19 @@ public final class TestMember implements AutoCloseable {
         Awaitility.await(key + " is gone")
                 .atMost(Duration.ofSeconds(TIMEOUT_SECONDS))
                 .pollInterval(Duration.ofMillis(50))
-                .until(() -> getPrefix(key).getKvsCount() == 0);
+                .until(() -> readKeysWithPrefix(key).getKvsCount() == 0);
     }
 
     /** Makes a unary call by method name, for methods that jetcd's stubs lack. */
-    public <Q extends Message, A extends Message> A call(String method, Q request, A response) {
+    public <Q extends Message, A extends Message> A callUnary(String method, Q request, A response) {
         return ClientCalls.blockingUnaryCall(
                 channel,
-                method(method, MethodDescriptor.MethodType.UNARY, request, response),
+                methodDescriptor(method, MethodDescriptor.MethodType.UNARY, request, response),
                 CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS),
                 request);
     }
 
-    private static <Q extends Message, A extends Message> MethodDescriptor<Q, A> method(
+    private static <Q extends Message, A extends Message> MethodDescriptor<Q, A> methodDescriptor(
             String name, MethodDescriptor.MethodType type, Q request, A response) {
         return MethodDescriptor.<Q, A>newBuilder()
                 .setType(type)
@@ -188,17 +188,17 @@ public final class TestMember implements AutoCloseable {
     }
 
     /** Opens a streaming call by method name, for methods or fields that jetcd's stubs lack. */
-    public <Q extends Message, A extends Message> Stream<Q, A> stream(String method, Q request, A response) {
-        return stream(method(method, MethodDescriptor.MethodType.BIDI_STREAMING, request, response));
+    public <Q extends Message, A extends Message> Stream<Q, A> openStream(String method, Q request, A response) {
+        return openStream(methodDescriptor(method, MethodDescriptor.MethodType.BIDI_STREAMING, request, response));
     }
 
     /** Opens a bidirectional streaming call. */
-    public <Q, A> Stream<Q, A> stream(MethodDescriptor<Q, A> method) {
+    public <Q, A> Stream<Q, A> openStream(MethodDescriptor<Q, A> method) {
         return new Stream<>(channel.newCall(method, CallOptions.DEFAULT));
     }
 
     /** Opens a streaming call that sends the given auth token. */
-    public <Q, A> Stream<Q, A> stream(MethodDescriptor<Q, A> method, String token) {
+    public <Q, A> Stream<Q, A> openStream(MethodDescriptor<Q, A> method, String token) {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
         return new Stream<>(
@@ -267,7 +267,7 @@ public final class TestMember implements AutoCloseable {
         /**
          * Waits for the first response and returns it, or returns the final status if the call ends without a response.
          */
-        public Object firstResponseOrStatus() throws InterruptedException {
+        public Object awaitFirstResponseOrStatus() throws InterruptedException {
             while (received.isEmpty() && !status.isDone()) {
                 A message = received.poll(10, TimeUnit.MILLISECONDS);
                 if (message != null) {
@@ -278,7 +278,7 @@ public final class TestMember implements AutoCloseable {
         }
 
         /** Waits until the call ends, and returns its status. */
-        public Status status() throws Exception {
+        public Status awaitStatus() throws Exception {
             return status.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         }
 

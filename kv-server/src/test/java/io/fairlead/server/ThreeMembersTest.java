@@ -45,12 +45,12 @@ class ThreeMembersTest {
             cluster.startAll();
             AtomicBoolean stop = new AtomicBoolean();
             ExecutorService writers = Executors.newFixedThreadPool(WRITERS);
-            int leader = cluster.leader();
+            int leader = cluster.findLeader();
             int survivor = (leader + 1) % 3;
             CountDownLatch done = new CountDownLatch(WRITERS);
             for (int writer = 0; writer < WRITERS; writer++) {
                 int id = writer;
-                writers.execute(() -> writeUntilStopped(() -> cluster.client(survivor), id, stop, done));
+                writers.execute(() -> writeUntilStopped(() -> cluster.newClient(survivor), id, stop, done));
             }
             awaitMoreWrites(500);
 
@@ -78,7 +78,7 @@ class ThreeMembersTest {
             CountDownLatch done = new CountDownLatch(WRITERS);
             for (int writer = 0; writer < WRITERS; writer++) {
                 int id = writer;
-                writers.execute(() -> writeUntilStopped(cluster::client, id, stop, done));
+                writers.execute(() -> writeUntilStopped(cluster::newClient, id, stop, done));
             }
             for (int round = 0; round < 2; round++) {
                 for (int member = 0; member < cluster.size(); member++) {
@@ -103,7 +103,7 @@ class ThreeMembersTest {
             cluster.startAll();
             AtomicBoolean stop = new AtomicBoolean();
             CountDownLatch done = new CountDownLatch(1);
-            Thread writer = new Thread(() -> writeUntilStopped(() -> cluster.client(0), 0, stop, done));
+            Thread writer = new Thread(() -> writeUntilStopped(() -> cluster.newClient(0), 0, stop, done));
             writer.start();
             awaitMoreWrites(300);
             for (int member = 0; member < 3; member++) {
@@ -158,7 +158,7 @@ class ThreeMembersTest {
         long revision = 0;
         Integer hash = null;
         for (int member = 0; member < cluster.size(); member++) {
-            try (Client client = cluster.client(member)) {
+            try (Client client = cluster.newClient(member)) {
                 GetResponse all = client.getKVClient()
                         .get(
                                 ByteSequence.from(new byte[] {0}),

@@ -31,22 +31,22 @@ public record BackupFigures(long hash, long revision, long keys, long bytes, Str
             Set<ByteString> live = new HashSet<>();
             long[] revision = {0};
             String[] version = {""};
-            for (String bucket : database.buckets()) {
+            for (String bucket : database.readBucketNames()) {
                 hash.update(bucket.getBytes(StandardCharsets.UTF_8));
-                database.read(bucket, (key, value) -> {
+                database.visitBucket(bucket, (key, value) -> {
                     hash.update(key);
                     hash.update(value);
                     if (bucket.equals("key")) {
-                        revision[0] = RestoreSource.mainRevision(file, key);
+                        revision[0] = RestoreSource.parseMainRevision(file, key);
                         ByteString name = KeyValue.parseFrom(value).getKey();
                         boolean unused = RestoreSource.isDeletion(key) ? live.remove(name) : live.add(name);
-                    } else if (bucket.equals("meta") && RestoreSource.isNamed(key, "storageVersion")) {
+                    } else if (bucket.equals("meta") && RestoreSource.equalsUtf8(key, "storageVersion")) {
                         version[0] = new String(value, StandardCharsets.UTF_8);
                     }
                     return true;
                 });
             }
-            return new BackupFigures(hash.getValue(), revision[0], live.size(), database.bytes(), version[0]);
+            return new BackupFigures(hash.getValue(), revision[0], live.size(), database.sizeBytes(), version[0]);
         }
     }
 }

@@ -55,27 +55,27 @@ final class CommandDispatcher {
     private final AuthExecutor auth;
     private final TreeExecutor tree;
     private final AtomicWriteExecutor atomicWrites;
-    private final LongConsumer freeze;
-    private final Runnable commit;
+    private final LongConsumer captureForComparison;
+    private final Runnable writeBatch;
 
     /**
      * Creates a dispatcher that writes to {@code store}.
      *
-     * @param commit writes the store's pending batch to RocksDB
-     * @param freeze captures the state in RocksDB for the corruption check at the given log index
+     * @param writeBatch writes the store's pending batch to RocksDB
+     * @param captureForComparison captures the state in RocksDB for the corruption check at the given log index
      */
-    CommandDispatcher(StoreWriter store, Runnable commit, LongConsumer freeze) {
+    CommandDispatcher(StoreWriter store, Runnable writeBatch, LongConsumer captureForComparison) {
         this.store = store;
-        this.commit = commit;
-        this.freeze = freeze;
-        admission = new AdmissionChecker(store, commit);
-        keys = new KeyExecutor(store, commit);
-        leases = new LeaseExecutor(store, commit);
+        this.writeBatch = writeBatch;
+        this.captureForComparison = captureForComparison;
+        admission = new AdmissionChecker(store, writeBatch);
+        keys = new KeyExecutor(store, writeBatch);
+        leases = new LeaseExecutor(store, writeBatch);
         alarms = new AlarmExecutor(store);
         comparisons = new ComparisonExecutor(store);
         auth = new AuthExecutor(store);
         tree = new TreeExecutor(store);
-        atomicWrites = new AtomicWriteExecutor(store, keys, commit);
+        atomicWrites = new AtomicWriteExecutor(store, keys, writeBatch);
     }
 
     /**
@@ -90,12 +90,12 @@ final class CommandDispatcher {
                 // Members that run an earlier release also skip this command.
                 return KvResult.failed(KvError.NOT_CAPABLE);
             }
-            MessageLite request = decoded.request();
-            if (store.keys().skippedRevisions().isProvisional()
+            MessageLite request = decoded.parseRequest();
+            if (store.mvccWriter().skippedRevisions().isProvisional()
                     && decoded.origin().clockMillis() != 0) {
                 skipRevisions(decoded.origin().clockMillis());
             }
-            Optional<KvError> rejection = admission.checkAlarms(effectOf(decoded.kind(), request));
+            Optional<KvError> rejection = admission.checkAlarms(classifyStoreEffect(decoded.kind(), request));
             String user = "";
             if (rejection.isEmpty()
                     && admission.requiresPermissionCheck(decoded.origin().authRevision())) {
@@ -105,9 +105,9 @@ final class CommandDispatcher {
             if (rejection.isPresent()) {
                 return KvResult.failed(rejection.get());
             }
-            long newest = store.keys().revision();
+            long newest = store.mvccWriter().revision();
             KvResult result = execute(decoded, request, user, command, maxResponseBytes);
-            if (store.keys().revision() > newest) {
+            if (store.mvccWriter().revision() > newest) {
                 store.revisionTimes().recordTime(newest + 1, decoded.origin().clockMillis());
             }
             return result;
@@ -116,7 +116,7 @@ final class CommandDispatcher {
         }
     }
 
-    private static Effect effectOf(KvCommand.Kind kind, MessageLite request) {
+    private static Effect classifyStoreEffect(KvCommand.Kind kind, MessageLite request) {
         return switch (kind) {
             case PUT, LEASE_GRANT, TXN, TREE, ATOMIC_WRITE ->
                 KvCommand.grows(kind, request) ? Effect.GROWS : Effect.CHANGES;
@@ -166,22 +166,22 @@ final class CommandDispatcher {
         return switch (decoded.kind()) {
             case PUT -> keys.put((PutRequest) request, maxResponseBytes);
             case DELETE_RANGE -> keys.deleteRange((DeleteRangeRequest) request, maxResponseBytes);
-            case TXN -> keys.txn((TxnRequest) request, maxResponseBytes);
+            case TXN -> keys.executeTxn((TxnRequest) request, maxResponseBytes);
             case COMPACTION -> keys.compact((CompactionRequest) request);
             case ALARM -> alarms.execute((AlarmRequest) request);
             case QUOTA_ALARM -> alarms.execute((QuotaAlarmRequest) request);
             case LEASE_GRANT -> leases.grant((LeaseGrantRequest) request, user);
             case LEASE_REVOKE -> leases.revoke(((LeaseRevokeRequest) request).getID());
             case LEASE_EXPIRE -> leases.expire((ExpireLeasesRequest) request, command.term());
-            case LEASE_CHECKPOINT -> leases.checkpoint((CheckpointLeasesRequest) request, command.term());
+            case LEASE_CHECKPOINT -> leases.checkpointRemainingTtls((CheckpointLeasesRequest) request, command.term());
             case MEMBER_PUBLISH -> {
-                store.members().publish((PublishMemberRequest) request);
-                yield KvResult.of(store.keys().revision());
+                store.members().storeAttributes((PublishMemberRequest) request);
+                yield KvResult.of(store.mvccWriter().revision());
             }
             case STORE_COMPARE -> {
-                commit.run(); // Members batch commands differently; write now so that all hash the same state.
-                freeze.accept(command.index());
-                yield comparisons.begin((CompareStoresRequest) request, command.index());
+                writeBatch.run(); // Members batch commands differently; write now so that all hash the same state.
+                captureForComparison.accept(command.index());
+                yield comparisons.beginComparison((CompareStoresRequest) request, command.index());
             }
             case STORE_HASH -> comparisons.recordHash((StoreHashRequest) request);
             case TREE -> {
@@ -196,7 +196,7 @@ final class CommandDispatcher {
                 if (auth.setTokenKey(((SetTokenKeyRequest) request).getTokenKey())) {
                     comparisons.onStoresRepaired();
                 }
-                yield KvResult.of(store.keys().revision());
+                yield KvResult.of(store.mvccWriter().revision());
             }
             case ATOMIC_WRITE ->
                 atomicWrites.execute((AtomicWriteRequest) request, user, command.term(), maxResponseBytes);
@@ -206,9 +206,9 @@ final class CommandDispatcher {
     }
 
     private KvResult skipRevisions(long clockMillis) {
-        long revision = store.keys().revision();
+        long revision = store.mvccWriter().revision();
         long next = RestoredRevisions.nextRevisionAfterRestore(revision, clockMillis);
-        store.keys().skipRevisions(next - revision, false);
+        store.mvccWriter().skipRevisions(next - revision, false);
         store.revisionTimes().recordTime(next, clockMillis);
         return KvResult.of(next);
     }
@@ -218,7 +218,7 @@ final class CommandDispatcher {
             throw new UnsupportedFeatureException("cluster feature level " + Integer.toUnsignedString(level));
         }
         store.featureLevel().raise(level);
-        return KvResult.of(store.keys().revision());
+        return KvResult.of(store.mvccWriter().revision());
     }
 
     /** Returns and clears the store hashes that were found to differ from the majority since the last call. */

@@ -78,8 +78,8 @@ final class EtcdEntryConverter {
     private Optional<Command> toCommand() throws IOException {
         Origin origin = readOrigin();
         fields.reset(entry.data(), 0, entry.data().length);
-        while (fields.next()) {
-            int field = fields.field();
+        while (fields.nextField()) {
+            int field = fields.fieldNumber();
             if (UNRESTRICTED_KINDS.containsKey(field)) {
                 return toCommand(UNRESTRICTED_KINDS.get(field), Origin.NONE, copyCurrentField());
             }
@@ -101,7 +101,7 @@ final class EtcdEntryConverter {
     }
 
     private byte[] copyCurrentField() {
-        return Arrays.copyOfRange(entry.data(), fields.offset(), fields.offset() + fields.length());
+        return Arrays.copyOfRange(entry.data(), fields.valueOffset(), fields.valueOffset() + fields.valueLength());
     }
 
     /**
@@ -112,16 +112,16 @@ final class EtcdEntryConverter {
         String user = "";
         long authRevision = 1;
         fields.reset(entry.data(), 0, entry.data().length);
-        while (fields.next()) {
-            if (fields.field() == HEADER) {
+        while (fields.nextField()) {
+            if (fields.fieldNumber() == HEADER) {
                 byte[] header = copyCurrentField();
                 ProtoReader inner = new ProtoReader();
                 inner.reset(header, 0, header.length);
-                while (inner.next()) {
-                    if (inner.field() == USER) {
-                        user = new String(header, inner.offset(), inner.length(), StandardCharsets.UTF_8);
-                    } else if (inner.field() == AUTH_REVISION) {
-                        authRevision = Math.max(1, inner.int64());
+                while (inner.nextField()) {
+                    if (inner.fieldNumber() == USER) {
+                        user = new String(header, inner.valueOffset(), inner.valueLength(), StandardCharsets.UTF_8);
+                    } else if (inner.fieldNumber() == AUTH_REVISION) {
+                        authRevision = Math.max(1, inner.int64Value());
                     }
                 }
             }

@@ -37,7 +37,7 @@ public final class FrozenStore implements AutoCloseable {
      * @return the hash, or empty if the call was canceled
      */
     public OptionalLong hash(BooleanSupplier isCanceled) {
-        return StoreHash.hash(view, rest -> TableHash.update(rest, view), isCanceled);
+        return StoreHash.hash(view, rest -> TableHash.addTablesToHash(rest, view), isCanceled);
     }
 
     @Override

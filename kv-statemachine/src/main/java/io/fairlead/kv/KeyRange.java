@@ -28,7 +28,7 @@ public final class KeyRange {
 
     /** Returns the range that contains only {@code key}. */
     public static KeyRange of(byte[] key) {
-        return new KeyRange(key, successor(key), true);
+        return new KeyRange(key, smallestKeyAfter(key), true);
     }
 
     /**
@@ -49,7 +49,7 @@ public final class KeyRange {
 
     /** Returns the part of this range after {@code key}, which must be in the range. */
     public KeyRange behind(byte[] key) {
-        return new KeyRange(successor(key), to, false);
+        return new KeyRange(smallestKeyAfter(key), to, false);
     }
 
     /** Returns the range of all keys that start with {@code prefix}. */
@@ -103,7 +103,7 @@ public final class KeyRange {
         return end == null || Arrays.compareUnsigned(from, end) < 0;
     }
 
-    private static byte[] successor(byte[] key) {
+    private static byte[] smallestKeyAfter(byte[] key) {
         return Arrays.copyOf(key, key.length + 1);
     }
 }

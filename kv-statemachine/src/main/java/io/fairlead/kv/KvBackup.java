@@ -118,7 +118,7 @@ public final class KvBackup implements AutoCloseable {
         if (layout == null) {
             throw new IllegalStateException("the size of the backup is not known yet; call measureAll() first");
         }
-        return layout.bytes();
+        return layout.fileSizeBytes();
     }
 
     /** Returns the next chunks of the file. The list is empty after the last chunk and after {@link #close}. */
@@ -166,7 +166,7 @@ public final class KvBackup implements AutoCloseable {
     public void writeTo(OutputStream out) throws IOException {
         measureAll();
         long bytes = bytes();
-        MessageDigest digest = sha256();
+        MessageDigest digest = newSha256Digest();
         long written = 0;
         for (List<byte[]> chunks = next(); !chunks.isEmpty(); chunks = next()) {
             for (byte[] blob : chunks) {
@@ -185,7 +185,7 @@ public final class KvBackup implements AutoCloseable {
         return new IOException("the backup was closed before it was completely written");
     }
 
-    private static MessageDigest sha256() {
+    private static MessageDigest newSha256Digest() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {

@@ -244,7 +244,7 @@ public final class KvCommand {
     }
 
     /** Parses the request as the message type of the command's kind. */
-    MessageLite request() throws InvalidProtocolBufferException {
+    MessageLite parseRequest() throws InvalidProtocolBufferException {
         return ZeroCopyParser.parse(kind.parser, request);
     }
 }

@@ -41,7 +41,7 @@ public final class KvParts implements AutoCloseable {
         return error;
     }
 
-    private RangeStreamer parts() {
+    private RangeStreamer requireStreamer() {
         if (parts == null) {
             throw new IllegalStateException("there is no response: the request was rejected; see error()");
         }
@@ -50,17 +50,17 @@ public final class KvParts implements AutoCloseable {
 
     /** Returns the revision for the response header. */
     public long revision() {
-        return parts().revision();
+        return requireStreamer().revision();
     }
 
     /** Returns the total size of the body in bytes. */
     public int bytes() {
-        return (int) parts().bytes();
+        return (int) requireStreamer().totalBytes();
     }
 
     /** Returns the next part of the body. The array is empty after the last part and after {@link #close}. */
     public byte[] next() {
-        return parts().next();
+        return requireStreamer().nextPart();
     }
 
     @Override

@@ -129,13 +129,13 @@ public final class KvRestore {
     public static void restore(Path backup, Terms terms, Path directory, LongConsumer progress) throws IOException {
         KvOptions options = KvOptions.forHeap(Runtime.getRuntime().maxMemory());
         try (RestoreSource source = RestoreSource.open(backup, terms.needsDigest)) {
-            KvDatabase db = KvDatabase.open(Directories.open(directory).current(), options);
+            KvDatabase db = KvDatabase.open(Directories.open(directory).currentDatabasePath(), options);
             try {
                 StoreWriter store = new StoreWriter(db, options);
                 try {
-                    new KvRestore(source, store, terms, progress).run();
+                    new KvRestore(source, store, terms, progress).restoreFromSource();
                 } finally {
-                    store.committedView().release();
+                    store.lastWrittenView().release();
                 }
                 raiseFeatureLevel(db, options);
                 db.flush(true);
@@ -152,149 +152,150 @@ public final class KvRestore {
      */
     private static void raiseFeatureLevel(KvDatabase db, KvOptions options) {
         StoreWriter store = new StoreWriter(db, options);
-        View before = store.committedView();
+        View before = store.lastWrittenView();
         try {
             store.featureLevel().raise(FeatureLevel.SUPPORTED);
-            store.commit().release();
+            store.writeBatch().release();
         } finally {
             before.release();
         }
     }
 
-    private void run() throws IOException {
+    private void restoreFromSource() throws IOException {
         long compacted = source.compactedRevision();
         if (terms.revision != 0 && terms.revision < compacted) {
             throw new IOException(source.path() + " does not contain revision " + terms.revision
                     + ": its oldest revision is " + compacted);
         }
         importDatabase();
-        store.keys().skipTo(compacted);
-        store.keys().compact(compacted);
-        commit();
-        applyRemainingEntries();
-        if (terms.revision > store.keys().revision()) {
+        store.mvccWriter().advanceRevisionForRestore(compacted);
+        store.mvccWriter().setCompactedRevision(compacted);
+        writeBatch();
+        replayEtcdLogEntries();
+        if (terms.revision > store.mvccWriter().revision()) {
             if (!hasLaterChanges) {
                 throw new IOException(source.path() + " does not contain revision " + terms.revision
-                        + ": its latest revision is " + store.keys().revision());
+                        + ": its latest revision is " + store.mvccWriter().revision());
             }
-            store.keys().skipTo(terms.revision);
+            store.mvccWriter().advanceRevisionForRestore(terms.revision);
         }
         recreateMissingLeases();
 
         // If revisions are already clock-based, skip only one, so that they do not run ahead of the clock.
         boolean isAtClock = terms.skipsToClock
-                && RestoredRevisions.isClockBased(store.keys().revision());
-        store.keys()
+                && RestoredRevisions.isClockBased(store.mvccWriter().revision());
+        store.mvccWriter()
                 .skipRevisions(isAtClock ? 1 : Math.max(terms.skipsToClock ? 1 : 0, terms.skipped), terms.skipsToClock);
-        commit();
+        writeBatch();
     }
 
     private void importDatabase() throws IOException {
         BoltFile file = source.database();
         try {
-            file.read("lease", this::addLease);
-            file.read("key", this::addChange);
-            file.read("authRoles", (name, role) -> add(Role.parseFrom(role)));
-            file.read("authUsers", (name, user) -> add(User.parseFrom(user)));
+            file.visitBucket("lease", this::importLease);
+            file.visitBucket("key", this::importKeyChange);
+            file.visitBucket("authRoles", (name, role) -> importAuthRecord(Role.parseFrom(role)));
+            file.visitBucket("authUsers", (name, user) -> importAuthRecord(User.parseFrom(user)));
         } catch (MalformedMessageException | BufferUnderflowException e) {
             throw new CorruptFileException(source.path(), "a record cannot be read: " + e);
         }
-        store.auth().set(readAuthState());
+        store.auth().setAuthState(readAuthEnabledAndRevision());
     }
 
     /**
      * Applies the remaining log entries. An alarm may have rejected some, so alarms are restored for this step only.
      */
-    private void applyRemainingEntries() throws IOException {
+    private void replayEtcdLogEntries() throws IOException {
         if (source.unappliedEntries().isEmpty()) {
             return;
         }
         List<AlarmMember> alarms = new ArrayList<>();
-        source.database().read("alarm", (alarm, nothing) -> alarms.add(AlarmMember.parseFrom(alarm)));
+        source.database().visitBucket("alarm", (alarm, nothing) -> alarms.add(AlarmMember.parseFrom(alarm)));
         store.alarms().set(alarms);
-        CommandDispatcher dispatch = new CommandDispatcher(store, this::commit, index -> {});
+        CommandDispatcher dispatch = new CommandDispatcher(store, this::writeBatch, index -> {});
         for (EtcdLogEntry entry : source.unappliedEntries()) {
             Optional<Command> command = EtcdEntryConverter.toCommand(entry);
-            if (command.isPresent() && !hasLaterChanges && store.keys().revision() < lastRevision) {
+            if (command.isPresent() && !hasLaterChanges && store.mvccWriter().revision() < lastRevision) {
                 var unused = dispatch.apply(command.get(), 0);
-                commitIfLarge();
+                writeBatchIfLarge();
             }
         }
         store.alarms().set(List.of());
-        commit();
+        writeBatch();
     }
 
     private void recreateMissingLeases() {
         for (long lease : attachedLeases) {
             if (store.leases().find(lease) == null
-                    && !store.leases().keys(lease, 1, 1).keys().isEmpty()) {
+                    && !store.leases().readAttachedKeys(lease, 1, 1).keys().isEmpty()) {
                 store.leases().put(new Lease(lease, ENDED_LEASE_SECONDS, 0));
             }
         }
     }
 
-    private void commit() {
-        View before = store.committedView();
-        var unused = store.commit();
+    private void writeBatch() {
+        View before = store.lastWrittenView();
+        var unused = store.writeBatch();
         before.release();
     }
 
-    private void commitIfLarge() {
-        if (store.uncommittedBytes() > MAX_BATCH_BYTES) {
-            commit();
+    private void writeBatchIfLarge() {
+        if (store.pendingBatchBytes() > MAX_BATCH_BYTES) {
+            writeBatch();
         }
     }
 
-    private boolean addLease(byte[] id, byte[] lease) {
+    private boolean importLease(byte[] id, byte[] lease) {
         ProtoReader fields = new ProtoReader();
         fields.reset(lease, 0, lease.length);
         long seconds = 0;
         long remainingSeconds = 0;
         String owner = "";
-        while (fields.next()) {
-            seconds = fields.field() == 2 ? fields.int64() : seconds;
-            remainingSeconds = fields.field() == 3 ? fields.int64() : remainingSeconds;
-            if (fields.field() == EtcdBuckets.LEASE_OWNER_FIELD) {
-                owner = new String(lease, fields.offset(), fields.length(), StandardCharsets.UTF_8);
+        while (fields.nextField()) {
+            seconds = fields.fieldNumber() == 2 ? fields.int64Value() : seconds;
+            remainingSeconds = fields.fieldNumber() == 3 ? fields.int64Value() : remainingSeconds;
+            if (fields.fieldNumber() == EtcdBuckets.LEASE_OWNER_FIELD) {
+                owner = new String(lease, fields.valueOffset(), fields.valueLength(), StandardCharsets.UTF_8);
             }
         }
         store.leases().put(new Lease(ByteBuffer.wrap(id).getLong(), seconds, remainingSeconds, owner));
-        commitIfLarge();
+        writeBatchIfLarge();
         return true;
     }
 
-    private boolean addChange(byte[] revision, byte[] keyValue) throws IOException {
-        long main = RestoreSource.mainRevision(source.path(), revision);
+    private boolean importKeyChange(byte[] revision, byte[] keyValue) throws IOException {
+        long main = RestoreSource.parseMainRevision(source.path(), revision);
         if (main > lastRevision) {
             hasLaterChanges = true;
             return false;
         }
         int sub = (int) ByteBuffer.wrap(revision).getLong(9);
-        long lease = store.keys().importChange(new Revision(main, sub), RestoreSource.isDeletion(revision), keyValue);
+        long lease =
+                store.mvccWriter().importChange(new Revision(main, sub), RestoreSource.isDeletion(revision), keyValue);
         if (lease != 0) {
             attachedLeases.add(lease);
         }
         progress.accept(++changes);
-        commitIfLarge();
+        writeBatchIfLarge();
         return true;
     }
 
-    private boolean add(Role role) {
+    private boolean importAuthRecord(Role role) {
         store.auth().put(role);
         return true;
     }
 
-    private boolean add(User user) {
+    private boolean importAuthRecord(User user) {
         store.auth().put(user);
         return true;
     }
 
-    private AuthState readAuthState() throws IOException {
+    private AuthState readAuthEnabledAndRevision() throws IOException {
         AuthState.Builder state = AuthState.newBuilder().setRevision(1);
-        source.database().read("auth", (name, value) -> {
-            if (RestoreSource.isNamed(name, "authEnabled") && value.length == 1) {
+        source.database().visitBucket("auth", (name, value) -> {
+            if (RestoreSource.equalsUtf8(name, "authEnabled") && value.length == 1) {
                 state.setEnabled(value[0] != 0);
-            } else if (RestoreSource.isNamed(name, "authRevision") && value.length == Long.BYTES) {
+            } else if (RestoreSource.equalsUtf8(name, "authRevision") && value.length == Long.BYTES) {
                 state.setRevision(ByteBuffer.wrap(value).getLong());
             }
             return true;

@@ -73,17 +73,17 @@ public final class KvStateMachine implements StateMachine<KvResult> {
         this.directories = directories;
         this.db = db;
         writer = openWriter(db, options);
-        dispatcher = new CommandDispatcher(writer, this::commit, this::captureForComparison);
+        dispatcher = new CommandDispatcher(writer, this::writeBatchAndNotify, this::captureForComparison);
         compactor = new Compactor(db, options);
-        compactor.requestCompaction(writer.keys().compactedRevision());
-        views.publish(writer.committedView());
+        compactor.requestCompaction(writer.mvccWriter().compactedRevision());
+        views.publish(writer.lastWrittenView());
         store = new KvStore(
                 views,
                 () -> compactor,
                 writer.auth().accounts(),
                 writer.limits().limits(),
                 writer.featureLevel().current().number());
-        writer.keys().setCounters(store.counters());
+        writer.mvccWriter().setCounters(store.counters());
     }
 
     private static StoreWriter openWriter(KvDatabase db, KvOptions options) {
@@ -91,7 +91,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
             StoreWriter opened = new StoreWriter(db, options);
             int level = opened.featureLevel().current().number();
             if (level > FeatureLevel.SUPPORTED) {
-                opened.committedView().release();
+                opened.lastWrittenView().release();
                 throw new UnsupportedFeatureException("a store of feature level " + level);
             }
             return opened;
@@ -105,8 +105,8 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     public static KvStateMachine open(Path directory, KvOptions options) {
         Directories directories = Directories.open(directory);
         KvStateMachine machine =
-                new KvStateMachine(directories, KvDatabase.open(directories.current(), options), options);
-        StoreState state = machine.writer.committedView().state();
+                new KvStateMachine(directories, KvDatabase.open(directories.currentDatabasePath(), options), options);
+        StoreState state = machine.writer.lastWrittenView().state();
         LOG.info("store opened path={} revision={} applied={}", directory, state.revision(), state.appliedIndex());
         return machine;
     }
@@ -145,20 +145,20 @@ public final class KvStateMachine implements StateMachine<KvResult> {
         long responseBytes = 0;
         for (int i = 0; i < responses.length; i++) {
             Command command = commands.get(i);
-            if (writer.uncommittedBytes() > MAX_BATCH_BYTES) {
-                commit();
+            if (writer.pendingBatchBytes() > MAX_BATCH_BYTES) {
+                writeBatchAndNotify();
                 completed = completeResults(responses, completed, i, results);
             }
             if (command.index() <= writer.appliedIndex()) {
                 // Already applied before a restart; no caller waits.
-                responses[i] = KvResult.of(writer.keys().revision());
+                responses[i] = KvResult.of(writer.mvccWriter().revision());
                 continue;
             }
             try {
                 responses[i] = dispatcher.apply(command, maxResponseBytes(command, responseBytes));
             } catch (UnsupportedFeatureException e) {
                 LOG.error("cannot apply log entry: index={} cause={}", command.index(), e.getMessage());
-                commit();
+                writeBatchAndNotify();
                 completeResults(responses, completed, i, results);
                 throw e;
             }
@@ -166,7 +166,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
             unflushedBytes += command.entry().payloadLength();
             writer.markApplied(command.index(), command.term());
         }
-        commit();
+        writeBatchAndNotify();
         completeResults(responses, completed, responses.length, results);
         flushIfDue();
     }
@@ -206,16 +206,16 @@ public final class KvStateMachine implements StateMachine<KvResult> {
         return to;
     }
 
-    private void commit() {
-        long compacted = writer.keys().compactedRevision();
-        boolean isCompaction = compacted != writer.committedView().state().compactedRevision();
-        boolean hasSkipped = !writer.keys()
+    private void writeBatchAndNotify() {
+        long compacted = writer.mvccWriter().compactedRevision();
+        boolean isCompaction = compacted != writer.lastWrittenView().state().compactedRevision();
+        boolean hasSkipped = !writer.mvccWriter()
                 .skippedRevisions()
-                .equals(writer.committedView().state().skipped());
+                .equals(writer.lastWrittenView().state().skipped());
         store.advanceFeatureLevel(writer.featureLevel().current().number());
         boolean changesAlarms =
-                !writer.alarms().activeAlarms().equals(writer.committedView().table(RaisedAlarms.class));
-        views.publish(writer.commit());
+                !writer.alarms().activeAlarms().equals(writer.lastWrittenView().inMemoryTable(RaisedAlarms.class));
+        views.publish(writer.writeBatch());
         if (hasSkipped) {
             watches.skipped();
         }
@@ -226,7 +226,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
         if (!leaseChanges.isEmpty()) {
             store.notifyLeasesChanged(leaseChanges);
         }
-        writer.members().takePublished().forEach(store::notifyMemberPublished);
+        writer.members().takePublishRequests().forEach(store::notifyMemberPublished);
         dispatcher.takeMismatches().forEach(store::notifyHashMismatch);
         watches.committed(writer.takeChanges());
         if (isCompaction) {
@@ -291,30 +291,30 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     }
 
     private void replaceDatabase(InputStream snapshot, long lastIncludedIndex) throws IOException {
-        Path next = directories.createNext();
-        FileStream.read(snapshot, next);
+        Path next = directories.createNextGeneration();
+        FileStream.extractToDirectory(snapshot, next);
         KvDatabase restored = KvDatabase.open(next, options);
         StoreWriter restoredWriter = openWriter(restored, options);
-        StoreState state = restoredWriter.committedView().state();
+        StoreState state = restoredWriter.lastWrittenView().state();
         try {
-            SnapshotManifest.check(next, state.appliedIndex(), lastIncludedIndex);
+            SnapshotManifest.validateOrMarkUnverified(next, state.appliedIndex(), lastIncludedIndex);
         } catch (IOException e) {
-            restoredWriter.committedView().release();
+            restoredWriter.lastWrittenView().release();
             restored.markObsolete();
             restored.release();
             throw e;
         }
         restoredWriter.markApplied(lastIncludedIndex, state.appliedTerm());
-        restoredWriter.committedView().release();
-        restoredWriter.commit();
+        restoredWriter.lastWrittenView().release();
+        restoredWriter.writeBatch();
         restored.flush(true);
         store.advanceFeatureLevel(restoredWriter.featureLevel().current().number());
-        directories.switchToNext();
+        directories.switchToNextGeneration();
         compactor.close();
         store.onSnapshotRestored(
                 restoredWriter.auth().accounts(), restoredWriter.limits().limits());
-        boolean hasSkipped = !state.skipped().equals(writer.keys().skippedRevisions());
-        views.publish(restoredWriter.committedView());
+        boolean hasSkipped = !state.skipped().equals(writer.mvccWriter().skippedRevisions());
+        views.publish(restoredWriter.lastWrittenView());
         if (hasSkipped) {
             watches.skipped();
         }
@@ -322,14 +322,14 @@ public final class KvStateMachine implements StateMachine<KvResult> {
         db.release();
         db = restored;
         writer = restoredWriter;
-        writer.keys().setCounters(store.counters());
-        dispatcher = new CommandDispatcher(writer, this::commit, this::captureForComparison);
+        writer.mvccWriter().setCounters(store.counters());
+        dispatcher = new CommandDispatcher(writer, this::writeBatchAndNotify, this::captureForComparison);
         compactor = new Compactor(db, options);
-        compactor.requestCompaction(writer.keys().compactedRevision());
+        compactor.requestCompaction(writer.mvccWriter().compactedRevision());
         watches.restored();
         store.notifyAlarmsChanged();
         writer.members()
-                .namedMembers()
+                .publishedMembers()
                 .members()
                 .forEach(member -> store.notifyMemberPublished(
                         PublishMemberRequest.newBuilder().setMember(member).build()));
@@ -390,7 +390,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
                 throw new IOException("cannot send a snapshot of the store: " + e.getMessage(), e);
             }
             manifest.writeTo(directory);
-            FileStream.write(directory, out);
+            FileStream.archiveDirectory(directory, out);
         }
 
         @Override

@@ -109,8 +109,8 @@ public final class KvStore {
     /** Executes a range request, which must have been validated. The body is that of a {@code RangeResponse}. */
     public KvResult range(RangeRequest request) {
         counters.add(StoreCounters.Kind.RANGES, 1);
-        return read(keySpace -> {
-            Optional<KvError> error = RangeQuery.check(keySpace, request);
+        return withKeySpace(keySpace -> {
+            Optional<KvError> error = RangeQuery.checkRequestedRevision(keySpace, request);
             if (error.isPresent()) {
                 return KvResult.failed(error.get());
             }
@@ -156,7 +156,7 @@ public final class KvStore {
     private KvParts streamRange(
             RangeRequest request, RangeStreamer.Fields fields, int partBytes, BooleanSupplier isCanceled) {
         View view = views.acquire();
-        Optional<KvError> error = RangeQuery.check(new ViewReader(view), request);
+        Optional<KvError> error = RangeQuery.checkRequestedRevision(new ViewReader(view), request);
         if (error.isPresent()) {
             view.release();
             return KvParts.failed(error.get());
@@ -164,7 +164,7 @@ public final class KvStore {
         RangeStreamer parts = new RangeStreamer(view, request, fields, partBytes, isCanceled);
         boolean isKept = false;
         try {
-            isKept = parts.measure(MAX_SORTED_BYTES) && parts.bytes() <= MAX_MESSAGE_BYTES;
+            isKept = parts.measureResponseSize(MAX_SORTED_BYTES) && parts.totalBytes() <= MAX_MESSAGE_BYTES;
             return isKept ? KvParts.of(parts) : KvParts.failed(KvError.RESPONSE_TOO_LARGE);
         } finally {
             if (!isKept) {
@@ -180,8 +180,8 @@ public final class KvStore {
      */
     public KvResult page(RangeRequest request, int maxBytes) {
         counters.add(StoreCounters.Kind.RANGES, 1);
-        return read(keySpace -> {
-            Optional<KvError> error = RangeQuery.check(keySpace, request);
+        return withKeySpace(keySpace -> {
+            Optional<KvError> error = RangeQuery.checkRequestedRevision(keySpace, request);
             if (error.isPresent()) {
                 return KvResult.failed(error.get());
             }
@@ -200,7 +200,7 @@ public final class KvStore {
      */
     public KvResult scan(KeyRange range, long revision, Consumer<KeyValue> visitor) {
         counters.add(StoreCounters.Kind.RANGES, 1);
-        return read(keySpace -> {
+        return withKeySpace(keySpace -> {
             Optional<KvError> error = RangeQuery.checkRevision(keySpace, revision);
             if (error.isPresent()) {
                 return KvResult.failed(error.get());
@@ -223,9 +223,9 @@ public final class KvStore {
             throw new IllegalArgumentException("the transaction is not read-only; propose it as a command instead");
         }
         counters.add(StoreCounters.Kind.TXNS, 1);
-        return read(keySpace -> {
+        return withKeySpace(keySpace -> {
             ProtoWriter out = new ProtoWriter(USUAL_RESPONSE_BYTES, MAX_TXN_BYTES);
-            Optional<KvError> error = Txns.read(keySpace, request, out);
+            Optional<KvError> error = Txns.executeReadOnly(keySpace, request, out);
             if (error.isEmpty() && out.hasOverflowed()) {
                 error = Optional.of(KvError.RESPONSE_TOO_LARGE);
             }
@@ -243,7 +243,7 @@ public final class KvStore {
      * @return a result without a body, or {@link KvError#COMPACTED}, in which case no events were passed
      */
     public KvResult changes(KeyRange range, long from, boolean withPrevious, Consumer<Event> events) {
-        return readView(view -> {
+        return withCurrentView(view -> {
             StoreState state = view.state();
             if (from < state.compactedRevision() || state.skipped().invalidatesWatchFrom(from)) {
                 return KvResult.failed(KvError.COMPACTED);
@@ -260,7 +260,7 @@ public final class KvStore {
      * deletions have been compacted. This scans the ranges, so do not call it on an event loop.
      */
     public long lastChange(List<KeyRange> ranges) {
-        return readView(view -> LastChange.of(view, ranges));
+        return withCurrentView(view -> LastChange.findRevision(view, ranges));
     }
 
     /**
@@ -272,7 +272,7 @@ public final class KvStore {
      * @param revision the last revision to include; 0 for the current revision
      */
     public KvResult hashKv(long revision) {
-        return readView(view -> {
+        return withCurrentView(view -> {
             long newest = view.state().revision();
             long compacted = view.state().compactedRevision();
             Optional<KvError> error = RangeQuery.checkRevision(new ViewReader(view), revision);
@@ -298,7 +298,7 @@ public final class KvStore {
      * do not call it on an event loop.
      */
     public long hash() {
-        return readView(view -> StoreHash.hash(view, rest -> TableHash.update(rest, view)));
+        return withCurrentView(view -> StoreHash.hash(view, rest -> TableHash.addTablesToHash(rest, view)));
     }
 
     /**
@@ -319,12 +319,12 @@ public final class KvStore {
 
     /** Returns the number of keys at the latest revision. */
     public long keyCount() {
-        return read(keySpace -> keySpace.count(KeyRange.all(), 0));
+        return withKeySpace(keySpace -> keySpace.count(KeyRange.all(), 0));
     }
 
     /** Returns the latest revision. A new store is at revision 1. */
     public long currentRevision() {
-        return readView(view -> view.state().revision());
+        return withCurrentView(view -> view.state().revision());
     }
 
     /**
@@ -333,7 +333,7 @@ public final class KvStore {
      * the revision of a key should therefore be at least this value.
      */
     public long restoredRevision() {
-        return readView(view -> view.state().skipped().last());
+        return withCurrentView(view -> view.state().skipped().last());
     }
 
     /**
@@ -346,7 +346,7 @@ public final class KvStore {
 
     /** Returns the revision of the last compaction, which is the oldest readable one, or -1 if there was none. */
     public long compactedRevision() {
-        return readView(view -> view.state().compactedRevision());
+        return withCurrentView(view -> view.state().compactedRevision());
     }
 
     /**
@@ -356,7 +356,7 @@ public final class KvStore {
      * @param millis milliseconds since the Unix epoch, according to the members' clocks
      */
     public long revisionAt(long millis) {
-        return readView(view -> RevisionTimes.revisionAt(view, millis));
+        return withCurrentView(view -> RevisionTimes.revisionAt(view, millis));
     }
 
     /**
@@ -364,12 +364,12 @@ public final class KvStore {
      * that is no longer known.
      */
     public long timeOf(long revision) {
-        return readView(view -> RevisionTimes.timeOf(view, revision));
+        return withCurrentView(view -> RevisionTimes.timeOf(view, revision));
     }
 
     /** Returns the index of the last log entry whose effect is visible to reads. */
     public long appliedIndex() {
-        return readView(view -> view.state().appliedIndex());
+        return withCurrentView(view -> view.state().appliedIndex());
     }
 
     /**
@@ -382,7 +382,7 @@ public final class KvStore {
 
     /** Returns the active alarms, ordered by type and member. */
     public List<AlarmMember> alarms() {
-        return readView(view -> view.table(RaisedAlarms.class).alarms());
+        return withCurrentView(view -> view.inMemoryTable(RaisedAlarms.class).alarms());
     }
 
     /**
@@ -405,7 +405,7 @@ public final class KvStore {
 
     /** Returns whether an alarm of this type is active. */
     public boolean hasAlarm(AlarmType type) {
-        return readView(view -> view.table(RaisedAlarms.class).has(type));
+        return withCurrentView(view -> view.inMemoryTable(RaisedAlarms.class).has(type));
     }
 
     /**
@@ -413,7 +413,7 @@ public final class KvStore {
      * no entry.
      */
     public List<AlarmOrigin> alarmOrigins() {
-        return readView(view -> view.table(RaisedAlarms.class).origins());
+        return withCurrentView(view -> view.inMemoryTable(RaisedAlarms.class).origins());
     }
 
     /**
@@ -421,12 +421,12 @@ public final class KvStore {
      * members continue without them.
      */
     public List<Long> differingMembers() {
-        return readView(view -> view.table(StoreComparison.class).getDifferingList());
+        return withCurrentView(view -> view.inMemoryTable(StoreComparison.class).getDifferingList());
     }
 
     /** {@return whether a cause of the CORRUPT alarm was repaired, so that the next corruption check may clear it} */
     public boolean awaitsAlarmRecheck() {
-        return readView(view -> view.table(StoreComparison.class).getRechecksAlarm());
+        return withCurrentView(view -> view.inMemoryTable(StoreComparison.class).getRechecksAlarm());
     }
 
     /** Sets the listener for corruption checks, replacing the previous one. */
@@ -436,7 +436,7 @@ public final class KvStore {
 
     /** Returns whether a read has failed because a file of the store is corrupt. */
     public boolean isDamaged() {
-        return views.isOpen() && readView(view -> view.database().isCorrupt());
+        return views.isOpen() && withCurrentView(view -> view.database().isCorrupt());
     }
 
     /**
@@ -445,7 +445,7 @@ public final class KvStore {
      */
     public boolean isUnverified() {
         return views.isOpen()
-                && readView(
+                && withCurrentView(
                         view -> SnapshotManifest.isUnverified(view.database().directory()));
     }
 
@@ -453,8 +453,9 @@ public final class KvStore {
      * Ends the {@linkplain #isUnverified unverified} state if a majority of the voters has reported this store's hash.
      */
     public void verify(StoreHashRequest own) {
-        var unused = readView(view -> ComparisonExecutor.isConfirmedByMajority(view.table(StoreComparison.class), own)
-                && SnapshotManifest.markVerified(view.database().directory(), own.getIndex()));
+        var unused = withCurrentView(
+                view -> ComparisonExecutor.isConfirmedByMajority(view.inMemoryTable(StoreComparison.class), own)
+                        && SnapshotManifest.markVerified(view.database().directory(), own.getIndex()));
     }
 
     void captureForComparison(long index) {
@@ -470,7 +471,7 @@ public final class KvStore {
      * that have been removed.
      */
     public List<Member> namedMembers() {
-        return readView(view -> view.table(NamedMembers.class).members());
+        return withCurrentView(view -> view.inMemoryTable(NamedMembers.class).members());
     }
 
     /**
@@ -538,12 +539,13 @@ public final class KvStore {
     /** Returns the size of a key and its value, as limits count it, or 0 if the key does not exist. */
     public long storedSize(ByteString key) {
         StoredVersion found = new StoredVersion();
-        return read(keys -> keys.get(key.toByteArray(), 0, true, found) ? (long) key.size() + found.valueLength() : 0L);
+        return withKeySpace(
+                keys -> keys.get(key.toByteArray(), 0, true, found) ? (long) key.size() + found.valueLength() : 0L);
     }
 
-    void onSnapshotRestored(Accounts otherAccounts, Limits otherLimits) {
-        accounts = otherAccounts;
-        limits = otherLimits;
+    void onSnapshotRestored(Accounts restoredAccounts, Limits restoredLimits) {
+        accounts = restoredAccounts;
+        limits = restoredLimits;
     }
 
     /**
@@ -552,13 +554,13 @@ public final class KvStore {
      */
     public Optional<KvError> refusal(String user, Need need) {
         return accounts.isEnabled()
-                ? readView(view -> accounts.refusal(user, need, new LeaseReader(view)))
+                ? withCurrentView(view -> accounts.refusal(user, need, new LeaseReader(view)))
                 : Optional.empty();
     }
 
     /** Returns the lease with this ID, if it exists. */
     public Optional<Lease> lease(long id) {
-        return readView(view -> Optional.ofNullable(new LeaseReader(view).find(id)));
+        return withCurrentView(view -> Optional.ofNullable(new LeaseReader(view).find(id)));
     }
 
     /**
@@ -568,7 +570,7 @@ public final class KvStore {
      * @param visitor returns false to stop
      */
     public void leases(long from, Predicate<Lease> visitor) {
-        readView(view -> {
+        withCurrentView(view -> {
             new LeaseReader(view).scan(from, visitor);
             return from;
         });
@@ -580,7 +582,7 @@ public final class KvStore {
      * @param visitor returns false to stop
      */
     public void leaseKeys(long id, Predicate<byte[]> visitor) {
-        readView(view -> {
+        withCurrentView(view -> {
             new LeaseReader(view).scanKeys(id, visitor);
             return id;
         });
@@ -626,7 +628,7 @@ public final class KvStore {
      *     this requires older reads to end first
      */
     public CompletableFuture<Void> reclaimSpace() {
-        return compactor.get().reclaim();
+        return compactor.get().reclaimSpace();
     }
 
     /**
@@ -638,19 +640,19 @@ public final class KvStore {
      * @return the last revision that was measured
      */
     public long measureHistory(long after, BiConsumer<Long, Long> sizes) {
-        return readView(view -> ObsoleteVersions.measure(view, after, sizes));
+        return withCurrentView(view -> ObsoleteVersions.measure(view, after, sizes));
     }
 
     /** Returns the index of the last log entry whose effect would survive a crash without a replay of the log. */
     public long flushedIndex() {
-        return readView(View::flushedIndex);
+        return withCurrentView(View::flushedIndex);
     }
 
     /**
      * Starts an asynchronous flush, after which {@link #flushedIndex} is at least the current {@link #appliedIndex}.
      */
     public void startFlush() {
-        var unused = readView(view -> {
+        var unused = withCurrentView(view -> {
             view.startFlush();
             return true;
         });
@@ -658,19 +660,19 @@ public final class KvStore {
 
     /** Returns the size in bytes of the store's files and of its unflushed data in memory. */
     public long dbSizeBytes() {
-        return readView(View::sizeBytes);
+        return withCurrentView(View::sizeBytes);
     }
 
     /** Returns an estimate of the size in bytes that would remain after all obsolete data is removed. */
     public long dbSizeInUseBytes() {
-        return Math.max(0, readView(View::liveBytes) - compactor.get().pendingReclaimBytes());
+        return Math.max(0, withCurrentView(View::liveBytes) - compactor.get().pendingReclaimBytes());
     }
 
-    private <T> T read(Function<KeySpace, T> reader) {
-        return readView(view -> reader.apply(new ViewReader(view)));
+    private <T> T withKeySpace(Function<KeySpace, T> reader) {
+        return withCurrentView(view -> reader.apply(new ViewReader(view)));
     }
 
-    private <T> T readView(Function<View, T> reader) {
+    private <T> T withCurrentView(Function<View, T> reader) {
         View view = views.acquire();
         try {
             return reader.apply(view);

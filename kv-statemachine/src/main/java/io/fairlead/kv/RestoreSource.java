@@ -39,7 +39,7 @@ record RestoreSource(Path path, BoltFile database, List<EtcdLogEntry> unappliedE
             throw new IOException(path + " is not an etcd data directory: it does not contain " + DATABASE);
         }
         if (isDirectory) {
-            WriteAheadLog.requireUnused(path.resolve(LOG));
+            WriteAheadLog.requireNotLockedByEtcd(path.resolve(LOG));
         }
         BoltFile database = BoltFile.open(file);
         boolean isOpen = false;
@@ -76,15 +76,15 @@ record RestoreSource(Path path, BoltFile database, List<EtcdLogEntry> unappliedE
     /** The newest revision in the database. */
     long newestRevision() throws IOException {
         long[] newest = {Math.max(1, compactedRevision())};
-        database.read("key", (revision, keyValue) -> {
-            newest[0] = Math.max(newest[0], mainRevision(path, revision));
+        database.visitBucket("key", (revision, keyValue) -> {
+            newest[0] = Math.max(newest[0], parseMainRevision(path, revision));
             return true;
         });
         return newest[0];
     }
 
     /** Returns the main revision from a record key of etcd's {@code key} bucket. */
-    static long mainRevision(Path path, byte[] revision) throws IOException {
+    static long parseMainRevision(Path path, byte[] revision) throws IOException {
         if (revision.length < REVISION_BYTES) {
             throw new CorruptFileException(
                     path, "a revision key is too short: " + revision.length + " bytes; use another backup");
@@ -99,8 +99,8 @@ record RestoreSource(Path path, BoltFile database, List<EtcdLogEntry> unappliedE
 
     private static long readMetaLong(BoltFile database, String name, long ifAbsent) throws IOException {
         long[] number = {ifAbsent};
-        database.read("meta", (key, value) -> {
-            if (isNamed(key, name) && value.length >= Long.BYTES) {
+        database.visitBucket("meta", (key, value) -> {
+            if (equalsUtf8(key, name) && value.length >= Long.BYTES) {
                 number[0] = ByteBuffer.wrap(value).getLong();
             }
             return true;
@@ -108,7 +108,7 @@ record RestoreSource(Path path, BoltFile database, List<EtcdLogEntry> unappliedE
         return number[0];
     }
 
-    static boolean isNamed(byte[] name, String expected) {
+    static boolean equalsUtf8(byte[] name, String expected) {
         return ByteString.copyFrom(name).equals(ByteString.copyFromUtf8(expected));
     }
 

@@ -65,9 +65,9 @@ class ApplyDeterminismTest {
         try (ObservedStore reference = new ObservedStore(directory)) {
             RandomCommands generator = new RandomCommands(Long.getLong("store.seed", 1), reference.store);
             for (int i = 0; i < SEGMENTS; i++) {
-                generator.changeMix();
+                generator.chooseNewCommandMix();
                 List<Command> commands = new ArrayList<>();
-                Output output = reference.observe(() -> {
+                Output output = reference.recordOutputOf(() -> {
                     while (commands.size() < COMMANDS_PER_SEGMENT) {
                         Command command = generator.next();
                         commands.add(command);
@@ -173,7 +173,7 @@ class ApplyDeterminismTest {
         }
         List<Long> revisions = LongStream.rangeClosed(2, 21).boxed().toList();
         try (ObservedStore member = new ObservedStore(directory)) {
-            Output output = member.observe(() -> assertThat(member.applyBatch(commands))
+            Output output = member.recordOutputOf(() -> assertThat(member.applyBatch(commands))
                     .extracting(KvResult::revision)
                     .isEqualTo(revisions));
             assertThat(output.events)
@@ -187,7 +187,7 @@ class ApplyDeterminismTest {
             for (Segment segment : LOG) {
                 List<Command> commands =
                         segment.commands.stream().map(transform).toList();
-                Output output = member.observe(() -> {
+                Output output = member.recordOutputOf(() -> {
                     int from = 0;
                     while (from < commands.size()) {
                         int to = Math.min(commands.size(), from + 1 + random.nextInt(maxBatchSize));
@@ -255,7 +255,7 @@ class ApplyDeterminismTest {
             store.onComparison(this);
         }
 
-        Output observe(Runnable action) {
+        Output recordOutputOf(Runnable action) {
             output = new Output();
             long restoredRevision = store.restoredRevision();
             try (WatchStream stream = machine.watches().open(this)) {

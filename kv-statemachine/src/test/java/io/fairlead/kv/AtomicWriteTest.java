@@ -34,7 +34,7 @@ class AtomicWriteTest {
         store.close();
     }
 
-    private static AtomicWriteRequest.Builder writeIfUnchanged(String key, long revision) {
+    private static AtomicWriteRequest.Builder conditionalWriteRequest(String key, long revision) {
         AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder();
         write.getTxnBuilder()
                 .addCompareBuilder()
@@ -44,8 +44,8 @@ class AtomicWriteTest {
         return write;
     }
 
-    private static AtomicWriteRequest.Builder putWithNewLease(String key, long revision, long lease) {
-        AtomicWriteRequest.Builder write = writeIfUnchanged(key, revision);
+    private static AtomicWriteRequest.Builder putWithNewLeaseRequest(String key, long revision, long lease) {
+        AtomicWriteRequest.Builder write = conditionalWriteRequest(key, revision);
         write.addGrantsBuilder().setID(lease).setTTL(30);
         write.getTxnBuilder()
                 .addSuccessBuilder()
@@ -57,24 +57,27 @@ class AtomicWriteTest {
     }
 
     private static AtomicWriteRequest.Builder removalRequest(String key, long revision, long lease) {
-        AtomicWriteRequest.Builder write = writeIfUnchanged(key, revision).addRevokes(lease);
+        AtomicWriteRequest.Builder write =
+                conditionalWriteRequest(key, revision).addRevokes(lease);
         write.addRemovalsBuilder().setKey(bytes(key)).setLastValue(bytes("last"));
         return write;
     }
 
-    private KvResult apply(AtomicWriteRequest.Builder write) {
+    private KvResult applyAtomicWrite(AtomicWriteRequest.Builder write) {
         return store.apply(Kind.ATOMIC_WRITE, write.build());
     }
 
     private boolean tryApply(AtomicWriteRequest.Builder write) {
-        return apply(write).toMessage(TestStore.HEADER, TxnResponse.parser()).getSucceeded();
+        return applyAtomicWrite(write)
+                .toMessage(TestStore.HEADER, TxnResponse.parser())
+                .getSucceeded();
     }
 
     @Test
     void failed_comparison_changes_no_keys_or_leases() {
-        assertThat(tryApply(putWithNewLease("a", 0, 1))).isTrue();
+        assertThat(tryApply(putWithNewLeaseRequest("a", 0, 1))).isTrue();
 
-        assertThat(tryApply(putWithNewLease("a", 0, 2))).isFalse();
+        assertThat(tryApply(putWithNewLeaseRequest("a", 0, 2))).isFalse();
         assertThat(tryApply(removalRequest("a", 99, 1))).isFalse();
 
         assertThat(store.get("a").getKvs(0).getLease()).isEqualTo(1);
@@ -84,22 +87,24 @@ class AtomicWriteTest {
 
     @Test
     void rejected_transaction_leaves_no_lease() {
-        AtomicWriteRequest.Builder write = putWithNewLease("a", 0, 1);
+        AtomicWriteRequest.Builder write = putWithNewLeaseRequest("a", 0, 1);
         write.getTxnBuilder()
                 .addSuccessBuilder()
                 .getRequestPutBuilder()
                 .setKey(bytes("b"))
                 .setLease(7);
 
-        assertThat(apply(write).error()).isEqualTo(KvError.LEASE_NOT_FOUND);
+        assertThat(applyAtomicWrite(write).error()).isEqualTo(KvError.LEASE_NOT_FOUND);
         assertThat(store.store().lease(1)).isEmpty();
         assertThat(store.get("a").getCount()).isZero();
     }
 
     @Test
     void write_decided_in_another_term_is_rejected() {
-        assertThat(apply(putWithNewLease("a", 0, 1).setTerm(2)).error()).isEqualTo(KvError.LEADER_CHANGED);
-        assertThat(tryApply(putWithNewLease("a", 0, 1).setTerm(1))).isTrue();
+        assertThat(applyAtomicWrite(putWithNewLeaseRequest("a", 0, 1).setTerm(2))
+                        .error())
+                .isEqualTo(KvError.LEADER_CHANGED);
+        assertThat(tryApply(putWithNewLeaseRequest("a", 0, 1).setTerm(1))).isTrue();
     }
 
     @Test
@@ -115,16 +120,17 @@ class AtomicWriteTest {
     @Test
     void key_that_moves_to_a_new_lease_survives_the_revocation_of_the_old_one() {
         store.applyAll(List.of(
-                store.command(Kind.ATOMIC_WRITE, putWithNewLease("a", 0, 1).build()),
-                store.command(
+                store.nextCommand(
+                        Kind.ATOMIC_WRITE, putWithNewLeaseRequest("a", 0, 1).build()),
+                store.nextCommand(
                         Kind.PUT,
                         PutRequest.newBuilder()
                                 .setKey(bytes("other"))
                                 .setLease(1)
                                 .build()),
-                store.command(
+                store.nextCommand(
                         Kind.ATOMIC_WRITE,
-                        putWithNewLease("a", 2, 2).addRevokes(1).build())));
+                        putWithNewLeaseRequest("a", 2, 2).addRevokes(1).build())));
 
         assertThat(store.get("a").getKvs(0).getLease()).isEqualTo(2);
         assertThat(store.get("other").getCount()).isZero();
@@ -133,12 +139,14 @@ class AtomicWriteTest {
 
     @Test
     void key_cannot_be_attached_to_a_lease_that_the_write_revokes() {
-        assertThat(apply(putWithNewLease("a", 0, 1).addRevokes(1)).error()).isEqualTo(KvError.MALFORMED_COMMAND);
+        assertThat(applyAtomicWrite(putWithNewLeaseRequest("a", 0, 1).addRevokes(1))
+                        .error())
+                .isEqualTo(KvError.MALFORMED_COMMAND);
     }
 
     @Test
     void full_store_accepts_removals_and_writes_that_ignore_the_quota() {
-        long revision = apply(putWithNewLease("a", 0, 1)).revision();
+        long revision = applyAtomicWrite(putWithNewLeaseRequest("a", 0, 1)).revision();
         store.apply(
                 Kind.ALARM,
                 AlarmRequest.newBuilder()
@@ -146,8 +154,8 @@ class AtomicWriteTest {
                         .setAlarm(AlarmType.NOSPACE)
                         .build());
 
-        assertThat(apply(putWithNewLease("b", 0, 2)).error()).isEqualTo(KvError.NO_SPACE);
-        long removed = apply(removalRequest("a", revision, 1)).revision();
+        assertThat(applyAtomicWrite(putWithNewLeaseRequest("b", 0, 2)).error()).isEqualTo(KvError.NO_SPACE);
+        long removed = applyAtomicWrite(removalRequest("a", revision, 1)).revision();
 
         assertThat(store.get("a").getCount()).isZero();
         assertThat(store.store().lease(1)).isEmpty();
@@ -155,6 +163,7 @@ class AtomicWriteTest {
                         .getKvs(0)
                         .getValue())
                 .isEqualTo(bytes("last"));
-        assertThat(tryApply(putWithNewLease("b", 0, 2).setIgnoresQuota(true))).isTrue();
+        assertThat(tryApply(putWithNewLeaseRequest("b", 0, 2).setIgnoresQuota(true)))
+                .isTrue();
     }
 }

@@ -140,30 +140,30 @@ class AuthTest {
 
     /** Applies a command as the given user, with the current auth revision. Returns the error, or null on success. */
     private @Nullable KvError applyAsUser(String user, KvCommand.Kind kind, MessageLite request) {
-        Command command = store.command(kind, request);
+        Command command = store.nextCommand(kind, request);
         long revision = store.store().accounts().state().getRevision();
         KvCommand.Origin origin = new KvCommand.Origin(0, 0, user, revision);
-        return errorOf(store.machine()
+        return errorOf(store.stateMachine()
                 .apply(new Command(command.index(), command.term(), KvCommand.encode(kind, origin, request), true)));
     }
 
     private @Nullable KvError putAsUser(String user, String key) {
-        return applyAsUser(user, KvCommand.Kind.PUT, put(key).build());
+        return applyAsUser(user, KvCommand.Kind.PUT, putRequest(key).build());
     }
 
-    private static PutRequest.Builder put(String key) {
+    private static PutRequest.Builder putRequest(String key) {
         return PutRequest.newBuilder().setKey(bytes(key));
     }
 
-    private static RangeRequest range(String key, String end) {
+    private static RangeRequest rangeRequest(String key, String end) {
         return RangeRequest.newBuilder()
                 .setKey(bytes(key))
                 .setRangeEnd(bytes(end))
                 .build();
     }
 
-    private Optional<KvError> checkReadPermission(String user, String key, String end) {
-        return store.store().refusal(user, Need.of(range(key, end)));
+    private Optional<KvError> readPermissionError(String user, String key, String end) {
+        return store.store().refusal(user, Need.of(rangeRequest(key, end)));
     }
 
     @Nested
@@ -306,7 +306,9 @@ class AuthTest {
         void returning_the_previous_value_requires_read_permission() {
             assertThat(putAsUser("ann", "x")).isNull();
             assertThat(applyAsUser(
-                            "ann", KvCommand.Kind.PUT, put("x").setPrevKv(true).build()))
+                            "ann",
+                            KvCommand.Kind.PUT,
+                            putRequest("x").setPrevKv(true).build()))
                     .isEqualTo(KvError.PERMISSION_DENIED);
             assertThat(applyAsUser(
                             "ann",
@@ -322,12 +324,12 @@ class AuthTest {
         void transaction_requires_permissions_for_its_comparisons_and_both_branches() {
             TxnRequest allowed = TxnRequest.newBuilder()
                     .addCompare(Compare.newBuilder().setKey(bytes("a")))
-                    .addSuccess(RequestOp.newBuilder().setRequestPut(put("b")))
+                    .addSuccess(RequestOp.newBuilder().setRequestPut(putRequest("b")))
                     .build();
             TxnRequest nested = TxnRequest.newBuilder()
                     .addSuccess(RequestOp.newBuilder()
                             .setRequestTxn(TxnRequest.newBuilder()
-                                    .addFailure(RequestOp.newBuilder().setRequestRange(range("n", "")))))
+                                    .addFailure(RequestOp.newBuilder().setRequestRange(rangeRequest("n", "")))))
                     .build();
 
             assertThat(applyAsUser("ann", KvCommand.Kind.TXN, allowed)).isNull();
@@ -348,15 +350,21 @@ class AuthTest {
             LeaseRevokeRequest end = LeaseRevokeRequest.newBuilder().setID(7).build();
             assertThat(applyAsUser("bob", KvCommand.Kind.LEASE_GRANT, lease)).isNull();
             assertThat(applyAsUser(
-                            "ann", KvCommand.Kind.PUT, put("b").setLease(7).build()))
+                            "ann",
+                            KvCommand.Kind.PUT,
+                            putRequest("b").setLease(7).build()))
                     .isNull();
             assertThat(applyAsUser("bob", KvCommand.Kind.LEASE_REVOKE, end)).isEqualTo(KvError.PERMISSION_DENIED);
 
             assertThat(applyAsUser(
-                            "root", KvCommand.Kind.PUT, put("n").setLease(7).build()))
+                            "root",
+                            KvCommand.Kind.PUT,
+                            putRequest("n").setLease(7).build()))
                     .isNull();
             assertThat(applyAsUser(
-                            "ann", KvCommand.Kind.PUT, put("c").setLease(7).build()))
+                            "ann",
+                            KvCommand.Kind.PUT,
+                            putRequest("c").setLease(7).build()))
                     .as("attaching a key requires write permission on the other keys of the lease")
                     .isEqualTo(KvError.PERMISSION_DENIED);
             assertThat(applyAsUser("ann", KvCommand.Kind.LEASE_REVOKE, end)).isEqualTo(KvError.PERMISSION_DENIED);
@@ -382,11 +390,11 @@ class AuthTest {
 
         @Test
         void read_requires_read_permission_on_the_whole_range() {
-            assertThat(checkReadPermission("ann", "a", "m")).isEmpty();
-            assertThat(checkReadPermission("ann", "a", "n")).contains(KvError.PERMISSION_DENIED);
-            assertThat(checkReadPermission("ann", "x", "")).contains(KvError.PERMISSION_DENIED);
-            assertThat(checkReadPermission("", "a", "")).contains(KvError.USER_EMPTY);
-            assertThat(checkReadPermission("root", "\0", "\0")).isEmpty();
+            assertThat(readPermissionError("ann", "a", "m")).isEmpty();
+            assertThat(readPermissionError("ann", "a", "n")).contains(KvError.PERMISSION_DENIED);
+            assertThat(readPermissionError("ann", "x", "")).contains(KvError.PERMISSION_DENIED);
+            assertThat(readPermissionError("", "a", "")).contains(KvError.USER_EMPTY);
+            assertThat(readPermissionError("root", "\0", "\0")).isEmpty();
         }
 
         @Test
@@ -394,7 +402,7 @@ class AuthTest {
             assertThat(putAsUser("ann", "b")).isNull();
             revokeRole("ann", "a-to-m");
             assertThat(putAsUser("ann", "b")).isEqualTo(KvError.PERMISSION_DENIED);
-            assertThat(checkReadPermission("ann", "a", "")).contains(KvError.PERMISSION_DENIED);
+            assertThat(readPermissionError("ann", "a", "")).contains(KvError.PERMISSION_DENIED);
         }
 
         @Test
@@ -402,13 +410,13 @@ class AuthTest {
             disableAuth();
 
             assertThat(putAsUser("", "b")).isNull();
-            assertThat(checkReadPermission("", "a", "\0")).isEmpty();
+            assertThat(readPermissionError("", "a", "\0")).isEmpty();
         }
 
         /** Members propose commands for sessions, lease expiry and consistency checks without a user. */
         @Test
         void internal_commands_bypass_permission_checks() {
-            assertThat(errorOf(store.apply(KvCommand.Kind.PUT, put("n").build())))
+            assertThat(errorOf(store.apply(KvCommand.Kind.PUT, putRequest("n").build())))
                     .isNull();
         }
     }
@@ -432,20 +440,21 @@ class AuthTest {
             grantRole("ann", "reader");
             enableAuthWithRootUser();
             store.reopen();
-            assertThat(checkReadPermission("ann", "a", "b")).isEmpty();
+            assertThat(readPermissionError("ann", "a", "b")).isEmpty();
             assertThat(putAsUser("ann", "a")).isEqualTo(KvError.PERMISSION_DENIED);
 
             byte[] snapshot = store.snapshot();
             try (TestStore other = new TestStore(directory.resolve("other"))) {
-                other.restore(snapshot, store.index());
+                other.restore(snapshot, store.lastLogIndex());
                 Accounts accounts = other.store().accounts();
 
                 assertThat(accounts.isEnabled()).isTrue();
                 assertThat(accounts.users())
                         .containsExactlyElementsOf(store.store().accounts().users());
-                assertThat(other.store().refusal("ann", Need.of(range("a", "b"))))
+                assertThat(other.store().refusal("ann", Need.of(rangeRequest("a", "b"))))
                         .isEmpty();
-                assertThat(other.store().refusal("", Need.of(range("a", "b")))).contains(KvError.USER_EMPTY);
+                assertThat(other.store().refusal("", Need.of(rangeRequest("a", "b"))))
+                        .contains(KvError.USER_EMPTY);
             }
         }
     }

@@ -48,7 +48,7 @@ class BufferOffsetTest {
             ByteBuffer payload = layout.copyOf(encoded);
             KvCommand decoded = KvCommand.decode(payload);
             assertThat(decoded.origin()).isEqualTo(origin);
-            assertThat(decoded.request()).isEqualTo(PUT);
+            assertThat(decoded.parseRequest()).isEqualTo(PUT);
             assertThat(payload).isEqualTo(encoded);
         }
     }
@@ -70,9 +70,9 @@ class BufferOffsetTest {
         ProtoReader reader = new ProtoReader();
         reader.reset(array, OFFSET, PUT.getSerializedSize());
         ProtoWriter writer = new ProtoWriter(0);
-        while (reader.next()) {
-            writer.writeBytes(reader.field(), array, reader.offset(), reader.length());
-            writer.writeInt64(reader.field(), reader.int64());
+        while (reader.nextField()) {
+            writer.writeBytes(reader.fieldNumber(), array, reader.valueOffset(), reader.valueLength());
+            writer.writeInt64(reader.fieldNumber(), reader.int64Value());
         }
         assertThat(writer.finish()).isEqualTo(PUT.toByteArray());
         assertThat(ZeroCopyParser.parse(
@@ -87,7 +87,7 @@ class BufferOffsetTest {
                 PutRequest.newBuilder().setLease(-3).build())) {
             ProtoReader reader = new ProtoReader();
             reader.reset(withPadding(put.toByteArray()), OFFSET, put.getSerializedSize() - 1);
-            assertThatThrownBy(reader::next).isInstanceOf(MalformedMessageException.class);
+            assertThatThrownBy(reader::nextField).isInstanceOf(MalformedMessageException.class);
         }
     }
 
@@ -118,7 +118,7 @@ class BufferOffsetTest {
                     return super.read(buffer, offset, Math.min(length, 7));
                 }
             };
-            target.machine().restore(stream, source.index());
+            target.stateMachine().restore(stream, source.lastLogIndex());
             assertThat(target.get("key")).isEqualTo(source.get("key"));
         }
     }

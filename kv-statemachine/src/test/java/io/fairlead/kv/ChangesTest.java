@@ -55,7 +55,7 @@ class ChangesTest {
     @Test
     void changes_are_ordered_by_revision_and_position_in_the_transaction() {
         store.put("b", "1");
-        store.txn(TxnRequest.newBuilder().addSuccess(put("z", "2")).addSuccess(put("a", "3")));
+        store.txn(TxnRequest.newBuilder().addSuccess(putOp("z", "2")).addSuccess(putOp("a", "3")));
         store.delete(DeleteRangeRequest.newBuilder().setKey(bytes("a")).setRangeEnd(bytes("c")));
 
         assertThat(readChanges(KeyRange.all(), 2))
@@ -104,7 +104,7 @@ class ChangesTest {
         assertThat(readChanges(KeyRange.all(), 3)).containsExactly("3 DELETE a=", "at 3");
     }
 
-    private static RequestOp put(String key, String value) {
+    private static RequestOp putOp(String key, String value) {
         return RequestOp.newBuilder()
                 .setRequestPut(PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)))
                 .build();

@@ -54,10 +54,11 @@ class CommandPairBatchTest {
                     List.of(new Request(
                             Kind.RAISE_FEATURE_LEVEL,
                             RaiseFeatureLevelRequest.newBuilder().setLevel(FeatureLevel.SUPPORTED))));
-            applySetup(members, createUser("root", "any"));
+            applySetup(members, createUserRequests("root", "any"));
             applySetup(
                     members,
-                    List.of(authChange(change -> change.getEnableBuilder().setTokenKey(bytes("key")))));
+                    List.of(authChangeRequest(
+                            change -> change.getEnableBuilder().setTokenKey(bytes("key")))));
             int count = new Fixture(0).candidateRequests(0).size();
             for (int pair = 0; pair < count * count; pair++) {
                 Fixture fixture = new Fixture(pair);
@@ -68,7 +69,7 @@ class CommandPairBatchTest {
                 List<Command> commands = toCommands(requests);
 
                 List<KvResult> expected =
-                        commands.stream().map(separate.machine()::apply).toList();
+                        commands.stream().map(separate.stateMachine()::apply).toList();
                 List<KvResult> actual = batched.applyAll(commands);
 
                 assertThat(fixture.readOutcome(batched, actual))
@@ -99,14 +100,14 @@ class CommandPairBatchTest {
         }
 
         List<Request> setupRequests() {
-            List<Request> requests = new ArrayList<>(createUser(user.user(), prefix + "a"));
+            List<Request> requests = new ArrayList<>(createUserRequests(user.user(), prefix + "a"));
             requests.addAll(List.of(
-                    grantLease(firstLease),
-                    grantLease(secondLease),
-                    putKey("a", firstLease),
-                    putKey("b", secondLease),
-                    putLimit("user/" + user.user(), "leases=2"),
-                    putLimit("prefix/" + prefix, "keys=2")));
+                    leaseGrantRequest(firstLease),
+                    leaseGrantRequest(secondLease),
+                    putKeyRequest("a", firstLease),
+                    putKeyRequest("b", secondLease),
+                    putLimitRequest("user/" + user.user(), "leases=2"),
+                    putLimitRequest("prefix/" + prefix, "keys=2")));
             return requests;
         }
 
@@ -123,14 +124,14 @@ class CommandPairBatchTest {
             Compare alwaysFalse =
                     Compare.newBuilder().setKey(bytes("missing")).setVersion(1).build();
             return List.of(
-                    putKey("a", 0),
-                    putKey("b", 0),
-                    putKey("a", secondLease),
-                    putKey("b", firstLease),
-                    putKey("c", firstLease),
-                    putLimit("prefix/" + prefix, "keys=3"),
-                    grantLease(firstLease),
-                    grantLease(unusedLease),
+                    putKeyRequest("a", 0),
+                    putKeyRequest("b", 0),
+                    putKeyRequest("a", secondLease),
+                    putKeyRequest("b", firstLease),
+                    putKeyRequest("c", firstLease),
+                    putLimitRequest("prefix/" + prefix, "keys=3"),
+                    leaseGrantRequest(firstLease),
+                    leaseGrantRequest(unusedLease),
                     new Request(
                             Kind.DELETE_RANGE,
                             DeleteRangeRequest.newBuilder()
@@ -180,7 +181,7 @@ class CommandPairBatchTest {
             return outcome;
         }
 
-        private Request putKey(String name, long lease) {
+        private Request putKeyRequest(String name, long lease) {
             return new Request(
                     Kind.PUT,
                     PutRequest.newBuilder()
@@ -189,32 +190,33 @@ class CommandPairBatchTest {
                             .setPrevKv(true));
         }
 
-        private Request grantLease(long id) {
+        private Request leaseGrantRequest(long id) {
             return new Request(
                     Kind.LEASE_GRANT, LeaseGrantRequest.newBuilder().setID(id).setTTL(60), user);
         }
     }
 
-    private static Request putLimit(String scope, String limit) {
+    private static Request putLimitRequest(String scope, String limit) {
         return new Request(
                 Kind.PUT,
                 PutRequest.newBuilder().setKey(bytes("@sys/limits/" + scope)).setValue(bytes(limit)));
     }
 
-    private static List<Request> createUser(String name, String writableKey) {
+    private static List<Request> createUserRequests(String name, String writableKey) {
         Permission permission = Permission.newBuilder()
                 .setKey(bytes(writableKey))
                 .setPermType(Permission.Type.WRITE)
                 .build();
         return List.of(
-                authChange(change -> change.getAddUserBuilder().setName(name)),
-                authChange(change -> change.getAddRoleBuilder().setName(name)),
-                authChange(change -> change.getGrantRoleBuilder().setUser(name).setRole(name)),
-                authChange(change ->
+                authChangeRequest(change -> change.getAddUserBuilder().setName(name)),
+                authChangeRequest(change -> change.getAddRoleBuilder().setName(name)),
+                authChangeRequest(
+                        change -> change.getGrantRoleBuilder().setUser(name).setRole(name)),
+                authChangeRequest(change ->
                         change.getGrantPermissionBuilder().setName(name).setPerm(permission)));
     }
 
-    private static Request authChange(Consumer<ChangeAuthRequest.Builder> configure) {
+    private static Request authChangeRequest(Consumer<ChangeAuthRequest.Builder> configure) {
         ChangeAuthRequest.Builder change = ChangeAuthRequest.newBuilder();
         configure.accept(change);
         return new Request(Kind.AUTH, change);

@@ -46,16 +46,16 @@ class CompactedRecordsTest {
         store.put("a", "8");
     }
 
-    private static void compact(TestStore store, long revision) {
+    private static void compactAndAwaitDeletion(TestStore store, long revision) {
         assertThat(store.compact(revision).isError()).isFalse();
         assertThat(store.store().compacted(revision)).succeedsWithin(TIMEOUT);
     }
 
-    private List<byte[]> recordKeys(Family family) {
+    private List<byte[]> readRocksDbKeys(Family family) {
         List<byte[]> keys = new ArrayList<>();
-        KvDatabase db = KvDatabase.open(Directories.open(directory).current(), KvOptions.defaults());
+        KvDatabase db = KvDatabase.open(Directories.open(directory).currentDatabasePath(), KvOptions.defaults());
         try (RocksIterator records = db.iterator(family, null)) {
-            for (records.seekToFirst(); db.isValid(records); records.next()) {
+            for (records.seekToFirst(); db.isIteratorValid(records); records.next()) {
                 keys.add(records.key());
             }
         } finally {
@@ -65,12 +65,12 @@ class CompactedRecordsTest {
     }
 
     private List<Long> storedRevisions() {
-        return recordKeys(Family.REV).stream()
+        return readRocksDbKeys(Family.REV).stream()
                 .map(key -> ByteBuffer.wrap(key).getLong())
                 .toList();
     }
 
-    private static long lastChange(TestStore store, String key) {
+    private static long lastChangeRevision(TestStore store, String key) {
         return store.store().lastChange(List.of(KeyRange.of(bytes(key).toByteArray())));
     }
 
@@ -80,7 +80,7 @@ class CompactedRecordsTest {
         KvOptions options = KvOptions.defaults().withCompaction(batch, Duration.ZERO);
         try (TestStore store = new TestStore(directory, options)) {
             writeHistory(store);
-            compact(store, 7);
+            compactAndAwaitDeletion(store, 7);
         }
         assertThat(storedRevisions()).containsExactly(3L, 7L, 8L);
 
@@ -88,12 +88,12 @@ class CompactedRecordsTest {
             assertThat(store.store().compacted(7))
                     .as("finished before the restart")
                     .isCompleted();
-            compact(store, 8);
-            assertThat(lastChange(store, "b")).isEqualTo(5);
-            assertThat(lastChange(store, "c")).isEqualTo(7);
+            compactAndAwaitDeletion(store, 8);
+            assertThat(lastChangeRevision(store, "b")).isEqualTo(5);
+            assertThat(lastChangeRevision(store, "c")).isEqualTo(7);
         }
         assertThat(storedRevisions()).containsExactly(8L);
-        assertThat(recordKeys(Family.HISTORY)).isEmpty();
+        assertThat(readRocksDbKeys(Family.HISTORY)).isEmpty();
     }
 
     /** The long keys make the deletions of this revision larger than a write batch of 1 MiB. */
@@ -106,11 +106,11 @@ class CompactedRecordsTest {
             store.delete(DeleteRangeRequest.newBuilder().setKey(bytes("\0")).setRangeEnd(bytes("\0")));
             store.put("a", "27");
 
-            compact(store, 27);
+            compactAndAwaitDeletion(store, 27);
         }
 
         assertThat(storedRevisions()).containsExactly(27L);
-        assertThat(recordKeys(Family.HISTORY)).isEmpty();
+        assertThat(readRocksDbKeys(Family.HISTORY)).isEmpty();
     }
 
     @Test
@@ -118,9 +118,9 @@ class CompactedRecordsTest {
         try (TestStore store = new TestStore(directory)) {
             writeHistory(store);
             assertThat(store.store().reclaimSpace()).succeedsWithin(TIMEOUT);
-            assertThat(store.store().flushedIndex()).isEqualTo(store.index());
+            assertThat(store.store().flushedIndex()).isEqualTo(store.lastLogIndex());
 
-            compact(store, 7);
+            compactAndAwaitDeletion(store, 7);
             store.put("d", "9"); // The newest view keeps the deleted versions until another entry is applied.
             assertThat(store.store().reclaimSpace()).succeedsWithin(TIMEOUT);
 

@@ -193,7 +193,7 @@ class ComparisonTest {
         assertThat(put("c", "1").error()).isEqualTo(KvError.CORRUPT);
     }
 
-    private void propose(KvCommand.Kind kind, MessageLite request) {
+    private void proposeAndAssertSuccess(KvCommand.Kind kind, MessageLite request) {
         assertThat(cluster.awaitResult(
                                 cluster.member(2).propose(KvCommand.encode(kind, KvCommand.Origin.NONE, request)))
                         .isError())
@@ -208,22 +208,23 @@ class ComparisonTest {
 
     /** Enables authentication with a separate token key for each member, as a restore at feature level 2 does. */
     private void enableAuthentication(String... tokenKeys) {
-        propose(KvCommand.Kind.RAISE_FEATURE_LEVEL, FeatureLevelTest.raiseLevelRequest(2));
+        proposeAndAssertSuccess(KvCommand.Kind.RAISE_FEATURE_LEVEL, FeatureLevelTest.raiseLevelRequest(2));
         ChangeAuthRequest.Builder change = ChangeAuthRequest.newBuilder();
         change.getAddUserBuilder().setName("root");
-        propose(KvCommand.Kind.AUTH, change.build());
+        proposeAndAssertSuccess(KvCommand.Kind.AUTH, change.build());
         change.getGrantRoleBuilder().setUser("root").setRole("root");
-        propose(KvCommand.Kind.AUTH, change.build());
+        proposeAndAssertSuccess(KvCommand.Kind.AUTH, change.build());
         for (int member = 2; member <= 3; member++) {
             var command = KvCommand.encode(
                     KvCommand.Kind.AUTH, KvCommand.Origin.NONE, enableAuthRequest(tokenKeys[member - 1]));
             cluster.member(member).machine.apply(new Command(cluster.log.size() + 1, 1, command, false));
         }
-        propose(KvCommand.Kind.AUTH, enableAuthRequest(tokenKeys[0]));
+        proposeAndAssertSuccess(KvCommand.Kind.AUTH, enableAuthRequest(tokenKeys[0]));
     }
 
-    private List<String> tokenKeysAfterUpgrade() {
-        propose(KvCommand.Kind.RAISE_FEATURE_LEVEL, FeatureLevelTest.raiseLevelRequest(FeatureLevel.SUPPORTED));
+    private List<String> upgradeAndReadTokenKeys() {
+        proposeAndAssertSuccess(
+                KvCommand.Kind.RAISE_FEATURE_LEVEL, FeatureLevelTest.raiseLevelRequest(FeatureLevel.SUPPORTED));
         cluster.advanceTime(Duration.ofSeconds(5));
         return cluster.members.stream()
                 .map(member ->
@@ -237,7 +238,7 @@ class ComparisonTest {
         cluster.advanceTime(Duration.ofMinutes(61));
         assertThat(put("c", "1").error()).isEqualTo(KvError.CORRUPT);
 
-        assertThat(tokenKeysAfterUpgrade()).containsOnly("first");
+        assertThat(upgradeAndReadTokenKeys()).containsOnly("first");
 
         assertThat(put("c", "1").isError()).isFalse();
         cluster.advanceTime(Duration.ofMinutes(61));
@@ -253,7 +254,7 @@ class ComparisonTest {
         put("b", "right");
         cluster.advanceTime(Duration.ofMinutes(61));
 
-        assertThat(tokenKeysAfterUpgrade()).containsOnly("same");
+        assertThat(upgradeAndReadTokenKeys()).containsOnly("same");
 
         assertThat(put("c", "1").error()).isEqualTo(KvError.CORRUPT);
         assertThat(cluster.member(1).machine.store().awaitsAlarmRecheck()).isFalse();
@@ -281,7 +282,7 @@ class ComparisonTest {
     void snapshot_from_an_earlier_release_triggers_an_immediate_consistency_check(boolean lacksWrite)
             throws IOException {
         byte[] snapshot = SnapshotIndexTest.packAsEarlierRelease(
-                SnapshotIndexTest.unpack(cluster.member(1).machine.snapshot(), directory));
+                SnapshotIndexTest.unpackSnapshotFiles(cluster.member(1).machine.snapshot(), directory));
         if (lacksWrite) {
             put("b", "1");
         } else {

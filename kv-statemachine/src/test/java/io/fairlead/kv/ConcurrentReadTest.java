@@ -61,12 +61,12 @@ class ConcurrentReadTest {
                                     .setKey(bytes("k%02d".formatted(key)))
                                     .setValue(bytes(Integer.toString(round * 5 + i + 1)))));
                 }
-                batch.add(store.command(KvCommand.Kind.TXN, txn.build()));
+                batch.add(store.nextCommand(KvCommand.Kind.TXN, txn.build()));
             }
             store.applyAll(batch);
             if (round % 50 == 49) {
                 store.compact(store.store().currentRevision() - 3);
-                store.restore(store.snapshot(), store.index());
+                store.restore(store.snapshot(), store.lastLogIndex());
             }
         }
     }
@@ -78,11 +78,11 @@ class ConcurrentReadTest {
         while (!isLastRound) {
             // Every reader runs at least once, even if its thread starts after the last write.
             isLastRound = done.get();
-            RangeResponse now = range(store, all.setRevision(0).setLimit(0));
+            RangeResponse now = readRange(store, all.setRevision(0).setLimit(0));
             long revision = now.getHeader().getRevision();
             assertThat(revision).isGreaterThanOrEqualTo(previous);
             assertCountersMatchRevision(now, revision);
-            RangeResponse limited = range(store, all.setLimit(3));
+            RangeResponse limited = readRange(store, all.setLimit(3));
             long count = limited.getHeader().getRevision() == 1 ? 0 : PAIRS;
             assertThat(limited.getCount()).isEqualTo(count);
             KvResult past = store.range(
@@ -96,7 +96,7 @@ class ConcurrentReadTest {
         return previous;
     }
 
-    private static RangeResponse range(KvStore store, RangeRequest.Builder range) {
+    private static RangeResponse readRange(KvStore store, RangeRequest.Builder range) {
         return store.range(range.build()).toMessage(TestStore.HEADER, RangeResponse.parser());
     }
 

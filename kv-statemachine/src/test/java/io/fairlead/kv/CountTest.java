@@ -39,7 +39,7 @@ class CountTest {
                 for (int i = 0; i < 20; i++) {
                     String from = key(random);
                     String to = random.nextInt(5) == 0 ? "\0" : key(random);
-                    assertThat(count(store, from, to, 0)).isEqualTo(expectedCount(expected, from, to));
+                    assertThat(countKeysInRange(store, from, to, 0)).isEqualTo(expectedCount(expected, from, to));
                 }
                 if (round % 20 == 19) {
                     store.reopen();
@@ -70,7 +70,7 @@ class CountTest {
                 }
             }
             for (int revision = 1; revision < past.size(); revision++) {
-                assertThat(count(store, "k1", "k4", revision))
+                assertThat(countKeysInRange(store, "k1", "k4", revision))
                         .as("revision %s", revision)
                         .isEqualTo(expectedCount(past.get(revision), "k1", "k4"));
             }
@@ -82,7 +82,7 @@ class CountTest {
         try (TestStore store = new TestStore(directory)) {
             List<Command> batch = new ArrayList<>();
             for (int i = 0; i < 5000; i++) {
-                batch.add(put(store, "key%05d".formatted(i)));
+                batch.add(putCommand(store, "key%05d".formatted(i)));
             }
             store.applyAll(batch);
 
@@ -107,7 +107,7 @@ class CountTest {
                     .setKey(bytes(from))
                     .setRangeEnd(bytes(to))
                     .build();
-            batch.add(store.command(KvCommand.Kind.DELETE_RANGE, delete));
+            batch.add(store.nextCommand(KvCommand.Kind.DELETE_RANGE, delete));
             if (from.compareTo(to) < 0) {
                 expected.subSet(from, to).clear();
             }
@@ -118,23 +118,23 @@ class CountTest {
             if (random.nextInt(4) == 0) {
                 DeleteRangeRequest delete =
                         DeleteRangeRequest.newBuilder().setKey(bytes(key)).build();
-                batch.add(store.command(KvCommand.Kind.DELETE_RANGE, delete));
+                batch.add(store.nextCommand(KvCommand.Kind.DELETE_RANGE, delete));
                 expected.remove(key);
             } else {
-                batch.add(put(store, key));
+                batch.add(putCommand(store, key));
                 expected.add(key);
             }
         }
         store.applyAll(batch);
     }
 
-    private static Command put(TestStore store, String key) {
-        return store.command(
+    private static Command putCommand(TestStore store, String key) {
+        return store.nextCommand(
                 KvCommand.Kind.PUT,
                 PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes("v")).build());
     }
 
-    private static long count(TestStore store, String from, String to, long revision) {
+    private static long countKeysInRange(TestStore store, String from, String to, long revision) {
         return store.range(RangeRequest.newBuilder()
                         .setKey(bytes(from))
                         .setRangeEnd(bytes(to))

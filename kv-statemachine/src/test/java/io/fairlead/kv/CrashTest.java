@@ -34,9 +34,9 @@ class CrashTest {
         Random random = new Random(1);
         long before = 0;
         for (int i = 0; i < KILLS; i++) {
-            long reportedDurableIndex = runAndKill(2 + random.nextInt(6));
-            try (TestStore store = new TestStore(directory, options())) {
-                long applied = store.machine().durableIndex();
+            long reportedDurableIndex = runAndKillWriterProcess(2 + random.nextInt(6));
+            try (TestStore store = new TestStore(directory, smallStoreOptions())) {
+                long applied = store.stateMachine().durableIndex();
                 assertThat(applied).isGreaterThanOrEqualTo(Math.max(before, reportedDurableIndex));
                 assertThat(store.store().currentRevision()).isEqualTo(applied + 1);
                 assertStateAtIndex(store, applied);
@@ -60,7 +60,7 @@ class CrashTest {
             long number = Long.parseLong(kv.getKey().toStringUtf8().substring(1));
             long newest = applied - Math.floorMod(applied - 1 - number, (long) KEYS);
             assertThat(kv.getModRevision()).isEqualTo(newest + 1);
-            assertThat(kv.getValue()).isEqualTo(value(newest));
+            assertThat(kv.getValue()).isEqualTo(valueForIndex(newest));
             assertThat(kv.getVersion()).isEqualTo((newest - 1) / KEYS + 1);
         }
         if (applied > KEYS) {
@@ -70,7 +70,7 @@ class CrashTest {
         }
     }
 
-    private long runAndKill(int flushes) throws IOException, InterruptedException {
+    private long runAndKillWriterProcess(int flushes) throws IOException, InterruptedException {
         Process child = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx128m",
@@ -97,11 +97,11 @@ class CrashTest {
         return durable;
     }
 
-    private static KvOptions options() {
+    private static KvOptions smallStoreOptions() {
         return new KvOptions(8 << 20, 1 << 20, 1 << 20, 1000, 1);
     }
 
-    private static ByteString value(long index) {
+    private static ByteString valueForIndex(long index) {
         return bytes(index + " " + "x".repeat((int) (index % 1500)));
     }
 
@@ -110,26 +110,26 @@ class CrashTest {
         private Writer() {}
 
         public static void main(String[] arguments) {
-            TestStore store = new TestStore(Path.of(arguments[0]), options());
-            long durable = store.machine().durableIndex();
+            TestStore store = new TestStore(Path.of(arguments[0]), smallStoreOptions());
+            long durable = store.stateMachine().durableIndex();
             Random random = new Random(durable);
             while (true) {
                 List<Command> batch = new ArrayList<>();
                 for (int i = 1 + random.nextInt(50); i > 0; i--) {
-                    long index = store.index() + 1;
-                    batch.add(store.command(
+                    long index = store.lastLogIndex() + 1;
+                    batch.add(store.nextCommand(
                             KvCommand.Kind.PUT,
                             PutRequest.newBuilder()
                                     .setKey(bytes("k" + (index - 1) % KEYS))
-                                    .setValue(value(index))
+                                    .setValue(valueForIndex(index))
                                     .build()));
                 }
                 store.applyAll(batch);
                 if (random.nextInt(40) == 0) {
-                    store.machine().startFlush();
+                    store.stateMachine().startFlush();
                 }
-                if (store.machine().durableIndex() > durable) {
-                    durable = store.machine().durableIndex();
+                if (store.stateMachine().durableIndex() > durable) {
+                    durable = store.stateMachine().durableIndex();
                     System.out.println(durable);
                 }
             }

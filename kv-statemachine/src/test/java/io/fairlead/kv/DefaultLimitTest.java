@@ -72,7 +72,7 @@ class DefaultLimitTest {
                 .orElseGet(() -> result.isError() ? result.errorMessage() : OK);
     }
 
-    private String apply(Kind kind, MessageLite.Builder request) {
+    private String applyAndDescribe(Kind kind, MessageLite.Builder request) {
         return describeResult(store.apply(kind, request.build()));
     }
 
@@ -80,15 +80,16 @@ class DefaultLimitTest {
         return PutRequest.newBuilder().setKey(bytes(INSTANCE + id)).setValue(bytes("x".repeat(valueBytes)));
     }
 
-    private String put(String id, int valueBytes) {
-        return apply(Kind.PUT, instancePutRequest(id, valueBytes));
+    private String putInstance(String id, int valueBytes) {
+        return applyAndDescribe(Kind.PUT, instancePutRequest(id, valueBytes));
     }
 
-    private String set(String key, String text) {
-        return apply(Kind.PUT, PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(text)));
+    private String putKey(String key, String text) {
+        return applyAndDescribe(
+                Kind.PUT, PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(text)));
     }
 
-    private static TxnRequest.Builder txn(PutRequest.Builder... puts) {
+    private static TxnRequest.Builder txnRequest(PutRequest.Builder... puts) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         for (PutRequest.Builder put : puts) {
             txn.addSuccess(RequestOp.newBuilder().setRequestPut(put));
@@ -96,7 +97,7 @@ class DefaultLimitTest {
         return txn;
     }
 
-    private static LeaseGrantRequest.Builder lease(long id) {
+    private static LeaseGrantRequest.Builder leaseGrantRequest(long id) {
         return LeaseGrantRequest.newBuilder().setID(id).setTTL(60);
     }
 
@@ -111,57 +112,61 @@ class DefaultLimitTest {
                         + " (instances_item); to raise the limit, set 'item=NUMBER' in the key"
                         + " @sys/limits/prefix/@sys/registry/instances/");
 
-        set(DefaultLimit.INSTANCES.key(), "keys=2");
-        assertThat(put("a", 128 << 10)).isEqualTo("instances_item");
-        set(DefaultLimit.INSTANCES.key(), "keys=2 item=1MiB");
-        assertThat(put("a", 128 << 10)).isEqualTo(OK);
-        assertThat(apply(Kind.TXN, txn(instancePutRequest("b", 1), instancePutRequest("c", 1))))
+        putKey(DefaultLimit.INSTANCES.key(), "keys=2");
+        assertThat(putInstance("a", 128 << 10)).isEqualTo("instances_item");
+        putKey(DefaultLimit.INSTANCES.key(), "keys=2 item=1MiB");
+        assertThat(putInstance("a", 128 << 10)).isEqualTo(OK);
+        assertThat(applyAndDescribe(Kind.TXN, txnRequest(instancePutRequest("b", 1), instancePutRequest("c", 1))))
                 .isEqualTo("instances_keys");
         assertThat(store.get(INSTANCE + "b").getCount()).isZero();
 
         store.delete(DeleteRangeRequest.newBuilder().setKey(bytes(DefaultLimit.INSTANCES.key())));
-        assertThat(apply(Kind.TXN, txn(instancePutRequest("b", 1), instancePutRequest("c", 1))))
+        assertThat(applyAndDescribe(Kind.TXN, txnRequest(instancePutRequest("b", 1), instancePutRequest("c", 1))))
                 .isEqualTo(OK);
-        assertThat(put("d", 128 << 10)).isEqualTo("instances_item");
+        assertThat(putInstance("d", 128 << 10)).isEqualTo("instances_item");
     }
 
     @Test
     void oversized_data_from_feature_level_1_can_change_but_not_grow_after_the_upgrade() {
         assertThat(store.store()
-                        .checkProposal(txn(instancePutRequest("a", 300_000)).build())
+                        .checkProposal(
+                                txnRequest(instancePutRequest("a", 300_000)).build())
                         .map(DefaultLimitTest::describeResult))
                 .contains("instances_item");
-        assertThat(put("a", 300_000)).isEqualTo(OK);
+        assertThat(putInstance("a", 300_000)).isEqualTo(OK);
         assertThat(store.store().checkProposal(instancePutRequest("a", 300_100).build()))
                 .isEmpty();
-        assertThat(set(DefaultLimit.INSTANCES.key(), "item=1MiB")).contains("malformed limit");
-        assertThat(set(DefaultLimit.CLUSTER.key(), "leases=1")).contains("malformed limit");
+        assertThat(putKey(DefaultLimit.INSTANCES.key(), "item=1MiB")).contains("malformed limit");
+        assertThat(putKey(DefaultLimit.CLUSTER.key(), "leases=1")).contains("malformed limit");
 
         raiseFeatureLevel();
-        set(DefaultLimit.INSTANCES.key(), "keys=0 bytes=0");
-        assertThat(put("a", 300_001)).isEqualTo("instances_item");
-        assertThat(put("a", 300_000)).isEqualTo(OK);
-        assertThat(put("a", 10)).isEqualTo(OK);
-        assertThat(put("a", 11)).isEqualTo("instances_bytes");
+        putKey(DefaultLimit.INSTANCES.key(), "keys=0 bytes=0");
+        assertThat(putInstance("a", 300_001)).isEqualTo("instances_item");
+        assertThat(putInstance("a", 300_000)).isEqualTo(OK);
+        assertThat(putInstance("a", 10)).isEqualTo(OK);
+        assertThat(putInstance("a", 11)).isEqualTo("instances_bytes");
     }
 
     @Test
     void status_updates_and_removals_are_accepted_at_the_limit() {
         raiseFeatureLevel();
-        put("a", 100);
-        set(DefaultLimit.INSTANCES.key(), "item=1 keys=0 bytes=0");
-        set(DefaultLimit.CLUSTER.key(), "leases=0");
+        putInstance("a", 100);
+        putKey(DefaultLimit.INSTANCES.key(), "item=1 keys=0 bytes=0");
+        putKey(DefaultLimit.CLUSTER.key(), "leases=0");
 
-        AtomicWriteRequest.Builder status = AtomicWriteRequest.newBuilder().setTxn(txn(instancePutRequest("a", 5000)));
-        assertThat(apply(Kind.ATOMIC_WRITE, status)).isEqualTo("instances_item");
-        assertThat(apply(Kind.ATOMIC_WRITE, status.setIgnoresQuota(true).addGrants(lease(1))))
+        AtomicWriteRequest.Builder status =
+                AtomicWriteRequest.newBuilder().setTxn(txnRequest(instancePutRequest("a", 5000)));
+        assertThat(applyAndDescribe(Kind.ATOMIC_WRITE, status)).isEqualTo("instances_item");
+        assertThat(applyAndDescribe(
+                        Kind.ATOMIC_WRITE, status.setIgnoresQuota(true).addGrants(leaseGrantRequest(1))))
                 .isEqualTo(OK);
-        assertThat(apply(Kind.ATOMIC_WRITE, status.clearGrants().setTxn(txn(instancePutRequest("a", 100_000)))))
+        assertThat(applyAndDescribe(
+                        Kind.ATOMIC_WRITE, status.clearGrants().setTxn(txnRequest(instancePutRequest("a", 100_000)))))
                 .isEqualTo("instances_item");
 
         AtomicWriteRequest.Builder removal = AtomicWriteRequest.newBuilder().setIgnoresQuota(true);
         removal.addRemovalsBuilder().setKey(bytes(INSTANCE + "a")).setLastValue(bytes("x".repeat(6000)));
-        assertThat(apply(Kind.ATOMIC_WRITE, removal)).isEqualTo(OK);
+        assertThat(applyAndDescribe(Kind.ATOMIC_WRITE, removal)).isEqualTo(OK);
         assertThat(store.store().limits().usage(DefaultLimit.INSTANCES)).isEqualTo(new Usage(0, 0));
     }
 
@@ -171,7 +176,7 @@ class DefaultLimitTest {
                 .addAcl(ZnodeAcl.newBuilder().setScheme("world").setId("anyone").setPermissions(31));
         TreeOp.Builder op =
                 TreeOp.newBuilder().setType(type).setPath(path).setVersion(-1).setNode(node);
-        return apply(
+        return applyAndDescribe(
                 Kind.TREE,
                 TreeRequest.newBuilder().addWrites(TreeWrite.newBuilder().addOps(op)));
     }
@@ -180,7 +185,7 @@ class DefaultLimitTest {
     void znode_limit_rejects_growth_but_accepts_same_size_updates_and_deletions() {
         raiseFeatureLevel();
         assertThat(applyZnodeOp(TreeOp.Type.CREATE, "/a", 1_048_575)).isEqualTo(OK);
-        set(DefaultLimit.ZNODES.key(), "bytes=1000");
+        putKey(DefaultLimit.ZNODES.key(), "bytes=1000");
 
         assertThat(applyZnodeOp(TreeOp.Type.CREATE, "/b", 1)).isEqualTo("znodes_bytes");
         assertThat(applyZnodeOp(TreeOp.Type.SET_DATA, "/a", 1_048_576)).isEqualTo("znodes_bytes");
@@ -192,14 +197,14 @@ class DefaultLimitTest {
     @Test
     void number_of_stored_limits_is_capped_but_defaults_can_always_be_raised() {
         raiseFeatureLevel();
-        set(DefaultLimit.STORED_LIMITS.key(), "keys=1");
-        assertThat(set("@sys/limits/user/ann", "leases=1")).isEqualTo("stored_limits_keys");
-        assertThat(set(DefaultLimit.INSTANCES.key(), "item=1MiB")).isEqualTo(OK);
+        putKey(DefaultLimit.STORED_LIMITS.key(), "keys=1");
+        assertThat(putKey("@sys/limits/user/ann", "leases=1")).isEqualTo("stored_limits_keys");
+        assertThat(putKey(DefaultLimit.INSTANCES.key(), "item=1MiB")).isEqualTo(OK);
         assertThat(store.store().limits().hasMemberLimits()).isFalse();
     }
 
-    private String grant(String role, String key) {
-        return apply(
+    private String grantPermission(String role, String key) {
+        return applyAndDescribe(
                 Kind.AUTH,
                 ChangeAuthRequest.newBuilder()
                         .setGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
@@ -208,7 +213,7 @@ class DefaultLimitTest {
     }
 
     private String addRole(String name) {
-        return apply(
+        return applyAndDescribe(
                 Kind.AUTH,
                 ChangeAuthRequest.newBuilder()
                         .setAddRole(AuthRoleAddRequest.newBuilder().setName(name)));
@@ -217,31 +222,31 @@ class DefaultLimitTest {
     @Test
     void users_roles_permissions_and_leases_are_limited() {
         raiseFeatureLevel();
-        set(DefaultLimit.AUTH.key(), "users=0 roles=1 permissions=1");
-        set(DefaultLimit.CLUSTER.key(), "leases=1");
-        assertThat(apply(
+        putKey(DefaultLimit.AUTH.key(), "users=0 roles=1 permissions=1");
+        putKey(DefaultLimit.CLUSTER.key(), "leases=1");
+        assertThat(applyAndDescribe(
                         Kind.AUTH,
                         ChangeAuthRequest.newBuilder()
                                 .setAddUser(AuthUserAddRequest.newBuilder().setName("ann"))))
                 .isEqualTo("auth_users");
         assertThat(addRole("a")).isEqualTo(OK);
-        assertThat(grant("a", "k".repeat(1 << 20))).isEqualTo("auth_item");
-        assertThat(grant("a", "k")).isEqualTo(OK);
-        assertThat(apply(Kind.LEASE_GRANT, lease(1))).isEqualTo(OK);
+        assertThat(grantPermission("a", "k".repeat(1 << 20))).isEqualTo("auth_item");
+        assertThat(grantPermission("a", "k")).isEqualTo(OK);
+        assertThat(applyAndDescribe(Kind.LEASE_GRANT, leaseGrantRequest(1))).isEqualTo(OK);
 
         store.reopen();
         assertThat(addRole("b")).isEqualTo("auth_roles");
-        assertThat(grant("a", "l")).isEqualTo("auth_permissions");
-        assertThat(apply(Kind.LEASE_GRANT, lease(2))).isEqualTo("cluster_leases");
+        assertThat(grantPermission("a", "l")).isEqualTo("auth_permissions");
+        assertThat(applyAndDescribe(Kind.LEASE_GRANT, leaseGrantRequest(2))).isEqualTo("cluster_leases");
 
-        apply(
+        applyAndDescribe(
                 Kind.AUTH,
                 ChangeAuthRequest.newBuilder()
                         .setDeleteRole(AuthRoleDeleteRequest.newBuilder().setRole("a")));
-        apply(Kind.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setID(1));
+        applyAndDescribe(Kind.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setID(1));
         assertThat(addRole("b")).isEqualTo(OK);
-        assertThat(grant("b", "l")).isEqualTo(OK);
-        assertThat(apply(Kind.LEASE_GRANT, lease(2))).isEqualTo(OK);
+        assertThat(grantPermission("b", "l")).isEqualTo(OK);
+        assertThat(applyAndDescribe(Kind.LEASE_GRANT, leaseGrantRequest(2))).isEqualTo(OK);
     }
 
     @Test
@@ -255,23 +260,24 @@ class DefaultLimitTest {
                     store.delete(DeleteRangeRequest.newBuilder()
                             .setKey(bytes(INSTANCE + id))
                             .setRangeEnd(bytes(INSTANCE + id + "5")));
-                case 1 -> apply(Kind.LEASE_GRANT, lease(lease));
+                case 1 -> applyAndDescribe(Kind.LEASE_GRANT, leaseGrantRequest(lease));
                 case 2 ->
-                    apply(Kind.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setID(lease));
-                case 3 -> apply(Kind.PUT, instancePutRequest(id, 10).setLease(lease));
+                    applyAndDescribe(
+                            Kind.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setID(lease));
+                case 3 -> applyAndDescribe(Kind.PUT, instancePutRequest(id, 10).setLease(lease));
                 case 4 ->
-                    apply(
+                    applyAndDescribe(
                             Kind.ATOMIC_WRITE,
                             AtomicWriteRequest.newBuilder()
-                                    .addGrants(lease(lease))
-                                    .setTxn(txn(instancePutRequest(id, random.nextInt(2) << 18))));
-                default -> put(id, random.nextInt(3000));
+                                    .addGrants(leaseGrantRequest(lease))
+                                    .setTxn(txnRequest(instancePutRequest(id, random.nextInt(2) << 18))));
+                default -> putInstance(id, random.nextInt(3000));
             }
             switch (i) {
                 case 50, 200 -> store.reopen();
                 case 100 -> raiseFeatureLevel();
                 case 250 -> store.crash();
-                case 300 -> store.restore(store.snapshot(), store.index());
+                case 300 -> store.restore(store.snapshot(), store.lastLogIndex());
                 default -> {}
             }
             var all = store.range(

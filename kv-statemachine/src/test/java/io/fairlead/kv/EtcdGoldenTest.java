@@ -58,7 +58,7 @@ class EtcdGoldenTest {
             int number = 0;
             for (Exchange expected = Exchange.read(in); expected != null; expected = Exchange.read(in)) {
                 number++;
-                assertThat(execute(store, expected.kind(), expected.request()))
+                assertThat(executeRecordedRequest(store, expected.kind(), expected.request()))
                         .as("exchange %s: %s", number, expected.describe())
                         .isEqualTo(expected.response());
             }
@@ -66,7 +66,8 @@ class EtcdGoldenTest {
         }
     }
 
-    private static Object execute(TestStore store, Kind kind, byte[] request) throws InvalidProtocolBufferException {
+    private static Object executeRecordedRequest(TestStore store, Kind kind, byte[] request)
+            throws InvalidProtocolBufferException {
         return switch (kind) {
             case PUT -> {
                 PutRequest put = PutRequest.parseFrom(request);
@@ -99,8 +100,8 @@ class EtcdGoldenTest {
                 responseOrError(
                         store.apply(KvCommand.Kind.LEASE_REVOKE, LeaseRevokeRequest.parseFrom(request)),
                         LeaseRevokeResponse.parser());
-            case TIME_TO_LIVE -> timeToLive(store.store(), LeaseTimeToLiveRequest.parseFrom(request));
-            case LEASES -> leases(store.store());
+            case TIME_TO_LIVE -> timeToLiveResponse(store.store(), LeaseTimeToLiveRequest.parseFrom(request));
+            case LEASES -> leaseListResponse(store.store());
             case RANGE -> {
                 RangeRequest range = RangeRequest.parseFrom(request);
                 yield validationError(KvRequests.validate(range))
@@ -116,9 +117,9 @@ class EtcdGoldenTest {
     }
 
     /** Builds a LeaseTimeToLive response without the remaining TTL, which only the leader knows. */
-    private static LeaseTimeToLiveResponse timeToLive(KvStore store, LeaseTimeToLiveRequest request) {
+    private static LeaseTimeToLiveResponse timeToLiveResponse(KvStore store, LeaseTimeToLiveRequest request) {
         LeaseTimeToLiveResponse.Builder response =
-                LeaseTimeToLiveResponse.newBuilder().setID(request.getID()).setHeader(header(store));
+                LeaseTimeToLiveResponse.newBuilder().setID(request.getID()).setHeader(responseHeader(store));
         Optional<Lease> lease = store.lease(request.getID());
         if (lease.isEmpty()) {
             return response.setTTL(-1).build();
@@ -132,8 +133,8 @@ class EtcdGoldenTest {
         return response.setGrantedTTL(lease.get().grantedSeconds()).build();
     }
 
-    private static LeaseLeasesResponse leases(KvStore store) {
-        LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder().setHeader(header(store));
+    private static LeaseLeasesResponse leaseListResponse(KvStore store) {
+        LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder().setHeader(responseHeader(store));
         store.leases(Long.MIN_VALUE, lease -> {
             response.addLeases(LeaseStatus.newBuilder().setID(lease.id()));
             return true;
@@ -141,7 +142,7 @@ class EtcdGoldenTest {
         return response.build();
     }
 
-    private static ResponseHeader header(KvStore store) {
+    private static ResponseHeader responseHeader(KvStore store) {
         return ResponseHeader.newBuilder().setRevision(store.currentRevision()).build();
     }
 

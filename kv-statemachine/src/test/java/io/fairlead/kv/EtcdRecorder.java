@@ -154,11 +154,11 @@ final class EtcdRecorder {
         Random random = new Random(Long.parseLong(arguments[1]));
         try (DataOutputStream out =
                 new DataOutputStream(new GZIPOutputStream(Files.newOutputStream(Path.of(arguments[2]))))) {
-            recorder.record(random, new RandomRequests(random, false), out);
+            recorder.recordRandomExchanges(random, new RandomRequests(random, false), out);
         }
     }
 
-    private void record(Random random, RandomRequests requests, DataOutputStream out)
+    private void recordRandomExchanges(Random random, RandomRequests requests, DataOutputStream out)
             throws IOException, InterruptedException {
         long revision = 1;
         long compacted = -1;
@@ -168,13 +168,13 @@ final class EtcdRecorder {
             if (choice < 6) {
                 exchange = sendRandomLeaseRequest(random, requests);
             } else if (choice < 32) {
-                exchange = send(Kind.PUT, randomOneIn(random, 20) ? invalidPut(requests) : requests.put());
+                exchange = send(Kind.PUT, randomOneIn(random, 20) ? invalidPutRequest(requests) : requests.randomPut());
             } else if (choice < 40) {
-                exchange = send(Kind.DELETE, requests.delete());
+                exchange = send(Kind.DELETE, requests.randomDelete());
             } else if (choice < 70) {
-                exchange = send(Kind.TXN, txn(random, requests, revision, compacted));
+                exchange = send(Kind.TXN, randomTxnRequest(random, requests, revision, compacted));
             } else if (choice < 97) {
-                exchange = send(Kind.RANGE, requests.range(revision, compacted));
+                exchange = send(Kind.RANGE, requests.randomRange(revision, compacted));
             } else if (choice < 98) {
                 long target = requests.randomRevision(revision, compacted);
                 exchange = send(
@@ -186,11 +186,12 @@ final class EtcdRecorder {
                 compacted = exchange.response() instanceof Message ? target : compacted;
             } else {
                 long target = Math.min(revision, requests.randomRevision(revision, compacted));
-                exchange = hash(target <= compacted ? 0 : target); // etcd 3.4 cannot hash at the compacted revision.
+                exchange = fetchHashKv(
+                        target <= compacted ? 0 : target); // etcd 3.4 cannot hash at the compacted revision.
             }
             exchange.write(out);
             if (exchange.response() instanceof Message message) {
-                revision = ((ResponseHeader) message.getField(header(message))).getRevision();
+                revision = ((ResponseHeader) message.getField(headerFieldDescriptor(message))).getRevision();
             }
         }
     }
@@ -198,8 +199,8 @@ final class EtcdRecorder {
     private Exchange sendRandomLeaseRequest(Random random, RandomRequests requests)
             throws IOException, InterruptedException {
         return switch (random.nextInt(7)) {
-            case 0, 1, 2 -> send(Kind.GRANT, requests.grant());
-            case 3 -> send(Kind.REVOKE, requests.revocation());
+            case 0, 1, 2 -> send(Kind.GRANT, requests.randomLeaseGrant());
+            case 3 -> send(Kind.REVOKE, requests.randomLeaseRevoke());
             case 4 -> {
                 Exchange exchange = send(Kind.LEASES, LeaseLeasesRequest.getDefaultInstance());
                 LeaseLeasesResponse response = (LeaseLeasesResponse) exchange.response();
@@ -238,19 +239,19 @@ final class EtcdRecorder {
                 .build();
     }
 
-    private static PutRequest invalidPut(RandomRequests requests) {
-        return requests.put().toBuilder()
+    private static PutRequest invalidPutRequest(RandomRequests requests) {
+        return requests.randomPut().toBuilder()
                 .setIgnoreValue(true)
                 .setValue(ByteString.copyFromUtf8("x"))
                 .build();
     }
 
     /** Returns a random transaction, excluding the kinds that are known to crash etcd. */
-    private static TxnRequest txn(Random random, RandomRequests requests, long revision, long compacted) {
+    private static TxnRequest randomTxnRequest(Random random, RandomRequests requests, long revision, long compacted) {
         while (true) {
             TxnRequest txn = randomOneIn(random, 4)
-                    ? requests.txn(revision, compacted, 3).build()
-                    : requests.txn(revision, compacted);
+                    ? requests.randomTxn(revision, compacted, 3).build()
+                    : requests.randomTxn(revision, compacted);
             boolean crashesEtcd = txn.toString().contains("ignore_") && hasUnboundedDelete(txn);
             if (!crashesEtcd) {
                 return txn;
@@ -288,15 +289,15 @@ final class EtcdRecorder {
         }
         Message.Builder builder = kind.response.newBuilderForType();
         JsonFormat.parser().merge(response.body(), builder);
-        ResponseHeader header = (ResponseHeader) builder.getField(header(builder));
+        ResponseHeader header = (ResponseHeader) builder.getField(headerFieldDescriptor(builder));
         builder.setField(
-                header(builder),
+                headerFieldDescriptor(builder),
                 ResponseHeader.newBuilder().setRevision(header.getRevision()).build());
         return new Exchange(kind, request.toByteArray(), builder.build());
     }
 
     /** Gets the hash with etcdctl, because the JSON gateway of etcd 3.4 does not offer HashKV. */
-    private Exchange hash(long revision) throws IOException, InterruptedException {
+    private Exchange fetchHashKv(long revision) throws IOException, InterruptedException {
         String[] command = {
             "etcdctl", "--endpoints", endpoint, "endpoint", "hashkv", "--rev", Long.toString(revision), "-w", "json"
         };
@@ -317,7 +318,7 @@ final class EtcdRecorder {
         return new Exchange(Kind.HASH, request.toByteArray(), response);
     }
 
-    private static FieldDescriptor header(MessageOrBuilder message) {
+    private static FieldDescriptor headerFieldDescriptor(MessageOrBuilder message) {
         return message.getDescriptorForType().findFieldByName("header");
     }
 }

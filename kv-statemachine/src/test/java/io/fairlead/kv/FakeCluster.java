@@ -70,7 +70,7 @@ final class FakeCluster implements AutoCloseable {
         time.advance(duration);
     }
 
-    void await(String description, BooleanSupplier condition) {
+    void advanceTimeUntil(String description, BooleanSupplier condition) {
         for (int i = 0; i < 60_000; i++) {
             if (condition.getAsBoolean()) {
                 return;
@@ -82,7 +82,7 @@ final class FakeCluster implements AutoCloseable {
 
     <T> T awaitResult(CompletionStage<T> stage) {
         CompletableFuture<T> future = stage.toCompletableFuture();
-        await("a result", future::isDone);
+        advanceTimeUntil("a result", future::isDone);
         return future.join();
     }
 
@@ -122,10 +122,10 @@ final class FakeCluster implements AutoCloseable {
             this.id = id;
             this.directory = directory;
             machine = KvStateMachine.open(directory, KvOptions.defaults());
-            keeper = newKeeper();
+            keeper = newLeaseKeeper();
         }
 
-        private LeaseKeeper newKeeper() {
+        private LeaseKeeper newLeaseKeeper() {
             RaftConfig config = RaftConfig.builder()
                     .electionTimeout(ELECTION_TIMEOUT)
                     .requestTimeout(REQUEST_TIMEOUT)
@@ -159,7 +159,7 @@ final class FakeCluster implements AutoCloseable {
             role = Role.FOLLOWER;
             knownLeader = null;
             stopped = false;
-            keeper = newKeeper();
+            keeper = newLeaseKeeper();
             onRestart.accept(this);
             healPartition();
         }

@@ -27,7 +27,7 @@ class FeatureLevelTest {
         return RaiseFeatureLevelRequest.newBuilder().setLevel(level).build();
     }
 
-    private static PutRequest put(String key) {
+    private static PutRequest putRequest(String key) {
         return PutRequest.newBuilder().setKey(TestStore.bytes(key)).build();
     }
 
@@ -35,12 +35,12 @@ class FeatureLevelTest {
     @CsvSource({"0, 2, command format 2", "1, 15, command kind 15", "1, -1, command kind 255"})
     void unknown_command_stops_the_batch_after_the_commands_before_it(int position, byte value, String reason) {
         try (TestStore store = new TestStore(directory)) {
-            ByteBuffer unknown =
-                    KvCommand.encode(Kind.PUT, KvCommand.Origin.NONE, put("b")).put(position, value);
+            ByteBuffer unknown = KvCommand.encode(Kind.PUT, KvCommand.Origin.NONE, putRequest("b"))
+                    .put(position, value);
             List<Command> batch = List.of(
-                    store.command(Kind.PUT, put("a")),
+                    store.nextCommand(Kind.PUT, putRequest("a")),
                     new Command(2, 1, unknown, false),
-                    new Command(3, 1, KvCommand.encode(Kind.PUT, KvCommand.Origin.NONE, put("c")), false));
+                    new Command(3, 1, KvCommand.encode(Kind.PUT, KvCommand.Origin.NONE, putRequest("c")), false));
 
             assertThatThrownBy(() -> store.applyAll(batch))
                     .isInstanceOf(UnsupportedFeatureException.class)
@@ -69,7 +69,7 @@ class FeatureLevelTest {
     void command_above_the_cluster_feature_level_is_rejected() {
         try (TestStore store = new TestStore(directory)) {
             AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder();
-            write.getTxnBuilder().addSuccessBuilder().setRequestPut(put("a"));
+            write.getTxnBuilder().addSuccessBuilder().setRequestPut(putRequest("a"));
 
             assertThat(store.apply(Kind.ATOMIC_WRITE, write.build()).error()).isEqualTo(KvError.NOT_CAPABLE);
             assertThat(store.get("a").getCount()).isZero();
@@ -85,7 +85,7 @@ class FeatureLevelTest {
             store.reopen();
             List<Integer> reported = new ArrayList<>();
             follower.store().onFeatureLevel(reported::add);
-            follower.restore(store.snapshot(), store.index());
+            follower.restore(store.snapshot(), store.lastLogIndex());
 
             assertThat(store.store().featureLevel()).isEqualTo(2);
             assertThat(follower.store().featureLevel()).isEqualTo(2);

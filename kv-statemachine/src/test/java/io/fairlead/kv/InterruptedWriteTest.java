@@ -31,11 +31,11 @@ class InterruptedWriteTest {
     @TempDir
     Path directory;
 
-    private static byte[] key(String key) {
+    private static byte[] keyBytes(String key) {
         return bytes(key).toByteArray();
     }
 
-    private static List<KeyValue> allKeys(TestStore store, long revision) {
+    private static List<KeyValue> readAllKeys(TestStore store, long revision) {
         return store.range(RangeRequest.newBuilder()
                         .setKey(bytes("\0"))
                         .setRangeEnd(bytes("\0"))
@@ -44,14 +44,14 @@ class InterruptedWriteTest {
     }
 
     private void crashDuringLargeWrite() {
-        KvDatabase db = KvDatabase.open(Directories.open(directory).current(), KvOptions.defaults());
+        KvDatabase db = KvDatabase.open(Directories.open(directory).currentDatabasePath(), KvOptions.defaults());
         StoreWriter writer = new StoreWriter(db, KvOptions.defaults());
-        MvccWriter keys = writer.keys();
+        MvccWriter keys = writer.mvccWriter();
         keys.beginLargeWrite();
-        keys.put(key("created"), bytes("new"), LEASE);
-        keys.put(key("overwritten"), bytes("new"), LEASE);
-        keys.delete(KeyRange.of(key("leased")));
-        keys.put(key("large"), new byte[5 << 20], 0, 5 << 20, 0);
+        keys.put(keyBytes("created"), bytes("new"), LEASE);
+        keys.put(keyBytes("overwritten"), bytes("new"), LEASE);
+        keys.delete(KeyRange.of(keyBytes("leased")));
+        keys.put(keyBytes("large"), new byte[5 << 20], 0, 5 << 20, 0);
         db.flush(true);
         try (RocksIterator changes = db.iterator(Family.REV, null)) {
             changes.seekToLast();
@@ -59,7 +59,7 @@ class InterruptedWriteTest {
                     .as("the unfinished write is in the database")
                     .hasSizeGreaterThan(5 << 20);
         } finally {
-            writer.committedView().release();
+            writer.lastWrittenView().release();
             db.release();
         }
     }
@@ -77,20 +77,20 @@ class InterruptedWriteTest {
                     .setValue(bytes("old"))
                     .setLease(LEASE));
             store.put("overwritten", "old");
-            before = allKeys(store, 0);
+            before = readAllKeys(store, 0);
             hash = store.store().hash();
         }
 
         crashDuringLargeWrite();
 
         try (TestStore store = new TestStore(directory)) {
-            assertThat(allKeys(store, 0)).isEqualTo(before);
+            assertThat(readAllKeys(store, 0)).isEqualTo(before);
             assertThat(store.store().keyCount()).isEqualTo(2);
             assertThat(store.store().hash()).isEqualTo(hash);
             List<Event> events = new ArrayList<>();
             store.store().changes(KeyRange.all(), 4, false, events::add);
             assertThat(events).isEmpty();
-            assertThat(store.store().lastChange(List.of(KeyRange.between(key("l"), key("m")))))
+            assertThat(store.store().lastChange(List.of(KeyRange.between(keyBytes("l"), keyBytes("m")))))
                     .isEqualTo(2);
             List<String> leased = new ArrayList<>();
             store.store().leaseKeys(LEASE, key -> leased.add(new String(key, StandardCharsets.US_ASCII)));
@@ -99,8 +99,8 @@ class InterruptedWriteTest {
             // The revision of the undone write is used again.
             store.delete(DeleteRangeRequest.newBuilder().setKey(bytes("overwritten")));
             store.put("leased", "new");
-            assertThat(allKeys(store, 3)).isEqualTo(before);
-            assertThat(allKeys(store, 4)).containsExactly(before.get(0));
+            assertThat(readAllKeys(store, 3)).isEqualTo(before);
+            assertThat(readAllKeys(store, 4)).containsExactly(before.get(0));
         }
     }
 }

@@ -77,7 +77,7 @@ class KvBackupTest {
     private Map<String, String> readBucketAsText(String bucket) throws IOException {
         Map<String, String> texts = new TreeMap<>();
         try (BoltFile bolt = BoltFile.open(file)) {
-            bolt.read(bucket, (key, value) -> {
+            bolt.visitBucket(bucket, (key, value) -> {
                 texts.put(new String(key, UTF_8), new String(value, UTF_8));
                 return true;
             });
@@ -88,7 +88,7 @@ class KvBackupTest {
     private Map<String, String> readBucketAsHex(String bucket) throws IOException {
         Map<String, String> hex = new TreeMap<>();
         try (BoltFile bolt = BoltFile.open(file)) {
-            bolt.read(bucket, (key, value) -> {
+            bolt.visitBucket(bucket, (key, value) -> {
                 hex.put(HexFormat.of().formatHex(key), HexFormat.of().formatHex(value));
                 return true;
             });
@@ -99,7 +99,7 @@ class KvBackupTest {
     private EtcdBucketHash readKeyBucket() throws IOException {
         EtcdBucketHash keys = new EtcdBucketHash();
         try (BoltFile bolt = BoltFile.open(file)) {
-            bolt.read("key", (key, value) -> {
+            bolt.visitBucket("key", (key, value) -> {
                 keys.add(key, value);
                 return true;
             });
@@ -124,12 +124,13 @@ class KvBackupTest {
             long compacted = -1;
             for (int i = 0; i < 400; i++) {
                 switch (random.nextInt(12)) {
-                    case 0 -> store.apply(KvCommand.Kind.LEASE_GRANT, requests.grant());
-                    case 1 -> store.apply(KvCommand.Kind.DELETE_RANGE, requests.delete());
+                    case 0 -> store.apply(KvCommand.Kind.LEASE_GRANT, requests.randomLeaseGrant());
+                    case 1 -> store.apply(KvCommand.Kind.DELETE_RANGE, requests.randomDelete());
                     case 2 ->
                         store.apply(
-                                KvCommand.Kind.TXN, requests.txn(store.store().currentRevision(), compacted));
-                    default -> store.apply(KvCommand.Kind.PUT, requests.put());
+                                KvCommand.Kind.TXN,
+                                requests.randomTxn(store.store().currentRevision(), compacted));
+                    default -> store.apply(KvCommand.Kind.PUT, requests.randomPut());
                 }
                 if (i % 150 == 149) {
                     long revision = store.store().currentRevision() - random.nextInt(3);
@@ -221,7 +222,7 @@ class KvBackupTest {
         }
 
         try (BoltFile bolt = BoltFile.open(file)) {
-            assertThat(bolt.buckets())
+            assertThat(bolt.readBucketNames())
                     .containsExactly(
                             "alarm",
                             "auth",
@@ -285,7 +286,7 @@ class KvBackupTest {
             byte[] empty = store.snapshot();
             store.put("a", "1");
             KvBackup backup = store.store().backup(MEMBERS, BLOB_BYTES);
-            store.restore(empty, store.index());
+            store.restore(empty, store.lastLogIndex());
 
             writeBackup(backup);
             assertThat(readKeyBucket().size()).isEqualTo(1);

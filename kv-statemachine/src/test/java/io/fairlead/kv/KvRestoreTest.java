@@ -64,12 +64,13 @@ class KvRestoreTest {
             long compacted = -1;
             for (int i = 0; i < 300; i++) {
                 switch (random.nextInt(12)) {
-                    case 0 -> store.apply(KvCommand.Kind.LEASE_GRANT, requests.grant());
-                    case 1 -> store.apply(KvCommand.Kind.DELETE_RANGE, requests.delete());
+                    case 0 -> store.apply(KvCommand.Kind.LEASE_GRANT, requests.randomLeaseGrant());
+                    case 1 -> store.apply(KvCommand.Kind.DELETE_RANGE, requests.randomDelete());
                     case 2 ->
                         store.apply(
-                                KvCommand.Kind.TXN, requests.txn(store.store().currentRevision(), compacted));
-                    default -> store.apply(KvCommand.Kind.PUT, requests.put());
+                                KvCommand.Kind.TXN,
+                                requests.randomTxn(store.store().currentRevision(), compacted));
+                    default -> store.apply(KvCommand.Kind.PUT, requests.randomPut());
                 }
                 if (i == 150) {
                     compacted = store.store().currentRevision() - random.nextInt(3);
@@ -119,7 +120,7 @@ class KvRestoreTest {
                         .setLease(id));
             }
             long targetRevision = store.store().currentRevision();
-            revoke(store, 2);
+            revokeLease(store, 2);
             saveBackup(store);
 
             KvRestore.restore(file, restoreOptionsUpTo(targetRevision), restored);
@@ -127,13 +128,13 @@ class KvRestoreTest {
             try (TestStore copy = new TestStore(restored)) {
                 assertThat(copy.store().lease(1)).contains(new Lease(1, 600, 0));
                 assertThat(copy.store().lease(2)).contains(new Lease(2, 60, 0));
-                revoke(copy, 2);
+                revokeLease(copy, 2);
                 assertThat(allKeysAt(copy, 0)).hasSize(1);
             }
         }
     }
 
-    private static void revoke(TestStore store, long lease) {
+    private static void revokeLease(TestStore store, long lease) {
         store.apply(
                 KvCommand.Kind.LEASE_REVOKE,
                 LeaseRevokeRequest.newBuilder().setID(lease).build());
@@ -172,11 +173,11 @@ class KvRestoreTest {
                 assertThat(copy.store().hashKv(4).error()).isEqualTo(KvError.COMPACTED);
                 assertThat(copy.store().hashKv(102).error()).isEqualTo(KvError.COMPACTED);
                 copy.put("a", "3");
-                assertThat(changesFrom(copy, 4)).containsExactly(104L);
-                assertThat(changesFrom(copy, 3)).containsExactly(3L, 104L);
-                assertThat(changesFrom(copy, 5)).isEmpty();
-                assertThat(changesFrom(copy, 103)).isEmpty();
-                assertThat(changesFrom(copy, 104)).containsExactly(104L);
+                assertThat(eventRevisionsFrom(copy, 4)).containsExactly(104L);
+                assertThat(eventRevisionsFrom(copy, 3)).containsExactly(3L, 104L);
+                assertThat(eventRevisionsFrom(copy, 5)).isEmpty();
+                assertThat(eventRevisionsFrom(copy, 103)).isEmpty();
+                assertThat(eventRevisionsFrom(copy, 104)).containsExactly(104L);
             }
         }
     }
@@ -185,7 +186,7 @@ class KvRestoreTest {
      * Returns the revisions of the events that a watcher starting at {@code revision} would receive, or an empty list
      * if the watcher would be rejected.
      */
-    private static List<Long> changesFrom(TestStore store, long revision) {
+    private static List<Long> eventRevisionsFrom(TestStore store, long revision) {
         List<Long> revisions = new ArrayList<>();
         KvResult result = store.store()
                 .changes(
@@ -282,11 +283,11 @@ class KvRestoreTest {
     void restored_lease_keeps_its_owner() throws IOException {
         Lease owned = new Lease(7, 600, 0, "zoë");
         KvDatabase db =
-                KvDatabase.open(Directories.open(directory.resolve("kv")).current(), KvOptions.defaults());
+                KvDatabase.open(Directories.open(directory.resolve("kv")).currentDatabasePath(), KvOptions.defaults());
         StoreWriter writer = new StoreWriter(db, KvOptions.defaults());
         writer.leases().put(owned);
-        writer.committedView().release();
-        writer.commit().release();
+        writer.lastWrittenView().release();
+        writer.writeBatch().release();
         db.flush(true);
         db.release();
         try (TestStore store = new TestStore(directory.resolve("kv"))) {

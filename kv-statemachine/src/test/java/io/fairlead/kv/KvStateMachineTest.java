@@ -87,9 +87,9 @@ class KvStateMachineTest {
         @Test
         void all_changes_of_a_transaction_share_one_revision() {
             TxnResponse response = store.txn(TxnRequest.newBuilder()
-                    .addSuccess(put("a", "1"))
-                    .addSuccess(put("b", "2"))
-                    .addSuccess(range("a", "c")));
+                    .addSuccess(putOp("a", "1"))
+                    .addSuccess(putOp("b", "2"))
+                    .addSuccess(rangeOp("a", "c")));
 
             assertThat(response.getHeader().getRevision()).isEqualTo(2);
             assertThat(response.getResponses(2).getResponseRange().getKvsList())
@@ -135,8 +135,8 @@ class KvStateMachineTest {
                     .build();
             TxnRequest.Builder txn = TxnRequest.newBuilder()
                     .addCompare(compare)
-                    .addSuccess(put("a", "2"))
-                    .addFailure(range("a", ""));
+                    .addSuccess(putOp("a", "2"))
+                    .addFailure(rangeOp("a", ""));
 
             assertThat(store.txn(txn).getSucceeded()).isTrue();
             TxnResponse second = store.txn(txn);
@@ -152,7 +152,7 @@ class KvStateMachineTest {
             KvResult response = store.apply(
                     KvCommand.Kind.TXN,
                     TxnRequest.newBuilder()
-                            .addSuccess(put("a", "1"))
+                            .addSuccess(putOp("a", "1"))
                             .addSuccess(RequestOp.newBuilder()
                                     .setRequestRange(RangeRequest.newBuilder()
                                             .setKey(bytes("a"))
@@ -170,13 +170,13 @@ class KvStateMachineTest {
                     .addSuccess(RequestOp.newBuilder()
                             .setRequestRange(
                                     RangeRequest.newBuilder().setKey(bytes("a")).setRevision(2)))
-                    .addSuccess(put("b", "x"))
+                    .addSuccess(putOp("b", "x"))
                     .build();
 
             List<KvResult> responses = store.applyAll(List.of(
-                    store.command(KvCommand.Kind.PUT, putRequest("a", "1")),
-                    store.command(KvCommand.Kind.PUT, putRequest("a", "2")),
-                    store.command(KvCommand.Kind.TXN, txn)));
+                    store.nextCommand(KvCommand.Kind.PUT, putRequest("a", "1")),
+                    store.nextCommand(KvCommand.Kind.PUT, putRequest("a", "2")),
+                    store.nextCommand(KvCommand.Kind.TXN, txn)));
 
             TxnResponse response = responses.get(2).toMessage(TestStore.HEADER, TxnResponse.parser());
             assertThat(response.getResponses(0).getResponseRange().getKvs(0).getValue())
@@ -196,7 +196,8 @@ class KvStateMachineTest {
             assertThat(store.compact(3).isError()).isFalse();
             store.store().compacted(3).join();
 
-            assertThat(store.store().range(rangeAtRevision("a", 2)).error()).isEqualTo(KvError.COMPACTED);
+            assertThat(store.store().range(rangeRequestAtRevision("a", 2)).error())
+                    .isEqualTo(KvError.COMPACTED);
             assertThat(valueAt("a", 3)).containsExactly("2");
             assertThat(store.get("b").getCount()).isEqualTo(1);
             assertThat(store.compact(3).error()).isEqualTo(KvError.COMPACTED);
@@ -255,7 +256,7 @@ class KvStateMachineTest {
 
             store.reopen();
 
-            assertThat(store.machine().durableIndex()).isEqualTo(2);
+            assertThat(store.stateMachine().durableIndex()).isEqualTo(2);
             assertThat(store.store().appliedIndex()).isEqualTo(2);
             assertThat(store.store().currentRevision()).isEqualTo(3);
             assertThat(store.store().hash()).isEqualTo(hash);
@@ -263,10 +264,10 @@ class KvStateMachineTest {
 
         @Test
         void already_applied_entries_are_skipped() {
-            Command command = store.command(KvCommand.Kind.PUT, putRequest("a", "1"));
+            Command command = store.nextCommand(KvCommand.Kind.PUT, putRequest("a", "1"));
             store.applyAll(List.of(command));
 
-            store.applyAll(List.of(command, store.command(KvCommand.Kind.PUT, putRequest("a", "2"))));
+            store.applyAll(List.of(command, store.nextCommand(KvCommand.Kind.PUT, putRequest("a", "2"))));
 
             assertThat(store.get("a").getKvs(0).getVersion()).isEqualTo(2);
         }
@@ -274,11 +275,11 @@ class KvStateMachineTest {
         @Test
         void durable_index_advances_only_after_a_flush() {
             store.put("a", "1");
-            assertThat(store.machine().durableIndex()).isZero();
+            assertThat(store.stateMachine().durableIndex()).isZero();
 
             store.reopen();
 
-            assertThat(store.machine().durableIndex()).isEqualTo(1);
+            assertThat(store.stateMachine().durableIndex()).isEqualTo(1);
         }
     }
 
@@ -297,7 +298,7 @@ class KvStateMachineTest {
                 other.restore(snapshot, 1010);
 
                 assertThat(other.store().appliedIndex()).isEqualTo(1010);
-                assertThat(other.machine().durableIndex()).isEqualTo(1010);
+                assertThat(other.stateMachine().durableIndex()).isEqualTo(1010);
                 assertThat(other.store().currentRevision()).isEqualTo(1001);
                 assertThat(other.get("rubbish").getCount()).isZero();
                 assertThat(other.range(allKeysRequest().setCountOnly(true)).getCount())
@@ -322,7 +323,7 @@ class KvStateMachineTest {
                                     .setAddRole(AuthRoleAddRequest.newBuilder().setName(role))
                                     .build());
 
-                    store.restore(leader.snapshot(), leader.index());
+                    store.restore(leader.snapshot(), leader.lastLogIndex());
 
                     assertThat(store.store().accounts().role(role)).isNotNull();
                 }
@@ -360,7 +361,7 @@ class KvStateMachineTest {
     void malformed_command_returns_an_error_and_advances_the_applied_index() {
         Command command = new Command(1, 1, ByteBuffer.wrap(new byte[] {1, 9, 9}), true);
 
-        assertThat(store.machine().apply(command).error()).isEqualTo(KvError.MALFORMED_COMMAND);
+        assertThat(store.stateMachine().apply(command).error()).isEqualTo(KvError.MALFORMED_COMMAND);
         assertThat(store.store().appliedIndex()).isEqualTo(1);
     }
 
@@ -373,14 +374,15 @@ class KvStateMachineTest {
     }
 
     private List<String> valueAt(String key, long revision) {
-        RangeResponse response =
-                store.store().range(rangeAtRevision(key, revision)).toMessage(TestStore.HEADER, RangeResponse.parser());
+        RangeResponse response = store.store()
+                .range(rangeRequestAtRevision(key, revision))
+                .toMessage(TestStore.HEADER, RangeResponse.parser());
         return response.getKvsList().stream()
                 .map(kv -> kv.getValue().toStringUtf8())
                 .toList();
     }
 
-    private static RangeRequest rangeAtRevision(String key, long revision) {
+    private static RangeRequest rangeRequestAtRevision(String key, long revision) {
         return RangeRequest.newBuilder()
                 .setKey(bytes(key))
                 .setRevision(revision)
@@ -395,11 +397,11 @@ class KvStateMachineTest {
         return PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).build();
     }
 
-    private static RequestOp put(String key, String value) {
+    private static RequestOp putOp(String key, String value) {
         return RequestOp.newBuilder().setRequestPut(putRequest(key, value)).build();
     }
 
-    private static RequestOp range(String key, String end) {
+    private static RequestOp rangeOp(String key, String end) {
         return RequestOp.newBuilder()
                 .setRequestRange(RangeRequest.newBuilder().setKey(bytes(key)).setRangeEnd(bytes(end)))
                 .build();

@@ -107,13 +107,13 @@ class LargeCommandsTest {
                     RangeRequest.newBuilder().setKey(bytes("large/")).setRangeEnd(bytes("large0"));
             TxnRequest.Builder txn =
                     TxnRequest.newBuilder().addSuccess(toRequestOp(all)).addSuccess(toRequestOp(all));
-            check(store.store().txn(txn.build()).error() == KvError.RESPONSE_TOO_LARGE);
+            haltIfFalse(store.store().txn(txn.build()).error() == KvError.RESPONSE_TOO_LARGE);
             RangeRequest.Builder newest =
                     all.clone().setSortTarget(RangeRequest.SortTarget.MOD).setSortOrder(RangeRequest.SortOrder.DESCEND);
-            check(store.range(newest.clone().setLimit(1)).getCount() == LARGE_KEYS);
-            check(countBytes(store.store().range(all.build(), 1 << 17, () -> false))
+            haltIfFalse(store.range(newest.clone().setLimit(1)).getCount() == LARGE_KEYS);
+            haltIfFalse(countBytes(store.store().range(all.build(), 1 << 17, () -> false))
                     > (long) LARGE_KEYS * LARGE_VALUE_BYTES);
-            check(countBytes(store.store().range(newest.build(), 1 << 17, () -> false))
+            haltIfFalse(countBytes(store.store().range(newest.build(), 1 << 17, () -> false))
                     > (long) LARGE_KEYS * LARGE_VALUE_BYTES);
         }
 
@@ -126,12 +126,12 @@ class LargeCommandsTest {
                         .setPrevKv(true)));
             }
             KvResult result = store.apply(KvCommand.Kind.TXN, again.build());
-            check(result.error() == KvError.DONE_RESPONSE_TOO_LARGE);
+            haltIfFalse(result.error() == KvError.DONE_RESPONSE_TOO_LARGE);
             DeleteRangeRequest delete =
                     deletePrefixRequest("large/").setPrevKv(true).build();
             result = store.apply(KvCommand.Kind.DELETE_RANGE, delete);
-            check(result.error() == KvError.DONE_RESPONSE_TOO_LARGE);
-            check(countBytes(store.store().deleted(delete, result.revision(), 1 << 17))
+            haltIfFalse(result.error() == KvError.DONE_RESPONSE_TOO_LARGE);
+            haltIfFalse(countBytes(store.store().deleted(delete, result.revision(), 1 << 17))
                     > (long) LARGE_KEYS * LARGE_VALUE_BYTES);
         }
 
@@ -141,13 +141,13 @@ class LargeCommandsTest {
                 for (int end = i + 1000; i < end; i++) {
                     PutRequest put =
                             PutRequest.newBuilder().setKey(bytes("small/" + i)).build();
-                    batch.add(store.command(KvCommand.Kind.PUT, put));
+                    batch.add(store.nextCommand(KvCommand.Kind.PUT, put));
                 }
                 store.applyAll(batch);
             }
-            check(store.delete(deletePrefixRequest("small/")).getDeleted() == SMALL_KEYS);
+            haltIfFalse(store.delete(deletePrefixRequest("small/")).getDeleted() == SMALL_KEYS);
             long revision = store.put("behind", "it").getHeader().getRevision();
-            check(!store.compact(revision).isError());
+            haltIfFalse(!store.compact(revision).isError());
             store.store().compacted(revision).join();
         }
 
@@ -157,12 +157,12 @@ class LargeCommandsTest {
                 for (byte[] part = parts.next(); part.length > 0; part = parts.next()) {
                     bytes += part.length;
                 }
-                check(bytes == parts.bytes());
+                haltIfFalse(bytes == parts.bytes());
             }
             return bytes;
         }
 
-        private static void check(boolean condition) {
+        private static void haltIfFalse(boolean condition) {
             if (!condition) {
                 new AssertionError("check failed").printStackTrace(System.out);
                 Runtime.getRuntime().halt(1);
@@ -178,14 +178,14 @@ class LargeCommandsTest {
             before = store.store().hash();
         }
 
-        KvDatabase db = KvDatabase.open(Directories.open(directory).current(), smallOptions());
+        KvDatabase db = KvDatabase.open(Directories.open(directory).currentDatabasePath(), smallOptions());
         StoreWriter uncommitted = new StoreWriter(db, smallOptions());
-        uncommitted.keys().beginLargeWrite();
-        uncommitted.keys().put(new byte[] {'n'}, new byte[2000], 0, 2000, 0);
-        uncommitted.keys().put(new byte[] {'k', '7'}, new byte[2000], 0, 2000, 7);
-        uncommitted.keys().delete(KeyRange.ofPrefix(new byte[] {'k'}));
+        uncommitted.mvccWriter().beginLargeWrite();
+        uncommitted.mvccWriter().put(new byte[] {'n'}, new byte[2000], 0, 2000, 0);
+        uncommitted.mvccWriter().put(new byte[] {'k', '7'}, new byte[2000], 0, 2000, 7);
+        uncommitted.mvccWriter().delete(KeyRange.ofPrefix(new byte[] {'k'}));
         db.flush(true);
-        uncommitted.committedView().release();
+        uncommitted.lastWrittenView().release();
         db.release();
 
         try (TestStore store = new TestStore(directory, smallOptions());
@@ -220,16 +220,16 @@ class LargeCommandsTest {
                             .setKey(bytes("k" + i))
                             .setLease(7)
                             .build())
-                    .map(put -> store.command(KvCommand.Kind.PUT, put))
+                    .map(put -> store.nextCommand(KvCommand.Kind.PUT, put))
                     .toList());
             before = store.store().currentRevision();
         }
-        KvDatabase db = KvDatabase.open(Directories.open(directory).current(), smallOptions());
+        KvDatabase db = KvDatabase.open(Directories.open(directory).currentDatabasePath(), smallOptions());
         StoreWriter uncommitted = new StoreWriter(db, smallOptions());
         assertThat(new LeaseExecutor(uncommitted, () -> {}).revoke(7).revision())
                 .isEqualTo(before + 1);
         db.flush(true);
-        uncommitted.committedView().release();
+        uncommitted.lastWrittenView().release();
         db.release();
 
         try (TestStore store = new TestStore(directory, smallOptions())) {
@@ -256,7 +256,7 @@ class LargeCommandsTest {
         List<Command> puts = new ArrayList<>();
         for (int i = 0; i < KEYS + 100; i++) {
             int key = i % KEYS;
-            puts.add(store.command(
+            puts.add(store.nextCommand(
                     KvCommand.Kind.PUT,
                     PutRequest.newBuilder()
                             .setKey(bytes("k" + (1 + key % 2) + key))
@@ -284,8 +284,8 @@ class LargeCommandsTest {
                     .build();
 
             KvResult result = waiting.apply(KvCommand.Kind.TXN, txn);
-            Command command = other.command(KvCommand.Kind.TXN, txn);
-            other.machine().apply(new Command(command.entry(), false));
+            Command command = other.nextCommand(KvCommand.Kind.TXN, txn);
+            other.stateMachine().apply(new Command(command.entry(), false));
 
             assertThat(result.isError()).isTrue();
             assertThat(result.error()).isEqualTo(KvError.DONE_RESPONSE_TOO_LARGE);
@@ -302,10 +302,10 @@ class LargeCommandsTest {
         RandomRequests requests = new RandomRequests(random, true);
         try (TestStore store = new TestStore(directory, smallOptions())) {
             for (int i = 0; i < 300; i++) {
-                store.apply(KvCommand.Kind.PUT, requests.put());
+                store.apply(KvCommand.Kind.PUT, requests.randomPut());
             }
             for (int i = 0; i < 2000; i++) {
-                RangeRequest range = requests.range(store.store().currentRevision(), 0).toBuilder()
+                RangeRequest range = requests.randomRange(store.store().currentRevision(), 0).toBuilder()
                         .setCountOnly(false)
                         .build();
                 if (KvRequests.validate(range).isPresent()) {
@@ -401,9 +401,9 @@ class LargeCommandsTest {
 
     private static void awaitFirstFlush(TestStore store) {
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (store.machine().durableIndex() == 0 && System.nanoTime() - deadline < 0) {
+        while (store.stateMachine().durableIndex() == 0 && System.nanoTime() - deadline < 0) {
             Thread.onSpinWait();
         }
-        assertThat(store.machine().durableIndex()).isPositive();
+        assertThat(store.stateMachine().durableIndex()).isPositive();
     }
 }

@@ -28,11 +28,11 @@ class LastChangeTest {
         store.close();
     }
 
-    private static KeyRange prefix(String prefix) {
+    private static KeyRange prefixRange(String prefix) {
         return KeyRange.ofPrefix(bytes(prefix).toByteArray());
     }
 
-    private long lastChange(KeyRange range) {
+    private long lastChangeRevision(KeyRange range) {
         return store.store().lastChange(List.of(range));
     }
 
@@ -67,14 +67,15 @@ class LastChangeTest {
                 changed.put(key, revision());
             }
             String start = List.of("a", "a/", "a/2", "b/", "c", "d").get(step % 6);
-            assertThat(lastChange(prefix(start)))
+            assertThat(lastChangeRevision(prefixRange(start)))
                     .as("step %d, prefix %s", step, start)
                     .isEqualTo(keys.stream()
                             .filter(candidate -> candidate.startsWith(start))
                             .mapToLong(candidate -> changed.getOrDefault(candidate, 0L))
                             .max()
                             .orElse(0));
-            assertThat(lastChange(KeyRange.of(bytes(key).toByteArray()))).isEqualTo(changed.getOrDefault(key, 0L));
+            assertThat(lastChangeRevision(KeyRange.of(bytes(key).toByteArray())))
+                    .isEqualTo(changed.getOrDefault(key, 0L));
         }
     }
 
@@ -84,7 +85,7 @@ class LastChangeTest {
         delete("config/old");
         long configDeleted = revision();
         store.applyAll(IntStream.range(0, 5000)
-                .mapToObj(i -> store.command(
+                .mapToObj(i -> store.nextCommand(
                         KvCommand.Kind.PUT,
                         PutRequest.newBuilder().setKey(bytes("queue/" + i)).build()))
                 .toList());
@@ -93,11 +94,12 @@ class LastChangeTest {
         compact();
         store.reopen();
 
-        assertThat(lastChange(prefix("config/"))).isEqualTo(configDeleted);
-        assertThat(lastChange(prefix("other/"))).isZero();
+        assertThat(lastChangeRevision(prefixRange("config/"))).isEqualTo(configDeleted);
+        assertThat(lastChangeRevision(prefixRange("other/"))).isZero();
         assertThat(IntStream.range(0, 5000).filter(i -> i % 37 == 0))
-                .allMatch(i -> lastChange(prefix("queue/" + i)) == queueDeleted);
-        assertThat(IntStream.range(0, 5000).filter(i -> lastChange(prefix("queue/" + i + "-")) == queueDeleted))
+                .allMatch(i -> lastChangeRevision(prefixRange("queue/" + i)) == queueDeleted);
+        assertThat(IntStream.range(0, 5000)
+                        .filter(i -> lastChangeRevision(prefixRange("queue/" + i + "-")) == queueDeleted))
                 .as("keys that never existed, but lie in a merged span")
                 .hasSizeGreaterThan(2500);
 
@@ -109,6 +111,7 @@ class LastChangeTest {
 
         assertThat(IntStream.range(0, 5000))
                 .as("keys whose span has received later deletions")
-                .allMatch(i -> lastChange(KeyRange.of(bytes("queue/" + i).toByteArray())) >= queueDeleted);
+                .allMatch(
+                        i -> lastChangeRevision(KeyRange.of(bytes("queue/" + i).toByteArray())) >= queueDeleted);
     }
 }

@@ -29,7 +29,7 @@ class LeaseFailoverTest {
     void start(@TempDir Path directory) {
         cluster = new FakeCluster(directory);
         cluster.elect(1);
-        grant(LEASE, TTL);
+        grantLease(LEASE, TTL);
     }
 
     @AfterEach
@@ -37,19 +37,19 @@ class LeaseFailoverTest {
         cluster.close();
     }
 
-    private void grant(long id, long seconds) {
-        write(
+    private void grantLease(long id, long seconds) {
+        proposeAndAssertSuccess(
                 KvCommand.Kind.LEASE_GRANT,
                 LeaseGrantRequest.newBuilder().setID(id).setTTL(seconds).build());
     }
 
-    private void write(KvCommand.Kind kind, MessageLite request) {
+    private void proposeAndAssertSuccess(KvCommand.Kind kind, MessageLite request) {
         KvResult result =
                 cluster.awaitResult(cluster.member(2).propose(KvCommand.encode(kind, KvCommand.Origin.NONE, request)));
         assertThat(result.isError()).isFalse();
     }
 
-    private long renew(int member) {
+    private long renewLease(int member) {
         return cluster.awaitResult(cluster.member(member).keeper.renew(LEASE));
     }
 
@@ -80,7 +80,7 @@ class LeaseFailoverTest {
         }
         cluster.elect(2);
 
-        assertThat(renew(2)).isEqualTo(TTL);
+        assertThat(renewLease(2)).isEqualTo(TTL);
 
         assertThat(storedRemainingSeconds()).isEqualTo(TTL);
         cluster.elect(3);
@@ -116,11 +116,11 @@ class LeaseFailoverTest {
     @Test
     void only_the_first_renewal_after_a_checkpoint_writes_to_the_log() {
         cluster.advanceTime(Duration.ofSeconds(31));
-        renew(2);
+        renewLease(2);
         int entries = cluster.log.size();
 
         cluster.advanceTime(Duration.ofSeconds(20));
-        renew(2);
+        renewLease(2);
 
         assertThat(cluster.log).hasSize(entries);
     }
@@ -128,7 +128,7 @@ class LeaseFailoverTest {
     @Test
     void lease_is_checkpointed_again_after_its_checkpoint_was_cleared() {
         cluster.advanceTime(Duration.ofSeconds(58));
-        renew(2);
+        renewLease(2);
 
         cluster.advanceTime(Duration.ofSeconds(31));
 
@@ -138,7 +138,7 @@ class LeaseFailoverTest {
     @Test
     void stopping_leader_checkpoints_only_idle_leases_and_never_shortens_them() {
         cluster.advanceTime(Duration.ofMillis(25_500));
-        grant(8, TTL);
+        grantLease(8, TTL);
 
         assertThat(cluster.awaitResult(cluster.member(2).keeper.prepareToLeave()))
                 .isFalse();
@@ -156,11 +156,11 @@ class LeaseFailoverTest {
     @Test
     void lease_that_is_granted_again_under_the_same_id_has_its_new_time_to_live() {
         cluster.advanceTime(Duration.ofSeconds(58));
-        write(
+        proposeAndAssertSuccess(
                 KvCommand.Kind.LEASE_REVOKE,
                 LeaseRevokeRequest.newBuilder().setID(LEASE).build());
 
-        grant(LEASE, 20);
+        grantLease(LEASE, 20);
 
         assertExpiresAfter(20);
     }
@@ -178,7 +178,7 @@ class LeaseFailoverTest {
     void reelected_leader_discards_lease_timers_from_its_earlier_term() {
         cluster.elect(2);
         cluster.advanceTime(Duration.ofSeconds(25));
-        renew(3);
+        renewLease(3);
 
         cluster.elect(1);
 
@@ -233,7 +233,7 @@ class LeaseFailoverTest {
             if (!leaseExists()) {
                 assertThat(cluster.time.nanoTime()).as("step %d", step).isGreaterThanOrEqualTo(promisedUntil[0]);
                 cluster.members.forEach(FakeCluster.Member::healPartition);
-                grant(LEASE, TTL);
+                grantLease(LEASE, TTL);
             }
         }
 

@@ -49,7 +49,7 @@ class LeaseKeeperTest {
         cluster.close();
     }
 
-    private void grant(long id, long seconds) {
+    private void grantLease(long id, long seconds) {
         LeaseGrantRequest grant =
                 LeaseGrantRequest.newBuilder().setID(id).setTTL(seconds).build();
         assertThat(cluster.awaitResult(propose(KvCommand.Kind.LEASE_GRANT, grant))
@@ -65,7 +65,7 @@ class LeaseKeeperTest {
         return cluster.member(3).machine.store().lease(lease).isPresent();
     }
 
-    private long renew(int member, long lease) {
+    private long renewLease(int member, long lease) {
         return cluster.awaitResult(cluster.member(member).keeper.renew(lease));
     }
 
@@ -78,7 +78,7 @@ class LeaseKeeperTest {
 
     @Test
     void unrenewed_lease_expires_and_its_keys_are_deleted() {
-        grant(7, 10);
+        grantLease(7, 10);
         PutRequest put = PutRequest.newBuilder().setKey(bytes("a")).setLease(7).build();
         cluster.awaitResult(propose(KvCommand.Kind.PUT, put));
 
@@ -92,12 +92,12 @@ class LeaseKeeperTest {
 
     @Test
     void lease_can_be_renewed_through_any_member_without_log_entries() {
-        grant(7, 30);
+        grantLease(7, 30);
         int entries = cluster.log.size();
 
         for (int i = 0; i < 30; i++) {
             cluster.advanceTime(Duration.ofSeconds(10));
-            assertThat(renew(1 + i % 3, 7)).isEqualTo(30);
+            assertThat(renewLease(1 + i % 3, 7)).isEqualTo(30);
         }
 
         assertThat(cluster.log).hasSize(entries);
@@ -106,11 +106,11 @@ class LeaseKeeperTest {
     @Test
     void lease_with_suspended_expiry_is_renewable_and_expires_when_the_suspension_ends() {
         cluster.suspendedLeases.add(7L);
-        grant(7, 10);
+        grantLease(7, 10);
         for (int i = 0; i < 20; i++) {
             // Each renewal falls at a different offset between timer ticks.
             cluster.advanceTime(Duration.ofMillis(10_130));
-            assertThat(renew(2, 7)).isEqualTo(10);
+            assertThat(renewLease(2, 7)).isEqualTo(10);
         }
 
         cluster.advanceTime(Duration.ofMinutes(1));
@@ -130,9 +130,9 @@ class LeaseKeeperTest {
         for (long lease = 1; lease <= 250; lease++) {
             cluster.advanceTime(Duration.ofNanos(tickNanos - Math.floorMod(cluster.time.nanoTime(), tickNanos)));
             cluster.suspendedLeases.add(lease);
-            grant(lease, 2);
+            grantLease(lease, 2);
             cluster.advanceTime(Duration.ofMillis(2_000 + lease));
-            assertThat(renew(1, lease)).isEqualTo(2);
+            assertThat(renewLease(1, lease)).isEqualTo(2);
 
             cluster.suspendedLeases.clear();
             cluster.advanceTime(Duration.ofMillis(1_500));
@@ -143,11 +143,11 @@ class LeaseKeeperTest {
 
     @Test
     void idle_lease_write_runs_only_after_the_idle_timeout_without_a_renewal() {
-        grant(7, 1000);
+        grantLease(7, 1000);
         List<String> writes = new ArrayList<>();
         Supplier<CompletionStage<?>> write = () -> CompletableFuture.completedFuture(writes.add("written"));
         cluster.advanceTime(Duration.ofSeconds(9));
-        renew(2, 7);
+        renewLease(2, 7);
         cluster.advanceTime(Duration.ofSeconds(9));
         assertThat(cluster.awaitResult(cluster.member(1).keeper.ifIdle(7, 10_000, write)))
                 .isBetween(900L, 1000L);
@@ -167,7 +167,7 @@ class LeaseKeeperTest {
     @ParameterizedTest(name = "the write succeeds: {0}")
     @ValueSource(booleans = {true, false})
     void renewal_waits_for_the_outcome_of_a_write_for_an_idle_lease(boolean succeeds) {
-        grant(7, 1000);
+        grantLease(7, 1000);
         cluster.advanceTime(Duration.ofSeconds(11));
         CompletableFuture<Boolean> write = new CompletableFuture<>();
         var unused = cluster.member(1).keeper.ifIdle(7, 10_000, () -> write);
@@ -186,23 +186,23 @@ class LeaseKeeperTest {
 
     @Test
     void renewing_an_unknown_lease_returns_zero() {
-        assertThat(renew(1, 7)).isZero();
-        assertThat(renew(2, 7)).isZero();
+        assertThat(renewLease(1, 7)).isZero();
+        assertThat(renewLease(2, 7)).isZero();
     }
 
     @Test
     void revoked_lease_cannot_be_renewed() {
-        grant(7, 30);
+        grantLease(7, 30);
         cluster.awaitResult(propose(
                 KvCommand.Kind.LEASE_REVOKE,
                 LeaseRevokeRequest.newBuilder().setID(7).build()));
 
-        assertThat(renew(2, 7)).isZero();
+        assertThat(renewLease(2, 7)).isZero();
     }
 
     @Test
     void time_to_live_on_a_follower_returns_the_remaining_ttl_from_the_leader() {
-        grant(7, 30);
+        grantLease(7, 30);
         cluster.advanceTime(Duration.ofMillis(10_500));
 
         assertThat(cluster.awaitResult(cluster.member(3).keeper.timeToLive(7))).isEqualTo(new TimeToLive(19, 30));
@@ -211,7 +211,7 @@ class LeaseKeeperTest {
 
     @Test
     void renewals_are_batched_while_a_request_is_in_flight() {
-        grant(7, 30);
+        grantLease(7, 30);
         Member follower = cluster.member(2);
         int before = follower.leaderRequests;
         List<CompletableFuture<Long>> renewals = new ArrayList<>();
@@ -229,7 +229,7 @@ class LeaseKeeperTest {
 
     @Test
     void busy_follower_forwards_renewals_every_three_milliseconds() {
-        grant(7, 30);
+        grantLease(7, 30);
         Member follower = cluster.member(2);
         int before = follower.leaderRequests;
         List<CompletableFuture<Long>> renewals = new ArrayList<>();
@@ -246,7 +246,7 @@ class LeaseKeeperTest {
 
     @Test
     void renewals_on_a_busy_leader_have_no_batching_delay() {
-        grant(7, 30);
+        grantLease(7, 30);
         LeaseKeeper leader = cluster.member(1).keeper;
 
         for (int i = 0; i < 300; i++) {
@@ -259,7 +259,7 @@ class LeaseKeeperTest {
 
     @Test
     void leader_change_resets_a_lease_to_its_ttl_plus_an_election_timeout() {
-        grant(7, 10);
+        grantLease(7, 10);
         cluster.advanceTime(Duration.ofSeconds(4));
         cluster.elect(2);
 
@@ -272,7 +272,7 @@ class LeaseKeeperTest {
 
     @Test
     void pending_renewal_is_retried_on_the_new_leader() {
-        grant(7, 10);
+        grantLease(7, 10);
         cluster.member(1).isolate();
         CompletableFuture<Long> renewal = cluster.member(3).keeper.renew(7).toCompletableFuture();
         cluster.advanceTime(Duration.ofSeconds(2));
@@ -285,7 +285,7 @@ class LeaseKeeperTest {
 
     @Test
     void deposed_leader_does_not_acknowledge_renewals() {
-        grant(7, 3);
+        grantLease(7, 3);
         cluster.member(1).isolate();
         cluster.elect(2);
         cluster.advanceTime(Duration.ofSeconds(2));
@@ -303,31 +303,31 @@ class LeaseKeeperTest {
 
     @Test
     void consecutive_renewals_share_one_leadership_confirmation() {
-        grant(7, 30);
+        grantLease(7, 30);
         Member leader = cluster.member(1);
         int before = leader.barriers;
 
         for (int i = 0; i < 9; i++) {
-            assertThat(renew(1 + i % 3, 7)).isEqualTo(30);
+            assertThat(renewLease(1 + i % 3, 7)).isEqualTo(30);
         }
         assertThat(leader.barriers - before)
                 .as("read barriers while the periodic leadership confirmation is recent")
                 .isZero();
 
         cluster.advanceTime(FakeCluster.ELECTION_TIMEOUT.dividedBy(8));
-        assertThat(renew(1, 7)).isEqualTo(30);
+        assertThat(renewLease(1, 7)).isEqualTo(30);
         assertThat(leader.barriers - before).isOne();
     }
 
     @Test
     void new_leader_honors_a_renewal_acknowledged_by_the_just_deposed_leader() {
-        grant(7, 10);
-        renew(1, 7);
+        grantLease(7, 10);
+        renewLease(1, 7);
         cluster.member(1).isolate();
         cluster.elect(2);
         cluster.advanceTime(Duration.ofMillis(100));
 
-        assertThat(renew(1, 7)).isEqualTo(10);
+        assertThat(renewLease(1, 7)).isEqualTo(10);
 
         // The election timeout is the margin for clock differences between members.
         cluster.advanceTime(Duration.ofSeconds(10).plus(FakeCluster.ELECTION_TIMEOUT));
@@ -336,11 +336,11 @@ class LeaseKeeperTest {
 
     @Test
     void deposed_leader_does_not_report_a_newly_granted_lease_as_missing() {
-        grant(7, 10);
-        renew(1, 7);
+        grantLease(7, 10);
+        renewLease(1, 7);
         cluster.member(1).isolate();
         cluster.elect(2);
-        grant(8, 10);
+        grantLease(8, 10);
 
         CompletableFuture<Long> renewal = cluster.member(1).keeper.renew(8).toCompletableFuture();
         cluster.advanceTime(SECOND);
@@ -350,8 +350,8 @@ class LeaseKeeperTest {
 
     @Test
     void leader_reconfirms_leadership_before_renewing_after_a_process_pause() {
-        grant(7, 3);
-        renew(1, 7);
+        grantLease(7, 3);
+        renewLease(1, 7);
         cluster.member(1).process.pause();
         cluster.member(1).isolate();
         cluster.elect(2);
@@ -366,23 +366,23 @@ class LeaseKeeperTest {
 
     @Test
     void lease_is_not_renewed_by_a_leader_that_has_yet_to_apply_its_revocation() {
-        grant(7, 30);
-        renew(1, 7);
+        grantLease(7, 30);
+        renewLease(1, 7);
         cluster.member(1).appliesLate = true;
         cluster.awaitResult(propose(
                 KvCommand.Kind.LEASE_REVOKE,
                 LeaseRevokeRequest.newBuilder().setID(7).build()));
 
-        assertThat(renew(1, 7)).isZero();
+        assertThat(renewLease(1, 7)).isZero();
     }
 
     @Test
     void expiry_by_a_deposed_leader_has_no_effect() {
-        grant(7, 10);
+        grantLease(7, 10);
         cluster.advanceTime(Duration.ofSeconds(8));
         cluster.member(1).isolate();
         cluster.elect(2);
-        assertThat(renew(3, 7)).isEqualTo(10);
+        assertThat(renewLease(3, 7)).isEqualTo(10);
         cluster.advanceTime(Duration.ofSeconds(3)); // The lease reaches its deadline on the old leader.
         cluster.member(1).healPartition();
 
@@ -393,19 +393,19 @@ class LeaseKeeperTest {
 
     @Test
     void lease_does_not_expire_during_a_process_pause_of_the_leader() {
-        grant(7, 10);
+        grantLease(7, 10);
         cluster.advanceTime(Duration.ofSeconds(3));
         cluster.members.forEach(member -> member.process.pause());
         cluster.advanceTime(Duration.ofSeconds(60));
         cluster.members.forEach(member -> member.process.resume());
 
-        assertThat(renew(2, 7)).isEqualTo(10);
+        assertThat(renewLease(2, 7)).isEqualTo(10);
     }
 
     @Test
     void renewing_an_expired_lease_waits_for_its_removal_and_returns_zero() {
         cluster.advanceTime(Duration.ofMillis(100)); // Make the lease expire between two timer ticks.
-        grant(7, 3);
+        grantLease(7, 3);
         cluster.advanceTime(Duration.ofMillis(2_999));
         CompletableFuture<TimeToLive> time =
                 cluster.member(1).keeper.timeToLive(7).toCompletableFuture();
@@ -421,7 +421,7 @@ class LeaseKeeperTest {
 
     @Test
     void remaining_ttl_of_an_idle_lease_survives_leader_changes() {
-        grant(7, 60);
+        grantLease(7, 60);
         cluster.advanceTime(Duration.ofSeconds(50));
         for (int i = 0; i < 3; i++) {
             cluster.elect(1 + i % 3);
@@ -433,7 +433,7 @@ class LeaseKeeperTest {
 
     @Test
     void remaining_ttl_of_an_idle_lease_survives_a_cluster_restart() {
-        grant(7, 60);
+        grantLease(7, 60);
         cluster.advanceTime(Duration.ofSeconds(50));
         cluster.members.forEach(Member::restart);
         cluster.elect(3);
@@ -445,12 +445,12 @@ class LeaseKeeperTest {
 
     @Test
     void renewal_clears_the_ttl_checkpoint_before_it_is_acknowledged() {
-        grant(7, 60);
+        grantLease(7, 60);
         cluster.advanceTime(Duration.ofSeconds(50));
         assertThat(cluster.member(2).machine.store().lease(7).orElseThrow().remainingSeconds())
                 .isLessThan(20);
 
-        assertThat(renew(2, 7)).isEqualTo(60);
+        assertThat(renewLease(2, 7)).isEqualTo(60);
         cluster.elect(3);
 
         cluster.advanceTime(Duration.ofSeconds(59));
@@ -459,7 +459,7 @@ class LeaseKeeperTest {
 
     @Test
     void lease_checkpoints_are_at_least_5_seconds_apart() {
-        grant(7, 60);
+        grantLease(7, 60);
         cluster.advanceTime(Duration.ofSeconds(61));
 
         assertThat(countEntriesOfKind(9)).isBetween(2L, 5L);
@@ -483,9 +483,9 @@ class LeaseKeeperTest {
 
     @Test
     void mass_lease_expiry_slows_down_while_clients_write() {
-        int idleMillis = millisToExpire(1_000, () -> {});
+        int idleMillis = measureMassExpiryMillis(1_000, () -> {});
         PutRequest put = PutRequest.newBuilder().setKey(bytes("a")).build();
-        int busyMillis = millisToExpire(1_000, () -> propose(KvCommand.Kind.PUT, put));
+        int busyMillis = measureMassExpiryMillis(1_000, () -> propose(KvCommand.Kind.PUT, put));
 
         assertThat(busyMillis).isBetween(idleMillis * 3 / 2, idleMillis * 5 / 2);
     }
@@ -493,7 +493,7 @@ class LeaseKeeperTest {
     /**
      * Grants the given number of leases, and returns the virtual milliseconds between the first and the last expiry.
      */
-    private int millisToExpire(int leases, Runnable eachMillisecond) {
+    private int measureMassExpiryMillis(int leases, Runnable eachMillisecond) {
         for (int i = 1; i <= leases; i++) {
             LeaseGrantRequest grant =
                     LeaseGrantRequest.newBuilder().setID(i).setTTL(4).build();
@@ -523,6 +523,6 @@ class LeaseKeeperTest {
 
         cluster.elect(2);
 
-        assertThat(renew(2, 3_000)).isEqualTo(40);
+        assertThat(renewLease(2, 3_000)).isEqualTo(40);
     }
 }

@@ -43,7 +43,7 @@ class LeaseLeadershipTest {
     }
 
     /** Appends requests to the log and applies them on all members. Call this before the first election. */
-    private void commit(KvCommand.Kind kind, List<? extends MessageLite> requests) {
+    private void applyOnAllMembers(KvCommand.Kind kind, List<? extends MessageLite> requests) {
         List<Command> commands = new ArrayList<>();
         for (MessageLite request : requests) {
             commands.add(new Command(
@@ -58,7 +58,7 @@ class LeaseLeadershipTest {
 
     /** Grants the leases 1 to {@code count}. */
     private void grantLeases(int count, long seconds) {
-        commit(
+        applyOnAllMembers(
                 KvCommand.Kind.LEASE_GRANT,
                 LongStream.rangeClosed(1, count)
                         .mapToObj(id -> LeaseGrantRequest.newBuilder()
@@ -69,7 +69,7 @@ class LeaseLeadershipTest {
     }
 
     private void attachKeys(long lease, int keys) {
-        commit(
+        applyOnAllMembers(
                 KvCommand.Kind.PUT,
                 IntStream.range(0, keys)
                         .mapToObj(i -> PutRequest.newBuilder()
@@ -79,8 +79,8 @@ class LeaseLeadershipTest {
                         .toList());
     }
 
-    private void checkpoint(long lease, long seconds) {
-        commit(
+    private void checkpointLease(long lease, long seconds) {
+        applyOnAllMembers(
                 KvCommand.Kind.LEASE_CHECKPOINT,
                 List.of(CheckpointLeasesRequest.newBuilder()
                         .setTerm(1)
@@ -94,7 +94,7 @@ class LeaseLeadershipTest {
         cluster.advanceTime(Duration.ZERO);
     }
 
-    private LeaseKeeper keeper(int member) {
+    private LeaseKeeper leaseKeeperOf(int member) {
         return cluster.member(member).keeper;
     }
 
@@ -124,10 +124,10 @@ class LeaseLeadershipTest {
     @Test
     void idle_time_of_a_lease_that_is_not_loaded_yet_counts_from_the_election() {
         grantLeases(1_002, 60);
-        checkpoint(1, 30);
+        checkpointLease(1, 30);
         cluster.elect(1);
 
-        CompletionStage<Long> left = keeper(1).ifIdle(1_002, 10_000, () -> {
+        CompletionStage<Long> left = leaseKeeperOf(1).ifIdle(1_002, 10_000, () -> {
             throw new AssertionError("the lease is not idle");
         });
 
@@ -141,11 +141,11 @@ class LeaseLeadershipTest {
     @Test
     void renewal_of_a_lease_that_is_not_loaded_yet_is_not_undone_by_loading_it() {
         grantLeases(3_001, 60);
-        checkpoint(3_001, 2);
+        checkpointLease(3_001, 2);
         cluster.member(1).process.queueNanos = 1_000_000;
         cluster.elect(1);
 
-        ByteBuffer response = cluster.awaitResult(keeper(1).answer(encodeRenewal(3_001)));
+        ByteBuffer response = cluster.awaitResult(leaseKeeperOf(1).answer(encodeRenewal(3_001)));
 
         assertThat(response.getLong()).isEqualTo(60);
         cluster.advanceTime(Duration.ofSeconds(10));
@@ -156,7 +156,7 @@ class LeaseLeadershipTest {
     @Test
     void new_leader_does_not_renew_a_partially_expired_lease() {
         grantLeases(1, 60);
-        commit(
+        applyOnAllMembers(
                 KvCommand.Kind.PUT,
                 IntStream.range(0, 40)
                         .mapToObj(i -> PutRequest.newBuilder()
@@ -164,13 +164,13 @@ class LeaseLeadershipTest {
                                 .setLease(1)
                                 .build())
                         .toList());
-        commit(
+        applyOnAllMembers(
                 KvCommand.Kind.LEASE_EXPIRE,
                 List.of(ExpireLeasesRequest.newBuilder().setTerm(1).addIDs(1).build()));
         assertThat(leaseExists(1)).isTrue();
         elect(1);
 
-        assertThat(cluster.awaitResult(keeper(1).renew(1))).isZero();
+        assertThat(cluster.awaitResult(leaseKeeperOf(1).renew(1))).isZero();
 
         assertThat(leaseExists(1)).isFalse();
     }
@@ -181,7 +181,7 @@ class LeaseLeadershipTest {
         elect(1);
         cluster.member(1).isolate();
 
-        CompletionStage<ByteBuffer> renewal = keeper(1).answer(encodeRenewal(1));
+        CompletionStage<ByteBuffer> renewal = leaseKeeperOf(1).answer(encodeRenewal(1));
         cluster.advanceTime(FakeCluster.REQUEST_TIMEOUT.plus(SECOND));
 
         assertThat(renewal).isCompletedExceptionally();
@@ -209,10 +209,10 @@ class LeaseLeadershipTest {
 
         for (int i = 0; i < 6; i++) {
             cluster.advanceTime(Duration.ofSeconds(5));
-            assertThat(cluster.awaitResult(keeper(2).renew(1))).isEqualTo(20);
+            assertThat(cluster.awaitResult(leaseKeeperOf(2).renew(1))).isEqualTo(20);
         }
-        CompletionStage<ByteBuffer> renewal = keeper(1).answer(encodeRenewal(1));
-        CompletionStage<Long> write = keeper(1).ifIdle(1, 0, () -> CompletableFuture.completedFuture(true));
+        CompletionStage<ByteBuffer> renewal = leaseKeeperOf(1).answer(encodeRenewal(1));
+        CompletionStage<Long> write = leaseKeeperOf(1).ifIdle(1, 0, () -> CompletableFuture.completedFuture(true));
         cluster.advanceTime(SECOND);
 
         assertThat(cluster.log).hasSize(entries);
@@ -227,7 +227,7 @@ class LeaseLeadershipTest {
     void request_of_an_earlier_term_fails_although_the_member_leads_again() {
         grantLeases(1, 60);
         elect(1);
-        CompletionStage<ByteBuffer> renewal = keeper(1).answer(encodeRenewal(1));
+        CompletionStage<ByteBuffer> renewal = leaseKeeperOf(1).answer(encodeRenewal(1));
         cluster.advanceTime(Duration.ZERO);
 
         elect(2);
@@ -245,7 +245,7 @@ class LeaseLeadershipTest {
         List<Long> writes = new ArrayList<>();
 
         for (long lease : List.of(1L, 1L, 2L)) {
-            var unused = keeper(1).ifIdle(lease, 1_000, () -> {
+            var unused = leaseKeeperOf(1).ifIdle(lease, 1_000, () -> {
                 writes.add(lease);
                 return new CompletableFuture<>();
             });
@@ -261,7 +261,7 @@ class LeaseLeadershipTest {
         elect(1);
         cluster.advanceTime(Duration.ofSeconds(5));
         CompletableFuture<Boolean> write = new CompletableFuture<>();
-        CompletionStage<Long> result = keeper(1).ifIdle(1, 1_000, () -> write);
+        CompletionStage<Long> result = leaseKeeperOf(1).ifIdle(1, 1_000, () -> write);
         cluster.advanceTime(SECOND);
 
         elect(2);
@@ -277,10 +277,10 @@ class LeaseLeadershipTest {
         cluster.suspendedLeases.add(1L);
         elect(1);
 
-        assertThat(cluster.awaitResult(keeper(2).timeToLive(2))).isEqualTo(new TimeToLive(-1, 0));
-        assertThat(cluster.awaitResult(keeper(2).renew(2))).isZero();
+        assertThat(cluster.awaitResult(leaseKeeperOf(2).timeToLive(2))).isEqualTo(new TimeToLive(-1, 0));
+        assertThat(cluster.awaitResult(leaseKeeperOf(2).renew(2))).isZero();
         cluster.advanceTime(Duration.ofSeconds(10));
-        assertThat(cluster.awaitResult(keeper(2).timeToLive(1))).isEqualTo(new TimeToLive(0, 2));
+        assertThat(cluster.awaitResult(leaseKeeperOf(2).timeToLive(1))).isEqualTo(new TimeToLive(0, 2));
     }
 
     @Test
@@ -289,26 +289,26 @@ class LeaseLeadershipTest {
         elect(1);
         cluster.advanceTime(Duration.ofSeconds(25));
 
-        CompletionStage<Boolean> inOtherTerm = keeper(1).prepareToLeave();
+        CompletionStage<Boolean> inOtherTerm = leaseKeeperOf(1).prepareToLeave();
         cluster.advanceTime(Duration.ZERO);
         elect(2);
         assertThat(cluster.awaitResult(inOtherTerm)).isFalse();
 
-        assertThat(cluster.awaitResult(keeper(2).prepareToLeave()))
+        assertThat(cluster.awaitResult(leaseKeeperOf(2).prepareToLeave()))
                 .as("nothing to write")
                 .isTrue();
         cluster.advanceTime(Duration.ofSeconds(25));
         cluster.member(2).isolate();
-        assertThat(cluster.awaitResult(keeper(2).prepareToLeave())).isFalse();
+        assertThat(cluster.awaitResult(leaseKeeperOf(2).prepareToLeave())).isFalse();
     }
 
     @Test
     void closed_lease_keeper_fails_pending_calls_and_expires_nothing() {
         grantLeases(1, 2);
         elect(1);
-        CompletionStage<Long> renewal = keeper(1).renew(1);
+        CompletionStage<Long> renewal = leaseKeeperOf(1).renew(1);
 
-        keeper(1).close();
+        leaseKeeperOf(1).close();
         cluster.advanceTime(Duration.ofSeconds(10));
 
         assertThat(renewal).isCompletedExceptionally();

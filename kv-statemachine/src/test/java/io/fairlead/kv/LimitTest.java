@@ -63,7 +63,7 @@ class LimitTest {
         return PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).build();
     }
 
-    private String txn(PutRequest... puts) {
+    private String applyPutsInTxn(PutRequest... puts) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         for (PutRequest put : puts) {
             txn.addSuccess(RequestOp.newBuilder().setRequestPut(put));
@@ -114,12 +114,12 @@ class LimitTest {
         put(CONFIG, "keys=2");
         // The empty prefix covers all keys except the limits themselves.
         put("@sys/limits/prefix/", "keys=4 bytes=1MiB");
-        assertThat(txn(putRequest("config/a", ""), putRequest("config/b", ""), putRequest("config/c", "")))
+        assertThat(applyPutsInTxn(putRequest("config/a", ""), putRequest("config/b", ""), putRequest("config/c", "")))
                 .isEqualTo("etcdserver: limit exceeded: 2 keys below config/");
         assertThat(store.get("config/a").getCount()).isZero();
-        assertThat(txn(putRequest("config/a", ""), putRequest("config/b", ""), putRequest("other", "")))
+        assertThat(applyPutsInTxn(putRequest("config/a", ""), putRequest("config/b", ""), putRequest("other", "")))
                 .isEqualTo("ok");
-        assertThat(txn(putRequest("b", ""), putRequest("c", "")))
+        assertThat(applyPutsInTxn(putRequest("b", ""), putRequest("c", "")))
                 .isEqualTo("etcdserver: limit exceeded: 4 keys in total");
     }
 
@@ -152,7 +152,7 @@ class LimitTest {
                     """)
     void malformed_limit_is_rejected_with_a_reason(String key, String text, String reason) {
         assertThat(put(key, text)).isEqualTo("etcdserver: malformed limit: " + reason);
-        assertThat(txn(putRequest(key, text))).isEqualTo("etcdserver: malformed limit: " + reason);
+        assertThat(applyPutsInTxn(putRequest(key, text))).isEqualTo("etcdserver: malformed limit: " + reason);
     }
 
     @Test
@@ -162,7 +162,7 @@ class LimitTest {
         put("config/b", "");
         store.reopen();
         assertThat(put("config/c", "")).contains("2 keys");
-        store.restore(store.snapshot(), store.index());
+        store.restore(store.snapshot(), store.lastLogIndex());
         assertThat(put("config/c", "")).contains("2 keys");
         assertThat(store.store().limits().isEmpty()).isFalse();
     }
@@ -178,7 +178,7 @@ class LimitTest {
                     store.delete(DeleteRangeRequest.newBuilder()
                             .setKey(bytes(key))
                             .setRangeEnd(bytes("config/" + random.nextInt(40))));
-                case 1 -> txn(putRequest(key, "t"), putRequest(key + "'", "x".repeat(random.nextInt(300))));
+                case 1 -> applyPutsInTxn(putRequest(key, "t"), putRequest(key + "'", "x".repeat(random.nextInt(300))));
                 case 2 -> {
                     long lease = 1L + i;
                     applyAndDescribe(
@@ -215,8 +215,8 @@ class LimitTest {
 
     private String applyAsUser(String user, KvCommand.Kind kind, MessageLite request) {
         long revision = store.store().accounts().state().getRevision();
-        Command next = store.command(kind, request);
-        KvResult result = store.machine()
+        Command next = store.nextCommand(kind, request);
+        KvResult result = store.stateMachine()
                 .apply(new Command(
                         next.index(),
                         1,

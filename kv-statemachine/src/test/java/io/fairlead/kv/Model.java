@@ -68,24 +68,24 @@ final class Model {
         return compacted;
     }
 
-    long count() {
+    long keyCount() {
         return current.size();
     }
 
     PutResponse put(PutRequest put) throws RejectedException {
         beginRequest();
-        checkLease(put);
+        checkLeaseExists(put);
         checkPreviousValueExists(put);
         PutResponse.Builder response = executePut(put);
         endRequest();
-        return response.setHeader(header(revision())).build();
+        return response.setHeader(responseHeader(revision())).build();
     }
 
     DeleteRangeResponse delete(DeleteRangeRequest delete) {
         beginRequest();
         DeleteRangeResponse.Builder response = executeDelete(delete);
         endRequest();
-        return response.setHeader(header(revision())).build();
+        return response.setHeader(responseHeader(revision())).build();
     }
 
     TxnResponse txn(TxnRequest txn) throws RejectedException {
@@ -94,18 +94,18 @@ final class Model {
         List<Boolean> choices = new ArrayList<>();
         chooseBranches(txn, choices);
         validateTxn(txn, new ArrayList<>(choices));
-        execute(txn, choices, response);
+        executeTxn(txn, choices, response);
         endRequest();
-        return response.setHeader(header(revision())).build();
+        return response.setHeader(responseHeader(revision())).build();
     }
 
     RangeResponse range(RangeRequest range) throws RejectedException {
         beginRequest();
-        checkRevision(range.getRevision());
-        return executeRange(range).setHeader(header(revision())).build();
+        checkRevisionReadable(range.getRevision());
+        return executeRange(range).setHeader(responseHeader(revision())).build();
     }
 
-    LeaseGrantResponse grant(LeaseGrantRequest grant) throws RejectedException {
+    LeaseGrantResponse grantLease(LeaseGrantRequest grant) throws RejectedException {
         if (grant.getTTL() > 9_000_000_000L) {
             throw new RejectedException(KvError.LEASE_TTL_TOO_LARGE);
         }
@@ -114,22 +114,24 @@ final class Model {
         }
         leases.put(grant.getID(), new Lease(grant.getID(), grant.getTTL(), 0));
         return LeaseGrantResponse.newBuilder()
-                .setHeader(header(revision()))
+                .setHeader(responseHeader(revision()))
                 .setID(grant.getID())
                 .setTTL(grant.getTTL())
                 .build();
     }
 
-    LeaseRevokeResponse revoke(long lease) throws RejectedException {
+    LeaseRevokeResponse revokeLease(long lease) throws RejectedException {
         if (leases.remove(lease) == null) {
             throw new RejectedException(KvError.LEASE_NOT_FOUND);
         }
         beginRequest();
-        for (ByteString key : keys(lease)) {
+        for (ByteString key : keysAttachedTo(lease)) {
             executeDelete(DeleteRangeRequest.newBuilder().setKey(key).build());
         }
         endRequest();
-        return LeaseRevokeResponse.newBuilder().setHeader(header(revision())).build();
+        return LeaseRevokeResponse.newBuilder()
+                .setHeader(responseHeader(revision()))
+                .build();
     }
 
     /** Returns all leases, ordered by ID. */
@@ -138,7 +140,7 @@ final class Model {
     }
 
     /** Returns the keys attached to a lease, in key order. */
-    List<ByteString> keys(long lease) {
+    List<ByteString> keysAttachedTo(long lease) {
         return states.get(states.size() - 1).values().stream()
                 .filter(kv -> kv.getLease() == lease)
                 .map(KeyValue::getKey)
@@ -169,7 +171,7 @@ final class Model {
 
     /** Computes HashKV in the same way as etcd's {@code kvHasher}, including its handling of compacted versions. */
     int hashKv(long revision) throws RejectedException {
-        checkRevision(revision);
+        checkRevisionReadable(revision);
         long at = revision == 0 ? revision() : revision;
         Collection<KeyValue> live = states.get((int) at).values();
         CRC32C hash = new CRC32C();
@@ -211,11 +213,11 @@ final class Model {
         return revision() + (written > 0 ? 1 : 0);
     }
 
-    private static ResponseHeader header(long revision) {
+    private static ResponseHeader responseHeader(long revision) {
         return ResponseHeader.newBuilder().setRevision(revision).build();
     }
 
-    private void checkRevision(long revision) throws RejectedException {
+    private void checkRevisionReadable(long revision) throws RejectedException {
         if (revision > revision()) {
             throw new RejectedException(KvError.FUTURE_REVISION);
         }
@@ -224,7 +226,7 @@ final class Model {
         }
     }
 
-    private void checkLease(PutRequest put) throws RejectedException {
+    private void checkLeaseExists(PutRequest put) throws RejectedException {
         if (put.getLease() != 0 && !leases.containsKey(put.getLease())) {
             throw new RejectedException(KvError.LEASE_NOT_FOUND);
         }
@@ -351,32 +353,33 @@ final class Model {
     private void validateTxn(TxnRequest txn, List<Boolean> choices) throws RejectedException {
         for (RequestOp op : choices.remove(0) ? txn.getSuccessList() : txn.getFailureList()) {
             if (op.hasRequestRange()) {
-                checkRevision(op.getRequestRange().getRevision());
+                checkRevisionReadable(op.getRequestRange().getRevision());
             } else if (op.hasRequestPut()) {
                 checkPreviousValueExists(op.getRequestPut());
-                checkLease(op.getRequestPut());
+                checkLeaseExists(op.getRequestPut());
             } else if (op.hasRequestTxn()) {
                 validateTxn(op.getRequestTxn(), choices);
             }
         }
     }
 
-    private void execute(TxnRequest txn, List<Boolean> choices, TxnResponse.Builder response) {
+    private void executeTxn(TxnRequest txn, List<Boolean> choices, TxnResponse.Builder response) {
         boolean succeeded = choices.remove(0);
         response.setSucceeded(succeeded);
         for (RequestOp op : succeeded ? txn.getSuccessList() : txn.getFailureList()) {
             ResponseOp.Builder opResponse = ResponseOp.newBuilder();
             if (op.hasRequestRange()) {
-                opResponse.setResponseRange(executeRange(op.getRequestRange()).setHeader(header(headerRevision())));
+                opResponse.setResponseRange(
+                        executeRange(op.getRequestRange()).setHeader(responseHeader(headerRevision())));
             } else if (op.hasRequestPut()) {
                 PutResponse.Builder put = executePut(op.getRequestPut());
-                opResponse.setResponsePut(put.setHeader(header(headerRevision())));
+                opResponse.setResponsePut(put.setHeader(responseHeader(headerRevision())));
             } else if (op.hasRequestDeleteRange()) {
                 DeleteRangeResponse.Builder delete = executeDelete(op.getRequestDeleteRange());
-                opResponse.setResponseDeleteRange(delete.setHeader(header(headerRevision())));
+                opResponse.setResponseDeleteRange(delete.setHeader(responseHeader(headerRevision())));
             } else {
                 TxnResponse.Builder nested = TxnResponse.newBuilder().setHeader(ResponseHeader.getDefaultInstance());
-                execute(op.getRequestTxn(), choices, nested);
+                executeTxn(op.getRequestTxn(), choices, nested);
                 opResponse.setResponseTxn(nested);
             }
             response.addResponses(opResponse);

@@ -53,13 +53,13 @@ class ModelTest {
     void store_matches_the_reference_model_under_random_commands(long seed) throws IOException {
         try (Run run = new Run(seed)) {
             for (int i = 0; i < BATCHES; i++) {
-                run.applyBatch();
+                run.applyAndCheckRandomBatch();
                 run.compareRandomReads();
                 if (run.random.nextInt(20) == 0) {
                     run.injectRandomDisruption();
                 }
             }
-            run.crash(); // This also replays all unflushed entries.
+            run.crashAndReplayLog(); // This also replays all unflushed entries.
             run.compareHashes();
         }
     }
@@ -77,7 +77,7 @@ class ModelTest {
             requests = new RandomRequests(random, true);
         }
 
-        void applyBatch() {
+        void applyAndCheckRandomBatch() {
             List<Command> batch = new ArrayList<>();
             List<MessageLite> batchRequests = new ArrayList<>();
             List<Object> expected = new ArrayList<>();
@@ -85,7 +85,7 @@ class ModelTest {
                 MessageLite request = randomRequest();
                 batchRequests.add(request);
                 expected.add(applyToModel(request));
-                batch.add(store.command(kind(request), request));
+                batch.add(store.nextCommand(commandKindOf(request), request));
             }
             log.addAll(batch);
             List<KvResult> results = store.applyAll(batch);
@@ -99,19 +99,19 @@ class ModelTest {
         private MessageLite randomRequest() {
             int choice = random.nextInt(100);
             if (choice < 6) {
-                return requests.grant();
+                return requests.randomLeaseGrant();
             }
             if (choice < 8) {
-                return requests.revocation();
+                return requests.randomLeaseRevoke();
             }
             if (choice < 40) {
-                return requests.put();
+                return requests.randomPut();
             }
             if (choice < 60) {
-                return requests.delete();
+                return requests.randomDelete();
             }
             if (choice < 98) {
-                return requests.txn(model.revision(), model.compactedRevision());
+                return requests.randomTxn(model.revision(), model.compactedRevision());
             }
             long revision = requests.randomRevision(model.revision(), model.compactedRevision());
             return CompactionRequest.newBuilder().setRevision(revision).build();
@@ -128,9 +128,9 @@ class ModelTest {
                 } else if (request instanceof RangeRequest range) {
                     return model.range(range);
                 } else if (request instanceof LeaseGrantRequest grant) {
-                    return model.grant(grant);
+                    return model.grantLease(grant);
                 } else if (request instanceof LeaseRevokeRequest revocation) {
-                    return model.revoke(revocation.getID());
+                    return model.revokeLease(revocation.getID());
                 }
                 model.compact(((CompactionRequest) request).getRevision());
                 CompactionResponse.Builder response = CompactionResponse.newBuilder();
@@ -143,12 +143,12 @@ class ModelTest {
 
         void compareRandomReads() {
             for (int i = 0; i < 5; i++) {
-                RangeRequest range = requests.range(model.revision(), model.compactedRevision());
+                RangeRequest range = requests.randomRange(model.revision(), model.compactedRevision());
                 assertThat(responseOrError(store.store().range(range), range))
                         .as("revision %s: %s", model.revision(), range)
                         .isEqualTo(applyToModel(range));
             }
-            TxnRequest txn = requests.txn(model.revision(), model.compactedRevision());
+            TxnRequest txn = requests.randomTxn(model.revision(), model.compactedRevision());
             if (KvRequests.isReadOnly(txn)) {
                 assertThat(responseOrError(store.store().txn(txn), txn)).isEqualTo(applyToModel(txn));
             }
@@ -167,7 +167,7 @@ class ModelTest {
             for (long lease : new long[] {requests.randomLeaseId(), 77}) {
                 List<ByteString> keys = new ArrayList<>();
                 store.store().leaseKeys(lease, key -> keys.add(ByteString.copyFrom(key)));
-                assertThat(keys).as("keys of lease %s", lease).isEqualTo(model.keys(lease));
+                assertThat(keys).as("keys of lease %s", lease).isEqualTo(model.keysAttachedTo(lease));
             }
         }
 
@@ -187,17 +187,17 @@ class ModelTest {
         void injectRandomDisruption() throws IOException {
             switch (random.nextInt(4)) {
                 case 0 -> store.reopen();
-                case 1 -> crash();
-                case 2 -> store.machine().startFlush();
+                case 1 -> crashAndReplayLog();
+                case 2 -> store.stateMachine().startFlush();
                 default -> restoreIntoNewStore();
             }
         }
 
         /** Discards unflushed data, then replays the log from the store's durable index. */
-        void crash() {
+        void crashAndReplayLog() {
             long hash = store.store().hash();
             store.crash();
-            long durable = store.machine().durableIndex();
+            long durable = store.stateMachine().durableIndex();
             List<Command> replayed = log.subList((int) durable, log.size());
             for (int from = 0; from < replayed.size(); ) {
                 int to = Math.min(replayed.size(), from + 1 + random.nextInt(50));
@@ -210,7 +210,7 @@ class ModelTest {
         private void restoreIntoNewStore() throws IOException {
             byte[] snapshot = store.snapshot();
             long hash = store.store().hash();
-            long index = store.index();
+            long index = store.lastLogIndex();
             store.close();
             stores++;
             store = new TestStore(directory.resolve(Integer.toString(stores)));
@@ -219,7 +219,7 @@ class ModelTest {
             assertThat(store.store().hash()).isEqualTo(hash);
         }
 
-        private static KvCommand.Kind kind(MessageLite request) {
+        private static KvCommand.Kind commandKindOf(MessageLite request) {
             if (request instanceof PutRequest) {
                 return KvCommand.Kind.PUT;
             } else if (request instanceof DeleteRangeRequest) {
@@ -234,10 +234,10 @@ class ModelTest {
         }
 
         private static Object responseOrError(KvResult result, MessageLite request) {
-            return result.isError() ? result.error() : result.toMessage(TestStore.HEADER, parser(request));
+            return result.isError() ? result.error() : result.toMessage(TestStore.HEADER, responseParserFor(request));
         }
 
-        private static Parser<? extends Message> parser(MessageLite request) {
+        private static Parser<? extends Message> responseParserFor(MessageLite request) {
             if (request instanceof PutRequest) {
                 return PutResponse.parser();
             } else if (request instanceof DeleteRangeRequest) {

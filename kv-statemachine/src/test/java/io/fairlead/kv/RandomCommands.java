@@ -62,7 +62,7 @@ final class RandomCommands {
     }
 
     /** Chooses a new subset of command kinds. A small subset makes specific sequences likely. */
-    void changeMix() {
+    void chooseNewCommandMix() {
         mix.clear();
         mix.addAll(List.of(Kind.PUT, Kind.PUT, Kind.PUT, Kind.LEASE_GRANT));
         for (int i = 0; i < 3; i++) {
@@ -88,7 +88,7 @@ final class RandomCommands {
     private MessageLite randomRequest(Kind kind) {
         return switch (kind) {
             case PUT -> randomPut();
-            case DELETE_RANGE -> requests.delete();
+            case DELETE_RANGE -> requests.randomDelete();
             case TXN -> randomTxn();
             case ATOMIC_WRITE -> randomAtomicWrite();
             case TREE -> randomTreeRequest();
@@ -96,8 +96,8 @@ final class RandomCommands {
                 CompactionRequest.newBuilder()
                         .setRevision(store.currentRevision() + 1 - random.nextInt(6))
                         .build();
-            case LEASE_GRANT -> requests.grant();
-            case LEASE_REVOKE -> requests.revocation();
+            case LEASE_GRANT -> requests.randomLeaseGrant();
+            case LEASE_REVOKE -> requests.randomLeaseRevoke();
             case LEASE_EXPIRE ->
                 ExpireLeasesRequest.newBuilder()
                         .setTerm(currentOrStaleTerm())
@@ -110,7 +110,7 @@ final class RandomCommands {
                                 .setID(requests.randomLeaseId())
                                 .setRemainingTTL(random.nextInt(3)))
                         .build();
-            case ALARM -> raiseOrClearAlarm();
+            case ALARM -> randomAlarmRequest();
             case QUOTA_ALARM ->
                 QuotaAlarmRequest.newBuilder()
                         .setOrigin(AlarmOrigin.newBuilder()
@@ -169,13 +169,13 @@ final class RandomCommands {
             case 1, 2 -> put.setKey(bytes(TreePaths.sessionKey(lease))).setLease(lease);
             case 3 -> put.setValue(bytes("v".repeat(pick(List.of(500, 1024, 1025, 8193)))));
             case 4, 5, 6 -> put.setLease(lease);
-            default -> put = requests.put().toBuilder();
+            default -> put = requests.randomPut().toBuilder();
         }
         return put.build();
     }
 
     private TxnRequest randomTxn() {
-        return requests.txn(store.currentRevision(), store.currentRevision() - 5);
+        return requests.randomTxn(store.currentRevision(), store.currentRevision() - 5);
     }
 
     private AtomicWriteRequest randomAtomicWrite() {
@@ -189,7 +189,7 @@ final class RandomCommands {
             write.getTxnBuilder().addSuccessBuilder().setRequestPut(randomPut());
         }
         while (oneIn(3)) {
-            write.addGrants(requests.grant());
+            write.addGrants(requests.randomLeaseGrant());
         }
         while (oneIn(3)) {
             write.addRemovalsBuilder().setKey(requests.randomKey()).setLastValue(requests.randomValue());
@@ -220,7 +220,7 @@ final class RandomCommands {
         return tree.build();
     }
 
-    private AlarmRequest raiseOrClearAlarm() {
+    private AlarmRequest randomAlarmRequest() {
         AlarmRequest.Builder request = AlarmRequest.newBuilder();
         if (store.alarms().isEmpty()) {
             return request.setAction(AlarmRequest.AlarmAction.ACTIVATE)

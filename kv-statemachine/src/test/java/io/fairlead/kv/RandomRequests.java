@@ -73,7 +73,7 @@ final class RandomRequests {
         return ByteString.copyFrom(bytes);
     }
 
-    PutRequest put() {
+    PutRequest randomPut() {
         PutRequest.Builder put = PutRequest.newBuilder().setKey(randomKey()).setPrevKv(randomOneIn(3));
         if (randomOneIn(8)) {
             put.setIgnoreValue(true);
@@ -94,7 +94,7 @@ final class RandomRequests {
     }
 
     /** Returns a random lease grant with a TTL too long to expire during a test. Some exceed the maximum TTL. */
-    LeaseGrantRequest grant() {
+    LeaseGrantRequest randomLeaseGrant() {
         long seconds = randomOneIn(20) ? 9_000_000_001L : 5_000 + random.nextInt(3);
         return LeaseGrantRequest.newBuilder()
                 .setID(randomLeaseId())
@@ -102,13 +102,13 @@ final class RandomRequests {
                 .build();
     }
 
-    LeaseRevokeRequest revocation() {
+    LeaseRevokeRequest randomLeaseRevoke() {
         return LeaseRevokeRequest.newBuilder()
                 .setID(randomOneIn(20) ? 0 : randomLeaseId())
                 .build();
     }
 
-    DeleteRangeRequest delete() {
+    DeleteRangeRequest randomDelete() {
         return DeleteRangeRequest.newBuilder()
                 .setKey(randomKey())
                 .setRangeEnd(randomOneIn(2) ? ByteString.EMPTY : randomRangeEnd())
@@ -116,7 +116,7 @@ final class RandomRequests {
                 .build();
     }
 
-    RangeRequest range(long newest, long compacted) {
+    RangeRequest randomRange(long newest, long compacted) {
         RangeRequest.Builder range = RangeRequest.newBuilder()
                 .setKey(randomKey())
                 .setRangeEnd(randomRangeEnd())
@@ -145,9 +145,9 @@ final class RandomRequests {
     }
 
     /** Returns a random transaction that passes request validation. */
-    TxnRequest txn(long newest, long compacted) {
+    TxnRequest randomTxn(long newest, long compacted) {
         while (true) {
-            TxnRequest txn = txn(newest, compacted, 3).build();
+            TxnRequest txn = randomTxn(newest, compacted, 3).build();
             if (KvRequests.validate(txn).isEmpty()) {
                 return txn;
             }
@@ -155,7 +155,7 @@ final class RandomRequests {
     }
 
     /** Returns a random transaction that may be invalid. */
-    TxnRequest.Builder txn(long newest, long compacted, int depth) {
+    TxnRequest.Builder randomTxn(long newest, long compacted, int depth) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         for (int i = random.nextInt(3); i > 0; i--) {
             txn.addCompare(randomCompare(newest, compacted));
@@ -172,10 +172,10 @@ final class RandomRequests {
     private RequestOp randomOp(long newest, long compacted, int depth) {
         RequestOp.Builder op = RequestOp.newBuilder();
         switch (random.nextInt(depth > 0 ? 8 : 6)) {
-            case 0, 1 -> op.setRequestRange(range(newest, compacted));
-            case 2 -> op.setRequestDeleteRange(delete());
-            case 3, 4, 5 -> op.setRequestPut(put());
-            default -> op.setRequestTxn(txn(newest, compacted, depth - 1));
+            case 0, 1 -> op.setRequestRange(randomRange(newest, compacted));
+            case 2 -> op.setRequestDeleteRange(randomDelete());
+            case 3, 4, 5 -> op.setRequestPut(randomPut());
+            default -> op.setRequestTxn(randomTxn(newest, compacted, depth - 1));
         }
         return op.build();
     }

@@ -44,11 +44,11 @@ class ReleasedStoreTest {
     void data_directory_of_the_first_release_opens_intact() throws IOException {
         Path database = Files.createDirectories(directory.resolve("kv/db-1"));
         Files.writeString(directory.resolve("kv/CURRENT"), "db-1\n");
-        FileStream.read(new ByteArrayInputStream(readSampleSnapshot()), database);
+        FileStream.extractToDirectory(new ByteArrayInputStream(readSampleSnapshot()), database);
 
         try (TestStore store = new TestStore(directory.resolve("kv"))) {
             assertSampleIsIntact(store);
-            checkLeases(store);
+            assertLeaseRevocationDeletesKey(store);
             store.reopen();
             assertThat(store.get("key-1").getKvs(0).getValue()).isEqualTo(bytes("value-21"));
         }
@@ -60,7 +60,7 @@ class ReleasedStoreTest {
             store.restore(readSampleSnapshot(), INDEX);
 
             assertSampleIsIntact(store);
-            checkLeases(store);
+            assertLeaseRevocationDeletesKey(store);
         }
     }
 
@@ -75,7 +75,7 @@ class ReleasedStoreTest {
         assertThat(store.get("large").getKvs(0).getValue().size()).isEqualTo(2000);
     }
 
-    private static void checkLeases(TestStore store) {
+    private static void assertLeaseRevocationDeletesKey(TestStore store) {
         store.apply(
                 KvCommand.Kind.ALARM,
                 AlarmRequest.newBuilder()

@@ -98,8 +98,8 @@ class RetentionBoundaryTest {
                 KvRestore.restore(file, new KvRestore.Terms(revision, 0, true), target);
                 try (TestStore restored = new TestStore(target)) {
                     assertThat(restored.store().currentRevision()).isEqualTo(revision);
-                    assertThat(restored.range(allKeysAt(0)).getKvsList())
-                            .isEqualTo(member.range(allKeysAt(revision)).getKvsList());
+                    assertThat(restored.range(allKeysRequestAt(0)).getKvsList())
+                            .isEqualTo(member.range(allKeysRequestAt(revision)).getKvsList());
                     assertThat(readEvents(restored, compacted))
                             .isEqualTo(readEvents(member, compacted).stream()
                                     .filter(event -> event.getKv().getModRevision() <= revision)
@@ -117,9 +117,9 @@ class RetentionBoundaryTest {
     @Test
     void revision_retention_keeps_exactly_the_configured_count() {
         Retention retention = Retention.ofRevisions(10);
-        assertThat(retention.pollCompactionRevision(0, 9)).isZero();
-        assertThat(retention.pollCompactionRevision(0, 10)).isZero();
-        assertThat(retention.pollCompactionRevision(0, 11)).isEqualTo(1);
+        assertThat(retention.sampleAndChooseCompactionRevision(0, 9)).isZero();
+        assertThat(retention.sampleAndChooseCompactionRevision(0, 10)).isZero();
+        assertThat(retention.sampleAndChooseCompactionRevision(0, 11)).isEqualTo(1);
     }
 
     @ParameterizedTest
@@ -128,15 +128,20 @@ class RetentionBoundaryTest {
         long age = Duration.ofHours(3).toNanos();
         long hour = Duration.ofHours(1).toNanos();
         Retention retention = Retention.ofTime(Duration.ofNanos(age));
-        assertThat(retention.pollCompactionRevision(startNanos, 10)).isZero();
-        assertThat(retention.pollCompactionRevision(startNanos + 1, 11)).isZero();
-        assertThat(retention.pollCompactionRevision(startNanos + hour, 20)).isZero();
-        assertThat(retention.pollCompactionRevision(startNanos + hour + 1, 21)).isZero();
-        assertThat(retention.pollCompactionRevision(startNanos + age - 1, 30)).isZero();
-        assertThat(retention.pollCompactionRevision(startNanos + age, 31)).isEqualTo(10);
-        assertThat(retention.pollCompactionRevision(startNanos + age + hour - 1, 40))
+        assertThat(retention.sampleAndChooseCompactionRevision(startNanos, 10)).isZero();
+        assertThat(retention.sampleAndChooseCompactionRevision(startNanos + 1, 11))
                 .isZero();
-        assertThat(retention.pollCompactionRevision(startNanos + age + hour, 41))
+        assertThat(retention.sampleAndChooseCompactionRevision(startNanos + hour, 20))
+                .isZero();
+        assertThat(retention.sampleAndChooseCompactionRevision(startNanos + hour + 1, 21))
+                .isZero();
+        assertThat(retention.sampleAndChooseCompactionRevision(startNanos + age - 1, 30))
+                .isZero();
+        assertThat(retention.sampleAndChooseCompactionRevision(startNanos + age, 31))
+                .isEqualTo(10);
+        assertThat(retention.sampleAndChooseCompactionRevision(startNanos + age + hour - 1, 40))
+                .isZero();
+        assertThat(retention.sampleAndChooseCompactionRevision(startNanos + age + hour, 41))
                 .isEqualTo(20);
     }
 
@@ -152,7 +157,7 @@ class RetentionBoundaryTest {
             } else {
                 txn.addSuccessBuilder().getRequestPutBuilder().setKey(key).setValue(bytes("v".repeat(1025)));
             }
-            long index = member.command(Kind.TXN, txn.build()).index();
+            long index = member.nextCommand(Kind.TXN, txn.build()).index();
             Origin origin = new Origin(0, revision * 600, "", 0);
             member.applyAll(List.of(new Command(index, 1, KvCommand.encode(Kind.TXN, origin, txn.build()), true)));
         }
@@ -169,15 +174,15 @@ class RetentionBoundaryTest {
     /** Returns the response or the error of each way to read a revision. */
     private static List<Object> readThroughEveryApi(TestStore member, long revision) {
         KvStore store = member.store();
-        RangeRequest range = allKeysAt(revision).build();
+        RangeRequest range = allKeysRequestAt(revision).build();
         TxnRequest txn = TxnRequest.newBuilder()
                 .addSuccess(RequestOp.newBuilder().setRequestRange(range))
                 .build();
         List<Object> outcomes = new ArrayList<>();
         for (KvResult result : List.of(
                 store.range(range),
-                store.range(allKeysAt(revision).clearRangeEnd().build()),
-                store.range(allKeysAt(revision).setCountOnly(true).build()),
+                store.range(allKeysRequestAt(revision).clearRangeEnd().build()),
+                store.range(allKeysRequestAt(revision).setCountOnly(true).build()),
                 store.page(range, 1 << 20),
                 store.scan(KeyRange.all(), revision, outcomes::add),
                 store.txn(txn),
@@ -199,7 +204,7 @@ class RetentionBoundaryTest {
         return events;
     }
 
-    private static RangeRequest.Builder allKeysAt(long revision) {
+    private static RangeRequest.Builder allKeysRequestAt(long revision) {
         return RangeRequest.newBuilder()
                 .setKey(bytes("a"))
                 .setRangeEnd(bytes("z"))

@@ -33,19 +33,20 @@ class RevisionTimesTest {
     }
 
     /** Writes a key with the given timestamp, and returns the new revision. */
-    private long put(String key, long clockMillis) {
+    private long putAtTime(String key, long clockMillis) {
         PutRequest request =
                 PutRequest.newBuilder().setKey(TestStore.bytes(key)).build();
         KvCommand.Origin origin = new KvCommand.Origin(0, clockMillis, "", 0);
-        store.machine().apply(new Command(++index, 1, KvCommand.encode(KvCommand.Kind.PUT, origin, request), true));
+        store.stateMachine()
+                .apply(new Command(++index, 1, KvCommand.encode(KvCommand.Kind.PUT, origin, request), true));
         return store.store().currentRevision();
     }
 
     @Test
     void lookup_by_time_returns_the_newest_revision_at_that_time() {
-        long first = put("a", NOON);
-        long second = put("b", NOON + 60_000);
-        long third = put("c", NOON + 120_000);
+        long first = putAtTime("a", NOON);
+        long second = putAtTime("b", NOON + 60_000);
+        long third = putAtTime("c", NOON + 120_000);
 
         assertThat(store.store().revisionAt(NOON - 1)).isLessThan(first);
         assertThat(store.store().revisionAt(NOON)).isEqualTo(first);
@@ -56,9 +57,9 @@ class RevisionTimesTest {
 
     @Test
     void revision_timestamps_have_a_resolution_of_one_second() {
-        long first = put("a", NOON);
-        long sameSecond = put("b", NOON + 700);
-        long later = put("c", NOON + 5_000);
+        long first = putAtTime("a", NOON);
+        long sameSecond = putAtTime("b", NOON + 700);
+        long later = putAtTime("c", NOON + 5_000);
 
         assertThat(store.store().timeOf(first)).isEqualTo(NOON);
         assertThat(store.store().timeOf(sameSecond)).isEqualTo(NOON);
@@ -67,17 +68,17 @@ class RevisionTimesTest {
 
     @Test
     void slightly_slow_clock_does_not_move_revision_times_backwards() {
-        put("a", NOON);
-        long fromSlowClock = put("b", NOON - 3_000);
+        putAtTime("a", NOON);
+        long fromSlowClock = putAtTime("b", NOON - 3_000);
 
         assertThat(store.store().revisionAt(NOON)).isEqualTo(fromSlowClock);
     }
 
     @Test
     void revision_times_recover_after_a_clock_was_a_year_ahead() {
-        put("a", NOON + TimeUnit.DAYS.toMillis(365));
-        long afterCorrection = put("b", NOON);
-        put("c", NOON + 60_000);
+        putAtTime("a", NOON + TimeUnit.DAYS.toMillis(365));
+        long afterCorrection = putAtTime("b", NOON);
+        putAtTime("c", NOON + 60_000);
 
         assertThat(store.store().timeOf(afterCorrection)).isEqualTo(NOON);
         assertThat(store.store().revisionAt(NOON + 30_000)).isEqualTo(afterCorrection);
@@ -86,12 +87,12 @@ class RevisionTimesTest {
     @Test
     void revision_times_survive_a_restart_and_are_removed_by_compaction() throws Exception {
         for (int i = 0; i < 10; i++) {
-            put("a", NOON + i * 10_000L);
+            putAtTime("a", NOON + i * 10_000L);
         }
         long newest = store.store().currentRevision();
         CompactionRequest request =
                 CompactionRequest.newBuilder().setRevision(newest - 2).build();
-        store.machine()
+        store.stateMachine()
                 .apply(new Command(
                         ++index, 1, KvCommand.encode(KvCommand.Kind.COMPACTION, KvCommand.Origin.NONE, request), true));
         store.store().compacted(newest - 2).get(60, TimeUnit.SECONDS);

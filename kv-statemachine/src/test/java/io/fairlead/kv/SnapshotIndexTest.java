@@ -30,7 +30,7 @@ class SnapshotIndexTest {
         try (TestStore sender = new TestStore(directory.resolve("sender"))) {
             sender.put("a", "1");
             sender.put("b", "1");
-            files = unpack(sender.machine().snapshotAt(5), directory);
+            files = unpackSnapshotFiles(sender.stateMachine().snapshotAt(5), directory);
         }
         receiver = new TestStore(directory.resolve("receiver"));
         receiver.put("old", "1");
@@ -41,34 +41,34 @@ class SnapshotIndexTest {
         receiver.close();
     }
 
-    static Path unpack(StateMachine.Snapshot snapshot, Path parent) throws IOException {
+    static Path unpackSnapshotFiles(StateMachine.Snapshot snapshot, Path parent) throws IOException {
         try (snapshot) {
             ByteArrayOutputStream out = new ByteArrayOutputStream();
             snapshot.writeTo(out);
             Path unpacked = Files.createDirectory(parent.resolve("unpacked"));
-            FileStream.read(new ByteArrayInputStream(out.toByteArray()), unpacked);
+            FileStream.extractToDirectory(new ByteArrayInputStream(out.toByteArray()), unpacked);
             return unpacked;
         }
     }
 
-    private static byte[] pack(Path unpacked) throws IOException {
+    private static byte[] packSnapshotFiles(Path unpacked) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        FileStream.write(unpacked, out);
+        FileStream.archiveDirectory(unpacked, out);
         return out.toByteArray();
     }
 
     static byte[] packAsEarlierRelease(Path unpacked) throws IOException {
         Files.deleteIfExists(unpacked.resolve("SNAPSHOT"));
-        return pack(unpacked);
+        return packSnapshotFiles(unpacked);
     }
 
     @Test
     void snapshot_is_accepted_only_at_its_own_index() throws IOException {
         assertThatIOException()
-                .isThrownBy(() -> receiver.restore(pack(files), 6))
+                .isThrownBy(() -> receiver.restore(packSnapshotFiles(files), 6))
                 .withMessageContaining("taken at index 5");
 
-        receiver.restore(pack(files), 5);
+        receiver.restore(packSnapshotFiles(files), 5);
 
         assertThat(receiver.get("b").getCount()).isOne();
         assertThat(receiver.store().isUnverified()).isFalse();
@@ -79,7 +79,7 @@ class SnapshotIndexTest {
         new SnapshotManifest(5, 3).writeTo(files);
 
         assertThatIOException()
-                .isThrownBy(() -> receiver.restore(pack(files), 5))
+                .isThrownBy(() -> receiver.restore(packSnapshotFiles(files), 5))
                 .withCauseInstanceOf(StorageException.class);
 
         receiver.reopen();

@@ -58,11 +58,11 @@ class SpaceTest {
         return cluster.awaitResult(cluster.member(2).propose(KvCommand.encode(kind, KvCommand.Origin.NONE, request)));
     }
 
-    private Quota quota() {
+    private Quota newQuota() {
         return new Quota(cluster.member(2), cluster.member(2).machine.store(), cluster.member(2).process, QUOTA_BYTES);
     }
 
-    private static PutRequest put(String key, int valueBytes) {
+    private static PutRequest putRequest(String key, int valueBytes) {
         return PutRequest.newBuilder()
                 .setKey(bytes(key))
                 .setValue(ByteString.copyFrom(new byte[valueBytes]))
@@ -71,7 +71,7 @@ class SpaceTest {
 
     private int fillToQuota(Quota quota) {
         for (int i = 0; i < 100; i++) {
-            PutRequest put = put("big/" + i, VALUE_BYTES);
+            PutRequest put = putRequest("big/" + i, VALUE_BYTES);
             if (!quota.tryAdmit(KvCommand.Kind.PUT, put)) {
                 return i;
             }
@@ -91,15 +91,15 @@ class SpaceTest {
 
     @Test
     void full_store_accepts_puts_again_after_deletion_and_compaction() {
-        Quota quota = quota();
+        Quota quota = newQuota();
         assertThat(fillToQuota(quota)).isBetween(18, 24);
 
-        assertThat(cluster.awaitResult(quota.reject(put("big/next", VALUE_BYTES)))
+        assertThat(cluster.awaitResult(quota.raiseAlarmAndReject(putRequest("big/next", VALUE_BYTES)))
                         .error())
                 .isEqualTo(KvError.NO_SPACE);
         // The alarm stays active while the rejected write would still exceed the quota.
         cluster.advanceTime(Duration.ofMinutes(1));
-        assertThat(propose(KvCommand.Kind.PUT, put("small", 1)).error()).isEqualTo(KvError.NO_SPACE);
+        assertThat(propose(KvCommand.Kind.PUT, putRequest("small", 1)).error()).isEqualTo(KvError.NO_SPACE);
         DeleteRangeRequest delete = DeleteRangeRequest.newBuilder()
                 .setKey(bytes("big/"))
                 .setRangeEnd(bytes("big0"))
@@ -109,13 +109,14 @@ class SpaceTest {
         compact();
 
         awaitAlarmCleared();
-        assertThat(quota.tryAdmit(KvCommand.Kind.PUT, put("small", 1))).isTrue();
-        assertThat(propose(KvCommand.Kind.PUT, put("small", 1)).isError()).isFalse();
+        assertThat(quota.tryAdmit(KvCommand.Kind.PUT, putRequest("small", 1))).isTrue();
+        assertThat(propose(KvCommand.Kind.PUT, putRequest("small", 1)).isError())
+                .isFalse();
     }
 
     @Test
     void alarm_raised_by_an_operator_is_not_cleared_automatically() {
-        Quota quota = quota();
+        Quota quota = newQuota();
         AlarmRequest alarm = AlarmRequest.newBuilder()
                 .setAction(AlarmAction.ACTIVATE)
                 .setMemberID(2)
@@ -133,7 +134,7 @@ class SpaceTest {
         quota.close();
     }
 
-    private Quota quotaOf(int id, long bytes) {
+    private Quota newQuotaForMember(int id, long bytes) {
         FakeCluster.Member member = cluster.member(id);
         return new Quota(member, member.machine.store(), member.process, bytes);
     }
@@ -178,16 +179,17 @@ class SpaceTest {
         if (recordsOrigins) {
             raiseFeatureLevel();
         }
-        Quota raising = quota();
+        Quota raising = newQuota();
         fillToQuota(raising);
-        cluster.awaitResult(raising.reject(put("big/next", VALUE_BYTES)));
+        cluster.awaitResult(raising.raiseAlarmAndReject(putRequest("big/next", VALUE_BYTES)));
         raising.close();
         assertThat(alarms()).hasSize(1);
-        try (Quota other = quotaOf(1, QUOTA_BYTES)) {
+        try (Quota other = newQuotaForMember(1, QUOTA_BYTES)) {
             deleteAndCompact();
 
             awaitAlarmCleared();
-            assertThat(other.tryAdmit(KvCommand.Kind.PUT, put("small", 1))).isTrue();
+            assertThat(other.tryAdmit(KvCommand.Kind.PUT, putRequest("small", 1)))
+                    .isTrue();
         }
         assertThat(cluster.member(3).machine.store().alarmOrigins()).isEmpty();
     }
@@ -195,10 +197,10 @@ class SpaceTest {
     @Test
     void member_with_a_larger_quota_does_not_clear_the_alarm() {
         raiseFeatureLevel();
-        Quota larger = quotaOf(1, 10 * QUOTA_BYTES);
-        Quota raising = quota();
+        Quota larger = newQuotaForMember(1, 10 * QUOTA_BYTES);
+        Quota raising = newQuota();
         fillToQuota(raising);
-        cluster.awaitResult(raising.reject(put("big/next", VALUE_BYTES)));
+        cluster.awaitResult(raising.raiseAlarmAndReject(putRequest("big/next", VALUE_BYTES)));
 
         cluster.advanceTime(Duration.ofMinutes(1));
 
@@ -209,9 +211,9 @@ class SpaceTest {
     @Test
     void alarm_that_an_operator_confirms_survives_free_space_and_a_restart() {
         raiseFeatureLevel();
-        Quota raising = quota();
+        Quota raising = newQuota();
         fillToQuota(raising);
-        cluster.awaitResult(raising.reject(put("big/next", VALUE_BYTES)));
+        cluster.awaitResult(raising.raiseAlarmAndReject(putRequest("big/next", VALUE_BYTES)));
         AlarmOrigin origin = cluster.member(3).machine.store().alarmOrigins().get(0);
         propose(
                 KvCommand.Kind.ALARM,
@@ -222,7 +224,7 @@ class SpaceTest {
                         .build());
         deleteAndCompact();
         raising.close();
-        Quota restarted = quota();
+        Quota restarted = newQuota();
 
         propose(
                 KvCommand.Kind.QUOTA_ALARM,
@@ -237,11 +239,11 @@ class SpaceTest {
 
     @Test
     void store_with_one_small_key_fits_into_a_tiny_quota() {
-        propose(KvCommand.Kind.PUT, put("a", 4096));
-        try (Quota tiny = quotaOf(2, 32 << 10)) {
+        propose(KvCommand.Kind.PUT, putRequest("a", 4096));
+        try (Quota tiny = newQuotaForMember(2, 32 << 10)) {
             cluster.advanceTime(Duration.ofSeconds(2));
 
-            assertThat(tiny.tryAdmit(KvCommand.Kind.PUT, put("a", 4096))).isTrue();
+            assertThat(tiny.tryAdmit(KvCommand.Kind.PUT, putRequest("a", 4096))).isTrue();
         }
     }
 
@@ -256,7 +258,7 @@ class SpaceTest {
 
     private void putEveryMinute(int minutes) {
         for (int i = 0; i < minutes; i++) {
-            propose(KvCommand.Kind.PUT, put("a", 1));
+            propose(KvCommand.Kind.PUT, putRequest("a", 1));
             cluster.advanceTime(Duration.ofMinutes(1));
         }
     }

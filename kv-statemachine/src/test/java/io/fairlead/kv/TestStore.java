@@ -43,7 +43,7 @@ final class TestStore implements AutoCloseable {
         index = machine.durableIndex();
     }
 
-    KvStateMachine machine() {
+    KvStateMachine stateMachine() {
         return machine;
     }
 
@@ -51,17 +51,17 @@ final class TestStore implements AutoCloseable {
         return machine.store();
     }
 
-    long index() {
+    long lastLogIndex() {
         return index;
     }
 
-    Command command(KvCommand.Kind kind, MessageLite request) {
+    Command nextCommand(KvCommand.Kind kind, MessageLite request) {
         index++;
         return new Command(index, 1, KvCommand.encode(kind, KvCommand.Origin.NONE, request), true);
     }
 
     KvResult apply(KvCommand.Kind kind, MessageLite request) {
-        return machine.apply(command(kind, request));
+        return machine.apply(nextCommand(kind, request));
     }
 
     List<KvResult> applyAll(List<Command> commands) {

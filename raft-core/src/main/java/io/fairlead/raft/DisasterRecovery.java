@@ -58,7 +58,7 @@ public final class DisasterRecovery implements AutoCloseable {
     public static DisasterRecovery open(Path dataDirectory) throws IOException {
         if (MemberFile.read(NioDisk.readOnly(dataDirectory)).isEmpty()) {
             // Fail before locking, so that no lock file is created in an unrelated directory.
-            throw notADataDirectory(dataDirectory.toString());
+            throw notADataDirectoryError(dataDirectory.toString());
         }
         return open(new NioDisk(dataDirectory));
     }
@@ -73,7 +73,7 @@ public final class DisasterRecovery implements AutoCloseable {
     public static DisasterRecovery open(Disk disk) throws IOException {
         AutoCloseable lock = disk.lock("LOCK");
         try {
-            MemberFile found = MemberFile.read(disk).orElseThrow(() -> notADataDirectory("this directory"));
+            MemberFile found = MemberFile.read(disk).orElseThrow(() -> notADataDirectoryError("this directory"));
             MemberFile member = OfflineGroups.finishDisasterRecovery(disk, new FileStores(), found);
             return new DisasterRecovery(disk, lock, member, Survivor.in(disk));
         } catch (IOException | RuntimeException e) {
@@ -82,7 +82,7 @@ public final class DisasterRecovery implements AutoCloseable {
         }
     }
 
-    private static IOException notADataDirectory(String directory) {
+    private static IOException notADataDirectoryError(String directory) {
         return new IOException(directory + " is not a member's data directory: it has no file 'member'");
     }
 

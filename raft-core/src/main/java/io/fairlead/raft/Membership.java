@@ -136,7 +136,7 @@ public record Membership(List<Member> voters, List<Member> learners, boolean lea
     }
 
     /** Returns the problems that prevent bootstrapping a group with these members, each with its remedy. */
-    List<String> findProblems() {
+    List<String> findBootstrapProblems() {
         List<String> problems = new ArrayList<>();
         TreeSet<Long> ids = new TreeSet<>();
         TreeSet<String> addresses = new TreeSet<>();

@@ -126,17 +126,18 @@ public final class RaftNode implements AutoCloseable {
      * @throws GroupStoppedException if the data on disk is inconsistent; the message gives the remedy
      */
     public <R> RaftGroup<R> openGroup(long groupId, Membership initial, StateMachine<R> stateMachine) {
-        return open(
+        return validateAndOpenGroup(
                 groupId, initial, stateMachine, stateMachine instanceof SessionMachine ? Sessions.KEPT : Sessions.NONE);
     }
 
-    private <R> RaftGroup<R> open(long groupId, Membership initial, StateMachine<R> stateMachine, Sessions sessions) {
-        List<String> problems = initial.findProblems();
+    private <R> RaftGroup<R> validateAndOpenGroup(
+            long groupId, Membership initial, StateMachine<R> stateMachine, Sessions sessions) {
+        List<String> problems = initial.findBootstrapProblems();
         if (!problems.isEmpty()) {
             throw new InvalidConfigException(problems);
         }
         try {
-            return host.open(groupId, OfflineGroups.directoryOf(groupId), initial, stateMachine, sessions);
+            return host.openGroup(groupId, OfflineGroups.directoryOf(groupId), initial, stateMachine, sessions);
         } catch (IOException e) {
             throw new UncheckedIOException("group " + groupId + " cannot be opened: " + e.getMessage(), e);
         }
@@ -449,13 +450,13 @@ public final class RaftNode implements AutoCloseable {
                 throw new InvalidConfigException(problems);
             }
             try {
-                return open(files, transport);
+                return lockDirectoryAndCreateNode(files, transport);
             } catch (IOException e) {
                 throw new UncheckedIOException(e.getMessage(), e);
             }
         }
 
-        private RaftNode open(Disk files, Transport network) throws IOException {
+        private RaftNode lockDirectoryAndCreateNode(Disk files, Transport network) throws IOException {
             files.createDirectories("");
             AutoCloseable lock = files.lock("LOCK");
             try {

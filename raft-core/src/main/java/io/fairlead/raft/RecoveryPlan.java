@@ -42,8 +42,8 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
         List<String> objections = findProblemsWithSurvivor(base);
         checkOtherSurvivors(objections);
         checkAllVotersAccountedFor(objections);
-        if (!base.groups().isEmpty() && base.groups().stream().allMatch(this::hasQuorum)) {
-            objections.add("the surviving members (" + hex(survivorIds()) + ") are a majority in every group:"
+        if (!base.groups().isEmpty() && base.groups().stream().allMatch(this::survivorsHaveQuorum)) {
+            objections.add("the surviving members (" + formatHex(survivorIds()) + ") are a majority in every group:"
                     + " start them instead, and no data is lost");
         }
         return objections;
@@ -60,7 +60,7 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
                 objections.add(groupName(group) + " is corrupt on this member: " + group.damage()
                         + "; use another surviving member, or restore this directory from a backup");
             } else if (!group.configuration().contains(base.memberId())) {
-                objections.add(groupName(group) + " does not contain member " + hex(base.memberId())
+                objections.add(groupName(group) + " does not contain member " + formatHex(base.memberId())
                         + " (it was removed, or never received the membership); use another surviving member");
             }
         }
@@ -70,10 +70,11 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
     private void checkOtherSurvivors(List<String> objections) {
         for (Survivor other : others) {
             if (other.clusterId() != base.clusterId()) {
-                objections.add("member " + hex(other.memberId()) + " belongs to cluster " + hex(other.clusterId())
-                        + ", not to " + hex(base.clusterId()) + ": compare members of one cluster");
+                objections.add(
+                        "member " + formatHex(other.memberId()) + " belongs to cluster " + formatHex(other.clusterId())
+                                + ", not to " + formatHex(base.clusterId()) + ": compare members of one cluster");
             } else if (other.memberId() == base.memberId()) {
-                objections.add("member " + hex(other.memberId()) + " is compared with itself");
+                objections.add("member " + formatHex(other.memberId()) + " is compared with itself");
             } else {
                 base.groups()
                         .forEach(group -> other.group(group.groupId()).ifPresent(otherGroup -> {
@@ -82,7 +83,7 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
                                 objections.add(
                                         groupName(group) + " ends with entry " + group.last() + " on this member,"
                                                 + " but with entry "
-                                                + otherGroup.last() + " on member " + hex(other.memberId())
+                                                + otherGroup.last() + " on member " + formatHex(other.memberId())
                                                 + ": recover from that member, or accept the data loss for this group");
                             }
                         }));
@@ -95,19 +96,19 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
         unaccounted.removeAll(lost);
         unaccounted.removeAll(survivorIds());
         if (!unaccounted.isEmpty()) {
-            objections.add("members " + hex(unaccounted)
+            objections.add("members " + formatHex(unaccounted)
                     + " are not accounted for: compare with their data, or declare them lost");
         }
         SortedSet<Long> unknownIds = new TreeSet<>(lost);
         unknownIds.removeAll(otherVoters());
         if (!unknownIds.isEmpty()) {
-            objections.add("members " + hex(unknownIds) + " are declared lost, but are not among the other voters of"
-                    + " any group");
+            objections.add("members " + formatHex(unknownIds)
+                    + " are declared lost, but are not among the other voters of" + " any group");
         }
         SortedSet<Long> both = new TreeSet<>(lost);
         both.retainAll(survivorIds());
         if (!both.isEmpty()) {
-            objections.add("members " + hex(both) + " are declared lost, but are also listed as survivors");
+            objections.add("members " + formatHex(both) + " are declared lost, but are also listed as survivors");
         }
     }
 
@@ -118,7 +119,7 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
             String name = groupName(group);
             lines.add(name + " continues after entry " + group.last() + " of term " + group.term() + "; its voters"
                     + " were "
-                    + hex(voters(group.configuration())));
+                    + formatHex(oldAndNewVoters(group.configuration())));
             if (group.commitIndex() < group.last().index()) {
                 lines.add(name + ": entries " + (group.commitIndex() + 1) + " to "
                         + group.last().index()
@@ -133,8 +134,8 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
             }
             for (Survivor other : others) {
                 other.group(group.groupId())
-                        .ifPresent(
-                                otherGroup -> lines.add(name + ": member " + hex(other.memberId()) + " ends with entry "
+                        .ifPresent(otherGroup ->
+                                lines.add(name + ": member " + formatHex(other.memberId()) + " ends with entry "
                                         + otherGroup.last()
                                         + (group.last().isAtLeastAsUpToDateAs(otherGroup.last())
                                                 ? " and has no committed entry that this member lacks"
@@ -142,14 +143,15 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
                                                         + group.last().index() + " are discarded")));
             }
         }
-        SortedSet<Long> out = new TreeSet<>(otherVoters());
-        others.forEach(other -> out.add(other.memberId()));
-        lines.add("members " + hex(out) + " are removed permanently, even if they return with their data: add each of"
+        SortedSet<Long> removedIds = new TreeSet<>(otherVoters());
+        others.forEach(other -> removedIds.add(other.memberId()));
+        lines.add("members " + formatHex(removedIds)
+                + " are removed permanently, even if they return with their data: add each of"
                 + " them again with an empty data directory");
         return lines;
     }
 
-    private boolean hasQuorum(GroupState group) {
+    private boolean survivorsHaveQuorum(GroupState group) {
         Configuration configuration = group.configuration();
         SortedSet<Long> electorate = survivorsAbleToVote(group.groupId());
         return hasMajority(configuration.voters(), electorate)
@@ -190,12 +192,12 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
 
     private SortedSet<Long> otherVoters() {
         SortedSet<Long> ids = new TreeSet<>();
-        base.groups().forEach(group -> ids.addAll(voters(group.configuration())));
+        base.groups().forEach(group -> ids.addAll(oldAndNewVoters(group.configuration())));
         ids.remove(base.memberId());
         return ids;
     }
 
-    private static SortedSet<Long> voters(Configuration configuration) {
+    private static SortedSet<Long> oldAndNewVoters(Configuration configuration) {
         SortedSet<Long> ids = new TreeSet<>(configuration.voters());
         ids.addAll(configuration.outgoingVoters());
         return ids;
@@ -205,11 +207,11 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
         return "group " + Long.toUnsignedString(group.groupId());
     }
 
-    private static String hex(long id) {
+    private static String formatHex(long id) {
         return Long.toHexString(id);
     }
 
-    private static String hex(Collection<Long> ids) {
+    private static String formatHex(Collection<Long> ids) {
         return ids.stream().map(Long::toHexString).collect(Collectors.joining(","));
     }
 }

@@ -37,7 +37,7 @@ final class DistinctWritesChecker<S, I, O> {
      * @param order a valid order of the operations; empty if none was found
      */
     record Decision<I, O>(PartitionSearch.Result result, List<Operation<I, O>> order) {
-        static <I, O> Decision<I, O> illegal() {
+        static <I, O> Decision<I, O> notLinearizable() {
             return new Decision<>(PartitionSearch.Result.ILLEGAL, List.of());
         }
 
@@ -52,27 +52,27 @@ final class DistinctWritesChecker<S, I, O> {
         history.observedOperations().forEach(this::classifyOperation);
     }
 
-    private void classifyOperation(RegisterOperation<S, I, O> use) {
-        Access<S> access = use.access();
+    private void classifyOperation(RegisterOperation<S, I, O> operation) {
+        Access<S> access = operation.access();
         @Nullable S found = access.found();
         @Nullable S written = access.written();
         if (access.missed() != null) {
             distinct &= found == null && written == null;
-            failedSwaps.add(use);
+            failedSwaps.add(operation);
         } else if (written != null) {
-            distinct &= !written.equals(initial) && writes.put(written, use) == null;
-            replacedTwice |= found != null && replacements.put(found, use) != null;
+            distinct &= !written.equals(initial) && writes.put(written, operation) == null;
+            replacedTwice |= found != null && replacements.put(found, operation) != null;
         } else if (found != null) {
-            reads.computeIfAbsent(found, value -> new ArrayList<>()).add(use);
+            reads.computeIfAbsent(found, value -> new ArrayList<>()).add(operation);
         }
     }
 
-    Decision<I, O> decide() {
+    Decision<I, O> decideLinearizability() {
         if (!distinct) {
             return Decision.undecided();
         }
         if (replacedTwice) {
-            return Decision.illegal();
+            return Decision.notLinearizable();
         }
         List<WriteChain<S, I, O>> chains = buildChains();
         int chained =
@@ -80,11 +80,11 @@ final class DistinctWritesChecker<S, I, O> {
         boolean allWritten =
                 chained + failedSwaps.size() == history.observedOperations().size();
         if (!allWritten || !chains.stream().allMatch(WriteChain::respectsRealTime) || !sortChains(chains)) {
-            return Decision.illegal();
+            return Decision.notLinearizable();
         }
         return failedSwaps.isEmpty()
                 ? new Decision<>(PartitionSearch.Result.LEGAL, flattenChains(chains))
-                : new FailedCasPlacer<>(chains, failedSwaps, history.unobservedWrites()).decide();
+                : new FailedCasPlacer<>(chains, failedSwaps, history.unobservedWrites()).decideLinearizability();
     }
 
     private List<WriteChain<S, I, O>> buildChains() {
@@ -162,7 +162,7 @@ final class DistinctWritesChecker<S, I, O> {
 
     private static <S, I, O> List<Operation<I, O>> flattenChains(List<WriteChain<S, I, O>> chains) {
         List<Operation<I, O>> order = new ArrayList<>();
-        chains.forEach(chain -> chain.operations().forEach(use -> order.add(use.operation())));
+        chains.forEach(chain -> chain.operations().forEach(operation -> order.add(operation.operation())));
         return order;
     }
 }

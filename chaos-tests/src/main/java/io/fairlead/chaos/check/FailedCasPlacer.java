@@ -47,22 +47,22 @@ final class FailedCasPlacer<S, I, O> {
         this.failedSwaps.sort(Comparator.comparingLong(RegisterOperation::invokedAt));
         List<RegisterOperation<S, I, O>> last = new ArrayList<>(spare);
         last.sort(Comparator.comparingLong(RegisterOperation::invokedAt));
-        for (RegisterOperation<S, I, O> use : last) {
-            @Nullable S written = use.access().written();
-            if (use.access().found() == null && written != null) {
-                this.chains.add(new WriteChain<>(use, written));
+        for (RegisterOperation<S, I, O> operation : last) {
+            @Nullable S written = operation.access().written();
+            if (operation.access().found() == null && written != null) {
+                this.chains.add(new WriteChain<>(operation, written));
             } else {
-                spareSwaps.add(use);
+                spareSwaps.add(operation);
             }
         }
     }
 
-    DistinctWritesChecker.Decision<I, O> decide() {
+    DistinctWritesChecker.Decision<I, O> decideLinearizability() {
         for (int moves = 0; moves < MAX_MOVES; moves++) {
-            computeBounds();
+            computePositionTimeBounds();
             int firstUnplaced = placeFailedSwaps();
             if (firstUnplaced == failedSwaps.size()) {
-                return new DistinctWritesChecker.Decision<>(PartitionSearch.Result.LEGAL, buildOrder());
+                return new DistinctWritesChecker.Decision<>(PartitionSearch.Result.LEGAL, buildLinearization());
             }
             RegisterOperation<S, I, O> failedSwap = failedSwaps.get(firstUnplaced);
             ValueRange range = valueRanges.get(failedSwap.access().missed());
@@ -71,11 +71,11 @@ final class FailedCasPlacer<S, I, O> {
             }
             if (range.firstEnd() < failedSwap.invokedAt() && failedSwap.returnedAt() < range.lastObserved()) {
                 // The register held the expected value during the whole compare-and-set.
-                return DistinctWritesChecker.Decision.illegal();
+                return DistinctWritesChecker.Decision.notLinearizable();
             }
-            if (!moveWriteBefore(failedSwap, range)) {
-                return range.firstEnd() < failedSwap.invokedAt() && !canBeReplaced(failedSwap, range)
-                        ? DistinctWritesChecker.Decision.illegal()
+            if (!moveWriteBeforeFailedCas(failedSwap, range)) {
+                return range.firstEnd() < failedSwap.invokedAt() && !mayExpectedValueBeOverwritten(failedSwap, range)
+                        ? DistinctWritesChecker.Decision.notLinearizable()
                         : DistinctWritesChecker.Decision.undecided();
             }
         }
@@ -83,7 +83,7 @@ final class FailedCasPlacer<S, I, O> {
     }
 
     /** Computes the time bounds of each position in the order, and the range of positions of each value. */
-    private void computeBounds() {
+    private void computePositionTimeBounds() {
         calls.clear();
         valueRanges.clear();
         for (int i = 0; i < chains.size(); i++) {
@@ -107,23 +107,23 @@ final class FailedCasPlacer<S, I, O> {
         int from = calls.size();
         long end = value == null ? Long.MAX_VALUE : Long.MIN_VALUE;
         long lastObserved = Long.MIN_VALUE;
-        for (RegisterOperation<S, I, O> use : added.operations()) {
-            @Nullable S written = use.access().written();
+        for (RegisterOperation<S, I, O> operation : added.operations()) {
+            @Nullable S written = operation.access().written();
             if (written != null) {
                 if (value != null) {
-                    long replaced = Math.max(lastObserved, use.invokedAt());
+                    long replaced = Math.max(lastObserved, operation.invokedAt());
                     valueRanges.put(
                             value,
-                            new ValueRange(from, calls.size(), chain, Math.min(end, use.returnedAt()), replaced));
+                            new ValueRange(from, calls.size(), chain, Math.min(end, operation.returnedAt()), replaced));
                 }
                 value = written;
                 from = calls.size() + 1;
                 end = Long.MAX_VALUE;
                 lastObserved = Long.MIN_VALUE;
             }
-            calls.add(use);
-            end = Math.min(end, use.returnedAt());
-            lastObserved = Math.max(lastObserved, use.invokedAt());
+            calls.add(operation);
+            end = Math.min(end, operation.returnedAt());
+            lastObserved = Math.max(lastObserved, operation.invokedAt());
         }
         if (value != null) {
             valueRanges.put(value, new ValueRange(from, calls.size(), chain, end, lastObserved));
@@ -146,7 +146,7 @@ final class FailedCasPlacer<S, I, O> {
             while (failedSwaps.get(byEnd[ended]).returnedAt() < failedSwap.invokedAt()) {
                 atLeast = Math.max(atLeast, places[byEnd[ended++]]);
             }
-            int gap = Math.max(atLeast, firstNotBelow(firstEnd, failedSwap.invokedAt()));
+            int gap = Math.max(atLeast, firstIndexAtLeast(firstEnd, failedSwap.invokedAt()));
             ValueRange range = valueRanges.get(failedSwap.access().missed());
             if (range != null && range.from() <= gap && gap <= range.to()) {
                 gap = range.to() + 1;
@@ -159,7 +159,7 @@ final class FailedCasPlacer<S, I, O> {
         return places.length;
     }
 
-    private static int firstNotBelow(long[] sorted, long value) {
+    private static int firstIndexAtLeast(long[] sorted, long value) {
         int low = 0;
         int high = sorted.length - 1;
         while (low < high) {
@@ -177,7 +177,7 @@ final class FailedCasPlacer<S, I, O> {
      * Moves a later write in front of a failed compare-and-set, and returns whether that was possible. Writes are
      * sorted by their latest possible time, so the first one that fits is the most urgent one.
      */
-    private boolean moveWriteBefore(RegisterOperation<S, I, O> failedSwap, ValueRange range) {
+    private boolean moveWriteBeforeFailedCas(RegisterOperation<S, I, O> failedSwap, ValueRange range) {
         if (!chains.get(range.chain()).lastValue().equals(failedSwap.access().missed())
                 || lastBegin[range.to()] > failedSwap.returnedAt()) {
             return false;
@@ -194,7 +194,7 @@ final class FailedCasPlacer<S, I, O> {
     }
 
     /** Returns whether a write may have replaced the expected value before the failed compare-and-set took effect. */
-    private boolean canBeReplaced(RegisterOperation<S, I, O> failedSwap, ValueRange range) {
+    private boolean mayExpectedValueBeOverwritten(RegisterOperation<S, I, O> failedSwap, ValueRange range) {
         WriteChain<S, I, O> held = chains.get(range.chain());
         if (!held.lastValue().equals(failedSwap.access().missed())) {
             return true;
@@ -212,7 +212,7 @@ final class FailedCasPlacer<S, I, O> {
                         held.lastValue().equals(swap.access().found()) && swap.invokedAt() <= failedSwap.returnedAt());
     }
 
-    private List<Operation<I, O>> buildOrder() {
+    private List<Operation<I, O>> buildLinearization() {
         List<Operation<I, O>> order = new ArrayList<>();
         Integer[] byPlace = new Integer[places.length];
         Arrays.setAll(byPlace, i -> i);

@@ -30,21 +30,21 @@ public final class History<I, O> {
 
         /** Records that the operation returned {@code output}. */
         public void ok(O output, long now) {
-            end(new Operation<>(process, input, output, Operation.Outcome.OK, invokedAt, now));
+            recordOutcome(new Operation<>(process, input, output, Operation.Outcome.OK, invokedAt, now));
         }
 
         /** Records that the operation failed and certainly has no effect. */
         public void failed(long now) {
-            end(new Operation<>(process, input, null, Operation.Outcome.FAILED, invokedAt, now));
+            recordOutcome(new Operation<>(process, input, null, Operation.Outcome.FAILED, invokedAt, now));
         }
 
         /** Records that the outcome is unknown. The client must continue with a new process ID. */
         public void unknown() {
-            end(new Operation<>(process, input, null, Operation.Outcome.UNKNOWN, invokedAt, Long.MAX_VALUE));
+            recordOutcome(new Operation<>(process, input, null, Operation.Outcome.UNKNOWN, invokedAt, Long.MAX_VALUE));
         }
 
-        private void end(Operation<I, O> operation) {
-            history.end(this, operation);
+        private void recordOutcome(Operation<I, O> operation) {
+            history.recordOutcome(this, operation);
         }
     }
 
@@ -55,7 +55,7 @@ public final class History<I, O> {
         return call;
     }
 
-    private synchronized void end(Call<I, O> call, Operation<I, O> operation) {
+    private synchronized void recordOutcome(Call<I, O> call, Operation<I, O> operation) {
         if (call.ended) {
             throw new IllegalStateException("the outcome of this operation was already recorded: " + operation);
         }

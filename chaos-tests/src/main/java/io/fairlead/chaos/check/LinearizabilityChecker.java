@@ -43,7 +43,7 @@ public final class LinearizabilityChecker<S, I, O> {
     /** Checks a history. The order of the list does not matter. */
     public Verdict check(List<Operation<I, O>> history) {
         Deque<PartitionChecker<S, I, O>> waiting = new ArrayDeque<>();
-        for (List<Operation<I, O>> partition : partitions(history)) {
+        for (List<Operation<I, O>> partition : splitIntoPartitions(history)) {
             waiting.add(new PartitionChecker<>(model, partition));
         }
         long steps = 0;
@@ -51,15 +51,15 @@ public final class LinearizabilityChecker<S, I, O> {
         while (!waiting.isEmpty()) {
             for (int left = waiting.size(); left > 0; left--) {
                 PartitionChecker<S, I, O> search = waiting.remove();
-                PartitionSearch.Result result = search.run(budget);
+                PartitionSearch.Result result = search.checkWithinBudget(budget);
                 if (result == PartitionSearch.Result.ILLEGAL) {
                     return new Verdict.NotLinearizable(WrongHistory.of(model, search.calls()));
                 }
                 if (result == PartitionSearch.Result.LEGAL) {
-                    steps += search.steps();
-                } else if (search.steps() >= maxSteps || search.isOutOfMemory()) {
-                    return new Verdict.Unknown("search aborted after " + search.steps() + " steps on " + search.size()
-                            + " calls of one partition");
+                    steps += search.searchStepCount();
+                } else if (search.searchStepCount() >= maxSteps || search.isOutOfMemory()) {
+                    return new Verdict.Unknown("search aborted after " + search.searchStepCount() + " steps on "
+                            + search.size() + " calls of one partition");
                 } else {
                     waiting.add(search);
                 }
@@ -76,7 +76,7 @@ public final class LinearizabilityChecker<S, I, O> {
      *     is needed. Otherwise, the history is checked as by {@link #check}.
      */
     public Verdict checkInOrder(List<Operation<I, O>> history) {
-        for (List<Operation<I, O>> partition : partitions(history)) {
+        for (List<Operation<I, O>> partition : splitIntoPartitions(history)) {
             if (!PartitionChecker.isValidOrder(model, partition)) {
                 return check(history);
             }
@@ -84,7 +84,7 @@ public final class LinearizabilityChecker<S, I, O> {
         return new Verdict.Linearizable(history.size());
     }
 
-    private List<List<Operation<I, O>>> partitions(List<Operation<I, O>> history) {
+    private List<List<Operation<I, O>>> splitIntoPartitions(List<Operation<I, O>> history) {
         Map<Object, List<Operation<I, O>>> byPartition = new LinkedHashMap<>();
         for (Operation<I, O> operation : history) {
             boolean isIrrelevant = operation.outcome() == Operation.Outcome.FAILED

@@ -22,7 +22,7 @@ final class PartitionChecker<S, I, O> {
     }
 
     /** Continues the check for at most {@code budget} more search steps. */
-    Result run(long budget) {
+    Result checkWithinBudget(long budget) {
         PartitionSearch<S, I, O> running = search;
         if (running == null) {
             Result known = checkWithoutSearch();
@@ -34,8 +34,8 @@ final class PartitionChecker<S, I, O> {
                     : new PartitionSearch<>(model, register.operations(), register::equivalenceKey);
             search = running;
         }
-        Result result = running.run(budget);
-        order = running.order();
+        Result result = running.searchWithinBudget(budget);
+        order = running.linearizationOrder();
         return result;
     }
 
@@ -43,7 +43,8 @@ final class PartitionChecker<S, I, O> {
         if (register == null) {
             return Result.UNDECIDED;
         }
-        DistinctWritesChecker.Decision<I, O> decision = new DistinctWritesChecker<>(model.initial(), register).decide();
+        DistinctWritesChecker.Decision<I, O> decision =
+                new DistinctWritesChecker<>(model.initial(), register).decideLinearizability();
         order = decision.order();
         return decision.result() == Result.LEGAL && !isValidOrder(model, order) ? Result.UNDECIDED : decision.result();
     }
@@ -71,7 +72,7 @@ final class PartitionChecker<S, I, O> {
     }
 
     /** Returns a valid order of all operations or, if none was found, of some of them. */
-    List<Operation<I, O>> order() {
+    List<Operation<I, O>> linearizationOrder() {
         return order;
     }
 
@@ -80,8 +81,8 @@ final class PartitionChecker<S, I, O> {
     }
 
     /** Returns the number of search steps so far; 0 if no search was needed. */
-    long steps() {
-        return search == null ? 0 : search.steps();
+    long searchStepCount() {
+        return search == null ? 0 : search.searchStepCount();
     }
 
     /** Returns whether the search has reached its memory limit and cannot continue. */

@@ -108,7 +108,7 @@ final class PartitionSearch<S, I, O> {
             }
         }
         nodes.sort((a, b) -> {
-            int byTime = Long.compare(timeOf(a), timeOf(b));
+            int byTime = Long.compare(eventTime(a), eventTime(b));
             return byTime != 0 ? byTime : Boolean.compare(a >= n, b >= n);
         });
         int last = head;
@@ -121,7 +121,7 @@ final class PartitionSearch<S, I, O> {
         previous[head] = last;
     }
 
-    private long timeOf(int node) {
+    private long eventTime(int node) {
         return node < n
                 ? operations.get(node).invokedAt()
                 : operations.get(node - n).returnedAt();
@@ -131,7 +131,7 @@ final class PartitionSearch<S, I, O> {
         return n;
     }
 
-    long steps() {
+    long searchStepCount() {
         return steps;
     }
 
@@ -141,7 +141,7 @@ final class PartitionSearch<S, I, O> {
     }
 
     /** Continues the search for at most {@code budget} more steps. */
-    Result run(long budget) {
+    Result searchWithinBudget(long budget) {
         long limit = steps + budget;
         while (remaining > 0) {
             if (steps++ >= limit || visited.isFull()) {
@@ -167,7 +167,7 @@ final class PartitionSearch<S, I, O> {
         if (earlier >= 0 && (placed[earlier >>> 6] & (1L << earlier)) == 0) {
             return false; // An interchangeable operation that was invoked earlier must be tried first.
         }
-        int after = step(state, call);
+        int after = stateAfterOperation(state, call);
         if (after == ILLEGAL_STATE || (unknown[call] && after == state)) {
             return false; // Skip an illegal operation, or one with an unknown outcome that changes nothing.
         }
@@ -180,9 +180,9 @@ final class PartitionSearch<S, I, O> {
         stackStates[depth] = state;
         depth++;
         state = after;
-        unlink(call);
+        unlinkEvent(call);
         if (!unknown[call]) {
-            unlink(n + call);
+            unlinkEvent(n + call);
             remaining--;
         }
         entry = next[head];
@@ -204,10 +204,10 @@ final class PartitionSearch<S, I, O> {
             state = stackStates[depth];
             unmarkLinearized(call);
             if (!unknown[call]) {
-                relink(n + call);
+                relinkEvent(n + call);
                 remaining++;
             }
-            relink(call);
+            relinkEvent(call);
             if (!readOnly[call]) {
                 entry = next[call];
                 return true;
@@ -234,17 +234,17 @@ final class PartitionSearch<S, I, O> {
         }
     }
 
-    private void unlink(int node) {
+    private void unlinkEvent(int node) {
         next[previous[node]] = next[node];
         previous[next[node]] = previous[node];
     }
 
-    private void relink(int node) {
+    private void relinkEvent(int node) {
         next[previous[node]] = node;
         previous[next[node]] = node;
     }
 
-    private int step(int from, int call) {
+    private int stateAfterOperation(int from, int call) {
         Operation<I, O> operation = operations.get(call);
         S after = model.step(states.get(from), operation.input(), operation.output());
         return after == null ? ILLEGAL_STATE : internState(after);
@@ -260,7 +260,7 @@ final class PartitionSearch<S, I, O> {
     }
 
     /** Returns a valid order of all operations or, if none was found, the longest valid prefix. */
-    List<Operation<I, O>> order() {
+    List<Operation<I, O>> linearizationOrder() {
         int length = remaining == 0 ? depth : longestStack.length;
         List<Operation<I, O>> order = new ArrayList<>(length);
         for (int i = 0; i < length; i++) {

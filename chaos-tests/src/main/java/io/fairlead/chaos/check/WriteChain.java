@@ -32,12 +32,12 @@ final class WriteChain<S, I, O> {
     }
 
     /** Appends an operation to the chain. */
-    void add(RegisterOperation<S, I, O> use) {
-        operations.add(use);
-        lastInvocationTime = Math.max(lastInvocationTime, use.invokedAt());
-        firstResponseTime = Math.min(firstResponseTime, use.returnedAt());
-        possible &= lastInvocationTime <= use.returnedAt();
-        @Nullable S written = use.access().written();
+    void add(RegisterOperation<S, I, O> operation) {
+        operations.add(operation);
+        lastInvocationTime = Math.max(lastInvocationTime, operation.invokedAt());
+        firstResponseTime = Math.min(firstResponseTime, operation.returnedAt());
+        possible &= lastInvocationTime <= operation.returnedAt();
+        @Nullable S written = operation.access().written();
         lastValue = written == null ? lastValue : written;
     }
 

@@ -38,7 +38,9 @@ public record WrongHistory(List<Operation<?, ?>> calls, List<Step> prefix, Opera
         return find(calls, seen -> {
             seen.removeIf(call -> call.outcome() == Operation.Outcome.UNKNOWN && model.isRead(call.input()));
             PartitionChecker<S, I, O> check = new PartitionChecker<>(model, seen);
-            return check.run(MAX_STEPS) == PartitionSearch.Result.ILLEGAL ? null : replay(model, check.order());
+            return check.checkWithinBudget(MAX_STEPS) == PartitionSearch.Result.ILLEGAL
+                    ? null
+                    : replayOnModel(model, check.linearizationOrder());
         });
     }
 
@@ -103,7 +105,7 @@ public record WrongHistory(List<Operation<?, ?>> calls, List<Step> prefix, Opera
         return seen;
     }
 
-    private static <S, I, O> List<Step> replay(Model<S, I, O> model, List<Operation<I, O>> order) {
+    private static <S, I, O> List<Step> replayOnModel(Model<S, I, O> model, List<Operation<I, O>> order) {
         List<Step> steps = new ArrayList<>();
         S state = model.initial();
         for (Operation<I, O> call : order) {

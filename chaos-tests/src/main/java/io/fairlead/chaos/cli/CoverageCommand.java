@@ -62,7 +62,7 @@ final class CoverageCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         try {
-            if (seeds.count() < 1) {
+            if (seeds.seedCount() < 1) {
                 throw new IllegalArgumentException("--seeds must be at least 1");
             }
             seeds.resolveOptions();
@@ -72,11 +72,11 @@ final class CoverageCommand implements Callable<Integer> {
         System.out.printf("seeds %d to %d%n", seeds.firstSeed(), seeds.endSeed() - 1);
         CoverageCollector coverage = CoverageCollector.of(RaftServer.class, PACKAGES);
         for (long seed = seeds.firstSeed(); seed < seeds.endSeed(); seed++) {
-            Optional<Scenario> scenario = seeds.scenario(seed);
+            Optional<Scenario> scenario = seeds.scenarioForSeed(seed);
             if (scenario.isPresent()) {
-                SimulationResult result = seeds.store().run(scenario.get(), false);
+                SimulationResult result = seeds.store().runSimulation(scenario.get(), false);
                 result.failure().ifPresent(failure -> reportFailure(result.seed(), failure.what()));
-                coverage.endRun();
+                coverage.recordRunCoverage();
             }
         }
         for (long seed = seeds.firstSeed(); seed < seeds.firstSeed() + disasters; seed++) {
@@ -84,12 +84,12 @@ final class CoverageCommand implements Callable<Integer> {
             if (!failure.isEmpty()) {
                 reportFailure(seed, failure);
             }
-            coverage.endRun();
+            coverage.recordRunCoverage();
         }
         CoverageTable table = new CoverageTable(coverage);
         table.print(System.out);
         if (lines) {
-            table.printLines(
+            table.printUncoveredLines(
                     System.out,
                     CoverageCollector.codeSourceOf(CoverageCommand.class).resolve(SOURCES),
                     rare);

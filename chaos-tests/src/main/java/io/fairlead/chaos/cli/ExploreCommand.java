@@ -56,7 +56,7 @@ final class ExploreCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         Bounds bounds = Bounds.of(voters, spares, messages);
         for (Map.Entry<Event, Integer> each : allowed.entrySet()) {
-            bounds = bounds.with(each.getKey(), each.getValue());
+            bounds = bounds.withEventBudget(each.getKey(), each.getValue());
         }
         long startedAt = System.nanoTime();
         Explorer.Result result = new Explorer(bounds).explore(states);

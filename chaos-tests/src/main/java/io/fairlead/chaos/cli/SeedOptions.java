@@ -66,7 +66,7 @@ final class SeedOptions {
     void resolveOptions() {
         limits = parseLimits();
         first = start != null ? start : FreshSeeds.start();
-        store.scenario(first, limits); // Rejects faults that this store is not simulated with.
+        store.scenarioForSeed(first, limits); // Rejects faults that this store is not simulated with.
     }
 
     private Scenario.Limits parseLimits() {
@@ -90,7 +90,7 @@ final class SeedOptions {
         return new Scenario.Limits(min, max, allowed);
     }
 
-    long count() {
+    long seedCount() {
         return count;
     }
 
@@ -108,8 +108,8 @@ final class SeedOptions {
     }
 
     /** Returns the scenario generated from a seed, or empty if {@code --profile} excludes it. */
-    Optional<Scenario> scenario(long seed) {
-        return Optional.of(store.scenario(seed, limits))
+    Optional<Scenario> scenarioForSeed(long seed) {
+        return Optional.of(store.scenarioForSeed(seed, limits))
                 .filter(generated -> profile == null || generated.profile() == profile);
     }
 }

@@ -64,7 +64,7 @@ final class SelfTestCommand implements Callable<Integer> {
         for (Bug bug : BugFile.read(List.of("server"))) {
             if (bugIds.isEmpty() || bugIds.contains(bug.id())) {
                 long startedAt = System.nanoTime();
-                Optional<String> found = tryToDetect(bug, productionSources);
+                Optional<String> found = runUntilBugIsDetected(bug, productionSources);
                 missed += found.isPresent() ? 0 : 1;
                 out.printf(
                         Locale.ROOT,
@@ -82,7 +82,8 @@ final class SelfTestCommand implements Callable<Integer> {
      * Tries seeds until a run detects the bug. Returns the failed check, or the reason why this machine cannot run the
      * test, or empty if the bug was not detected.
      */
-    private static Optional<String> tryToDetect(Bug bug, ProductionSources productionSources) throws Exception {
+    private static Optional<String> runUntilBugIsDetected(Bug bug, ProductionSources productionSources)
+            throws Exception {
         Path classes = Files.createTempDirectory("fairlead-bug-");
         try {
             MutantCompiler.compile(productionSources.applyBug(bug), classes);

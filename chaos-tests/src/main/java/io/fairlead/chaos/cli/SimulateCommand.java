@@ -82,7 +82,7 @@ final class SimulateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try {
-            if (seeds.count() < 1 || maxFailures < 1 || (threads != null && threads < 1)) {
+            if (seeds.seedCount() < 1 || maxFailures < 1 || (threads != null && threads < 1)) {
                 throw new IllegalArgumentException("--seeds, --threads and --max-failures must be at least 1");
             }
             seeds.resolveOptions();
@@ -112,7 +112,7 @@ final class SimulateCommand implements Callable<Integer> {
     private void runSeeds() {
         long seed;
         while (totals.failures() < maxFailures && (seed = nextSeed.getAndIncrement()) < seeds.endSeed()) {
-            seeds.scenario(seed)
+            seeds.scenarioForSeed(seed)
                     .map(generated -> keep == null
                             ? generated
                             : generated.withPlan(generated.plan().keeping(keep)))
@@ -121,11 +121,11 @@ final class SimulateCommand implements Callable<Integer> {
     }
 
     private void runScenario(Scenario scenario) {
-        SimulationResult result = seeds.store().run(scenario, trace);
+        SimulationResult result = seeds.store().runSimulation(scenario, trace);
         totals.add(result);
         if (result.failure().isPresent()) {
             reportFailure(scenario, result);
-        } else if (twice && seeds.store().run(scenario, false).hash() != result.hash()) {
+        } else if (twice && seeds.store().runSimulation(scenario, false).hash() != result.hash()) {
             totals.addFailure();
             System.out.printf("seed %d is not deterministic: two runs had different events%n", scenario.seed());
         }
@@ -140,7 +140,7 @@ final class SimulateCommand implements Callable<Integer> {
         FailureReport shown = found;
         if (!noShrink && keep == null) {
             Shrinker.Shrunk shrunk = Shrinker.shrink(
-                    scenario, result, candidate -> seeds.store().run(candidate, false), MAX_SHRINK_NANOS);
+                    scenario, result, candidate -> seeds.store().runSimulation(candidate, false), MAX_SHRINK_NANOS);
             shown = shrunk.result().failure().orElse(found);
             List<Fault> left = shrunk.scenario().plan().faults();
             synchronized (totals) {
@@ -154,7 +154,7 @@ final class SimulateCommand implements Callable<Integer> {
             System.out.println(shown.text());
             System.out.println("report: " + writeReport(scenario.seed(), shown.page()));
             System.out.println("replay with all faults: " + scenario.replay()
-                    + seeds.store().option());
+                    + seeds.store().commandLineOption());
         }
     }
 

@@ -21,16 +21,16 @@ enum StoreKind {
     }
 
     /** Returns the command-line option that selects this state machine, with a leading space. */
-    String option() {
+    String commandLineOption() {
         return option;
     }
 
     /** Returns the scenario generated from a seed. */
-    Scenario scenario(long seed, Scenario.Limits limits) {
-        return this == REGISTRY ? RegistrySimulation.scenario(seed, limits) : Scenario.of(seed, limits);
+    Scenario scenarioForSeed(long seed, Scenario.Limits limits) {
+        return this == REGISTRY ? RegistrySimulation.generateScenario(seed, limits) : Scenario.of(seed, limits);
     }
 
-    SimulationResult run(Scenario scenario, boolean echo) {
+    SimulationResult runSimulation(Scenario scenario, boolean echo) {
         return switch (this) {
             case MAP -> Simulation.run(scenario, echo);
             case KV -> StoreSimulation.run(scenario, echo);

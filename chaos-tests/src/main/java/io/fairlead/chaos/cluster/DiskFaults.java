@@ -70,12 +70,13 @@ public final class DiskFaults {
         return failure > 0 || readFailure > 0;
     }
 
-    long nextLatency() {
+    long nextSyncLatency() {
         long stallNanos = Math.max(0, stalledUntil - scheduler.now());
         return stallNanos + minLatency + random.exponential(meanExtraLatency);
     }
 
-    void beforeOperation(SimMember<?> member, SimDisk.Operation operation, String path, int bytes) throws IOException {
+    void maybeInjectCrashOrError(SimMember<?> member, SimDisk.Operation operation, String path, int bytes)
+            throws IOException {
         boolean reads = operation == SimDisk.Operation.READ;
         boolean changesDirectory =
                 operation == SimDisk.Operation.CHANGE || operation == SimDisk.Operation.SYNC_DIRECTORY;
@@ -90,7 +91,7 @@ public final class DiskFaults {
         double fails = reads ? readFailure : failure;
         if (fails > 0 && random.chance(fails)) {
             failureCount++;
-            member.allowFailure("its disk fails at " + operation + " " + path);
+            member.allowStopWithError("its disk fails at " + operation + " " + path);
             throw new IOException("Input/output error: " + operation + " " + path);
         }
     }

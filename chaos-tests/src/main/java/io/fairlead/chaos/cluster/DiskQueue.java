@@ -34,7 +34,7 @@ public final class DiskQueue {
         this.bytesPerSecond = bytesPerSecond;
     }
 
-    void beforeOperation(SimDisk.Operation operation, String path, int bytes) {
+    void chargeBandwidthForOperation(SimDisk.Operation operation, String path, int bytes) {
         if (bytesPerSecond == 0) {
             return;
         }
@@ -62,7 +62,7 @@ public final class DiskQueue {
     }
 
     /** Returns how long a sync that starts now must wait for the sync in progress. */
-    long waitNanos() {
+    long syncQueueDelayNanos() {
         long now = scheduler.now();
         while (!busy.isEmpty() && busy.getFirst().to <= now) {
             busy.removeFirst();

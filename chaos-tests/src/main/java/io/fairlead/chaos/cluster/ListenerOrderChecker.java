@@ -21,7 +21,7 @@ final class ListenerOrderChecker implements RaftListener {
         this.onViolation = onViolation;
     }
 
-    private void check(boolean holds, String event) {
+    private void reportIfOutOfOrder(boolean holds, String event) {
         if (stopped || !holds) {
             onViolation.accept(new AssertionError("listener: " + event + " after role=" + role + " term=" + term
                     + " ready="
@@ -33,8 +33,9 @@ final class ListenerOrderChecker implements RaftListener {
     @Override
     public void onRoleChanged(Role newRole, long newTerm, long leader, String reason) {
         boolean leads = newRole == Role.LEADER;
-        check(newTerm >= term, newRole + " in term " + newTerm);
-        check(!leads || role == Role.LEADER || newTerm > ledTerm, "leader of term " + newTerm + " once more");
+        reportIfOutOfOrder(newTerm >= term, newRole + " in term " + newTerm);
+        reportIfOutOfOrder(
+                !leads || role == Role.LEADER || newTerm > ledTerm, "leader of term " + newTerm + " once more");
         role = newRole;
         term = newTerm;
         ledTerm = leads ? newTerm : ledTerm;
@@ -42,21 +43,21 @@ final class ListenerOrderChecker implements RaftListener {
 
     @Override
     public void onLeaderReady(long ofTerm) {
-        check(role == Role.LEADER && ofTerm == term && ofTerm > readyTerm, "ready to lead term " + ofTerm);
+        reportIfOutOfOrder(role == Role.LEADER && ofTerm == term && ofTerm > readyTerm, "ready to lead term " + ofTerm);
         readyTerm = ofTerm;
     }
 
     @Override
     public void onConfigurationChanged(Configuration configuration, long index, boolean committed) {
-        check(role != null, "configuration " + index);
-        check(index >= committedIndex, "configuration " + index + ", older than a committed one");
+        reportIfOutOfOrder(role != null, "configuration " + index);
+        reportIfOutOfOrder(index >= committedIndex, "configuration " + index + ", older than a committed one");
         reportedIndex = index;
         committedIndex = committed ? index : committedIndex;
     }
 
     @Override
     public void onStopped(@Nullable Throwable cause) {
-        check(role != null, "stop event");
+        reportIfOutOfOrder(role != null, "stop event");
         stopped = true;
     }
 }

@@ -35,13 +35,13 @@ final class ObservedLog implements LogStore {
             this.member = member;
         }
 
-        DurableImage image() {
+        DurableImage durableImage() {
             return image;
         }
 
         /** Records an injected data loss, so that the next recovered log is accepted unchecked. */
         void recordDataLoss() {
-            image = image.afterDataLoss();
+            image = image.emptyImageAfterDataLoss();
             unsynced.clear();
             known = false;
         }
@@ -63,11 +63,11 @@ final class ObservedLog implements LogStore {
 
         /** Checks at startup that the newest published snapshot was not lost. */
         void checkRecoveredSnapshot(EntryId latest) {
-            if (latest.index() < image.snapshot().index()) {
+            if (latest.index() < image.lastSnapshotEntryId().index()) {
                 throw new SafetyViolation(
                         "I6c",
                         "a crash loses no published snapshot",
-                        "member " + member + " published " + image.snapshot() + " and found " + latest);
+                        "member " + member + " published " + image.lastSnapshotEntryId() + " and found " + latest);
             }
             image.recordSnapshot(latest);
         }
@@ -75,11 +75,11 @@ final class ObservedLog implements LogStore {
         private void checkRecoveredLog(Recovered recovered) {
             DurableImage found = new DurableImage();
             found.loadRecovered(recovered);
-            found.recordSnapshot(image.snapshot());
+            found.recordSnapshot(image.lastSnapshotEntryId());
             DurableImage expected = image.copy();
             boolean matches = !known || recovered.damage() != null || found.isSameAs(expected);
             for (int i = 0; i < unsynced.size() && !matches; i++) {
-                expected.write(unsynced.get(i));
+                expected.applySyncedWrite(unsynced.get(i));
                 matches = found.isSameAs(expected);
             }
             if (!matches) {
@@ -111,7 +111,7 @@ final class ObservedLog implements LogStore {
     public void sync() throws IOException {
         real.sync();
         for (int i = 0; i < model.unsynced.size(); i++) {
-            model.image.write(model.unsynced.get(i));
+            model.image.applySyncedWrite(model.unsynced.get(i));
         }
         model.unsynced.clear();
     }

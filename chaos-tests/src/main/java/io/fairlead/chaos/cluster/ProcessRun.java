@@ -55,7 +55,8 @@ final class ProcessRun<R> {
                 cluster::reportFailure);
         DiskFaults faults = member.diskFaults();
         DiskQueue queue = member.diskQueue();
-        workers.setIoWait(name -> name.startsWith("raft-log") ? faults.nextLatency() + queue.waitNanos() : 0);
+        workers.setIoWait(
+                name -> name.startsWith("raft-log") ? faults.nextSyncLatency() + queue.syncQueueDelayNanos() : 0);
     }
 
     SimWorkers workers() {
@@ -70,23 +71,23 @@ final class ProcessRun<R> {
         return machine;
     }
 
-    @Nullable RaftServer server() {
-        return group == null ? null : group.core();
+    @Nullable RaftServer raftServer() {
+        return group == null ? null : group.raftServer();
     }
 
-    long gauge(Metric metric) {
+    long metricValue(Metric metric) {
         return gauges.applyAsLong(metric);
     }
 
     /** Starts the node and opens its groups. */
-    void open(Membership initial, Randomness random) {
-        StateMachine<R> created = cluster.newMachine(member.id());
+    void startNodeAndOpenGroups(Membership initial, Randomness random) {
+        StateMachine<R> created = cluster.newStateMachine(member.id());
         RaftNode node = RaftNode.builder()
                 .clusterId(member.clusterId())
                 .memberId(member.id())
                 .disk(member.disk().mount(this::beforeDiskOperation))
-                .stores(new PerGroupStores(this::storesOf))
-                .transport(cluster.network().transport(member.clusterId(), member.id(), workers))
+                .stores(new PerGroupStores(this::createObservedStores))
+                .transport(cluster.network().createTransport(member.clusterId(), member.id(), workers))
                 .config(cluster.config())
                 .workers(workers)
                 .loops(1)
@@ -106,7 +107,9 @@ final class ProcessRun<R> {
                 SimCluster.GROUP,
                 initial,
                 new ObservedMachine<>(
-                        created, number % NON_BLOCKING_RUN_INTERVAL == NON_BLOCKING_RUN_INTERVAL - 1, this::onApplied));
+                        created,
+                        number % NON_BLOCKING_RUN_INTERVAL == NON_BLOCKING_RUN_INTERVAL - 1,
+                        this::checkAppliedCommand));
         opened.addListener(new TracingListener());
         opened.addListener(new ListenerOrderChecker(cluster::reportFailure));
         group = (Group<R>) opened;
@@ -114,17 +117,17 @@ final class ProcessRun<R> {
         for (SecondaryGroup secondaryGroup : cluster.secondaryGroups()) {
             SecondaryGroupMember replica = secondaryGroup.member(member.id());
             if (replica != null) {
-                replica.open(node, initial);
+                replica.openRaftGroup(node, initial);
             }
         }
         node.start();
-        cluster.runCheck(() -> {
+        cluster.runAndReportViolation(() -> {
             member.invariants().onStarted(member);
-            cluster.secondaryGroups().forEach(secondaryGroup -> secondaryGroup.onStarted(member.id()));
+            cluster.secondaryGroups().forEach(secondaryGroup -> secondaryGroup.checkInvariantsAfterStart(member.id()));
         });
     }
 
-    private void onApplied(Command command) {
+    private void checkAppliedCommand(Command command) {
         if (cluster.hasNoFailure()) {
             try {
                 member.invariants().onApplied(member, command);
@@ -134,36 +137,37 @@ final class ProcessRun<R> {
         }
     }
 
-    private Stores storesOf(long groupId) {
+    private Stores createObservedStores(long groupId) {
         for (SecondaryGroup secondaryGroup : cluster.secondaryGroups()) {
             SecondaryGroupMember replica = secondaryGroup.member(member.id());
             if (replica != null && secondaryGroup.groupId() == groupId) {
                 return new ObservedStores(
                         new FileStores(),
                         replica.durableLogModel(),
-                        snapshot -> cluster.runCheck(
+                        snapshot -> cluster.runAndReportViolation(
                                 () -> secondaryGroup.invariants().onSnapshot(replica, snapshot)));
             }
         }
         return new ObservedStores(
                 new FileStores(),
                 member.durableLogModel(),
-                snapshot -> cluster.runCheck(() -> member.invariants().onSnapshot(member, snapshot)));
+                snapshot ->
+                        cluster.runAndReportViolation(() -> member.invariants().onSnapshot(member, snapshot)));
     }
 
     private void beforeDiskOperation(SimDisk.Operation operation, String path, int bytes) throws IOException {
         if (cluster.trace().isEchoing() && operation != SimDisk.Operation.READ) {
-            cluster.trace().add(member.id(), "disk: " + operation + " " + bytes, path);
+            cluster.trace().recordEvent(member.id(), "disk: " + operation + " " + bytes, path);
         }
-        member.diskFaults().beforeOperation(member, operation, path, bytes);
+        member.diskFaults().maybeInjectCrashOrError(member, operation, path, bytes);
         if (operation == SimDisk.Operation.SYNC && cluster.tasks().isOnConsensusLoop()) {
             // Add the disk latency to a sync on the consensus loop. The log writer's latency is added before its task
             // starts.
             cluster.tasks()
-                    .consumeTime(member.diskFaults().nextLatency()
-                            + member.diskQueue().waitNanos());
+                    .consumeTime(member.diskFaults().nextSyncLatency()
+                            + member.diskQueue().syncQueueDelayNanos());
         }
-        member.diskQueue().beforeOperation(operation, path, bytes);
+        member.diskQueue().chargeBandwidthForOperation(operation, path, bytes);
     }
 
     /** Records the group's events in the trace, and reports elections and stops to the cluster. */
@@ -177,13 +181,13 @@ final class ProcessRun<R> {
                             "is " + role + " in term " + term + ", leader " + leader + ":",
                             reason);
             if (number == member.processRun() && role == RaftStatus.Role.LEADER) {
-                cluster.onLeader(member);
+                cluster.notifyLeaderObservers(member);
             }
         }
 
         @Override
         public void onSnapshotInstalled(long from, long index, long bytes, long tookNanos) {
-            cluster.trace().add(member.id(), "installed a snapshot from member " + from + " at", index);
+            cluster.trace().recordEvent(member.id(), "installed a snapshot from member " + from + " at", index);
         }
 
         @Override

@@ -40,7 +40,7 @@ final class SecondaryGroup {
         return groupId;
     }
 
-    void add(SimMember<?> member) {
+    void addMember(SimMember<?> member) {
         members.put(member.id(), new SecondaryGroupMember(this, member));
     }
 
@@ -50,12 +50,12 @@ final class SecondaryGroup {
 
     // Client requests
 
-    void start() {
+    void startClientRequests() {
         running = true;
         scheduleNextRequest();
     }
 
-    void stop() {
+    void stopClientRequests() {
         running = false;
     }
 
@@ -79,7 +79,7 @@ final class SecondaryGroup {
                 write ? group.propose(ByteBuffer.allocate(8)) : group.readBarrier(Consistency.LINEARIZABLE);
         response.handle((index, failure) -> {
                     if (failure == null) {
-                        onResponse(write, index, before);
+                        recordWriteOrCheckRead(write, index, before);
                     }
                     return failure == null;
                 })
@@ -87,7 +87,7 @@ final class SecondaryGroup {
                 .isDone();
     }
 
-    private void onResponse(boolean write, long index, long before) {
+    private void recordWriteOrCheckRead(boolean write, long index, long before) {
         if (write) {
             acknowledged = Math.max(acknowledged, index);
         } else if (index < before) {
@@ -103,29 +103,29 @@ final class SecondaryGroup {
 
     // Invariant checks
 
-    void onStarted(long member) {
+    void checkInvariantsAfterStart(long member) {
         SecondaryGroupMember started = members.get(member);
         if (started != null && started.server() != null) {
             invariants.onStarted(started);
         }
     }
 
-    void afterStep(long member) {
+    void checkInvariantsAfterStep(long member) {
         SecondaryGroupMember stepped = members.get(member);
         if (stepped != null) {
             invariants.afterStep(stepped);
         }
     }
 
-    void onSend(RaftMessage message) {
+    void checkSentMessage(RaftMessage message) {
         SecondaryGroupMember sender = members.get(message.from());
         if (sender != null) {
             invariants.onSend(sender, message);
         }
     }
 
-    void onApplied(SecondaryGroupMember member, Command command) {
-        cluster.runCheck(() -> invariants.onApplied(member, command));
+    void checkAppliedCommand(SecondaryGroupMember member, Command command) {
+        cluster.runAndReportViolation(() -> invariants.onApplied(member, command));
     }
 
     Invariants invariants() {

@@ -38,12 +38,12 @@ final class SecondaryGroupMember implements MemberView {
 
     @Override
     public @Nullable RaftServer server() {
-        return group == null ? null : group.core();
+        return group == null ? null : group.raftServer();
     }
 
     @Override
     public DurableImage durableState() {
-        return durableLogModel.image();
+        return durableLogModel.durableImage();
     }
 
     ObservedLog.DurableLogModel durableLogModel() {
@@ -55,12 +55,12 @@ final class SecondaryGroupMember implements MemberView {
         return member.isUp() ? group : null;
     }
 
-    void open(RaftNode node, Membership initialMembers) {
+    void openRaftGroup(RaftNode node, Membership initialMembers) {
         RaftGroup<Long> opened = node.openGroup(
                 secondaryGroup.groupId(),
                 initialMembers,
                 new ObservedMachine<>(
-                        new CountingMachine(), false, command -> secondaryGroup.onApplied(this, command)));
+                        new CountingMachine(), false, command -> secondaryGroup.checkAppliedCommand(this, command)));
         int expectedRun = member.processRun();
         opened.addListener(new RaftListener() {
             @Override

@@ -116,23 +116,24 @@ public final class SimCluster<R> {
         invariants.add(new ReadsAreConfirmed());
         invariants.add(new AppliedIsDurable());
         invariants.add(new OnlyVotersLead());
-        invariants.add(new ConfigurationMatchesLog(invariants.logs()));
+        invariants.add(new ConfigurationMatchesLog(invariants.clusterLog()));
         checks.put(CLUSTER, invariants);
         network.addSendObserver((message, group) -> {
             if (group == GROUP) {
-                member(message.from()).onSend(message);
+                member(message.from()).checkSentMessage(message);
             } else if (group > GROUP && group <= GROUP + secondaryGroups.size()) {
-                runCheck(() -> secondaryGroups.get((int) (group - GROUP) - 1).onSend(message));
+                runAndReportViolation(
+                        () -> secondaryGroups.get((int) (group - GROUP) - 1).checkSentMessage(message));
             }
         });
-        scheduler.afterEachEvent(this::afterEvent);
+        scheduler.addEventObserver(this::checkInvariantsAfterEvent);
     }
 
     /** Adds secondary Raft groups to the processes of the initial members. Must be called before any member starts. */
     public void addSecondaryGroups(int count) {
         for (int i = 0; i < count; i++) {
             SecondaryGroup secondaryGroup = new SecondaryGroup(this, GROUP + secondaryGroups.size() + 1);
-            byId.subList(0, initialVoterCount).forEach(secondaryGroup::add);
+            byId.subList(0, initialVoterCount).forEach(secondaryGroup::addMember);
             secondaryGroups.add(secondaryGroup);
         }
     }
@@ -143,12 +144,12 @@ public final class SimCluster<R> {
 
     /** Starts sending occasional requests to the secondary groups. */
     public void startSecondaryGroupClients() {
-        secondaryGroups.forEach(SecondaryGroup::start);
+        secondaryGroups.forEach(SecondaryGroup::startClientRequests);
     }
 
     /** Stops sending requests to the secondary groups. */
     public void stopSecondaryGroupClients() {
-        secondaryGroups.forEach(SecondaryGroup::stop);
+        secondaryGroups.forEach(SecondaryGroup::stopClientRequests);
     }
 
     /** Returns true if every secondary group has converged, or cannot converge because a member is permanently down. */
@@ -241,11 +242,11 @@ public final class SimCluster<R> {
         return tasks;
     }
 
-    StateMachine<R> newMachine(long member) {
+    StateMachine<R> newStateMachine(long member) {
         return machines.apply(member);
     }
 
-    void onLeader(SimMember<R> leader) {
+    void notifyLeaderObservers(SimMember<R> leader) {
         leaderObservers.forEach(observer -> observer.accept(leader));
     }
 
@@ -253,7 +254,7 @@ public final class SimCluster<R> {
     public void reportFailure(Throwable cause) {
         if (failure == null) {
             failure = cause;
-            trace.add(0, "FAILED:", cause);
+            trace.recordEvent(0, "FAILED:", cause);
         }
     }
 
@@ -270,7 +271,7 @@ public final class SimCluster<R> {
     /**
      * Runs a check. A violation stops the run instead of being thrown into the code of the member that is executing.
      */
-    void runCheck(Runnable check) {
+    void runAndReportViolation(Runnable check) {
         if (failure == null) {
             try {
                 check.run();
@@ -280,8 +281,8 @@ public final class SimCluster<R> {
         }
     }
 
-    private void afterEvent() {
-        long steppedMember = tasks.takeSteppedMember();
+    private void checkInvariantsAfterEvent() {
+        long steppedMember = tasks.takeLastSteppedMemberId();
         if (steppedMember == 0 || !hasNoFailure()) {
             return;
         }
@@ -292,7 +293,7 @@ public final class SimCluster<R> {
         try {
             member.invariants().afterStep(member);
             for (int i = 0; i < secondaryGroups.size(); i++) {
-                secondaryGroups.get(i).afterStep(steppedMember);
+                secondaryGroups.get(i).checkInvariantsAfterStep(steppedMember);
             }
         } catch (AssertionError violation) {
             reportFailure(violation);

@@ -73,12 +73,12 @@ public final class SimMember<R> implements MemberView {
 
     @Override
     public @Nullable RaftServer server() {
-        return currentProcess == null ? null : currentProcess.server();
+        return currentProcess == null ? null : currentProcess.raftServer();
     }
 
     @Override
     public DurableImage durableState() {
-        return durableLogModel.image();
+        return durableLogModel.durableImage();
     }
 
     /** Returns whether the member's process is running. */
@@ -113,8 +113,8 @@ public final class SimMember<R> implements MemberView {
     }
 
     /** Returns the current value of a metric of the member's Raft group. */
-    public long gauge(Metric metric) {
-        return currentProcess == null ? 0 : currentProcess.gauge(metric);
+    public long metricValue(Metric metric) {
+        return currentProcess == null ? 0 : currentProcess.metricValue(metric);
     }
 
     /** Returns the member's disk, which survives restarts. */
@@ -155,7 +155,7 @@ public final class SimMember<R> implements MemberView {
         mayFail = corrupt || diskFaults.isFailing() || disk.hasCapacityLimit();
         cluster.trace().recordStateChange(id, Trace.State.UP, "starts", "run " + processRun);
         try {
-            process.open(initial, random);
+            process.startNodeAndOpenGroups(initial, random);
         } catch (SimulatedCrash crash) {
             cluster.trace().recordStateChange(id, Trace.State.DOWN, "crashes during startup", crash.getMessage());
         } catch (RuntimeException | AssertionError failure) {
@@ -221,7 +221,7 @@ public final class SimMember<R> implements MemberView {
         if (expectedRun != processRun || !isUp() || cause == null) {
             return;
         }
-        cluster.trace().add(id, "stops:", cause);
+        cluster.trace().recordEvent(id, "stops:", cause);
         if (!mayFail) {
             cluster.reportFailure(
                     cause instanceof AssertionError
@@ -236,8 +236,8 @@ public final class SimMember<R> implements MemberView {
     }
 
     /** Allows the current process to stop with an error, because a fault was injected. */
-    public void allowFailure(String reason) {
-        cluster.trace().add(id, "may fail:", reason);
+    public void allowStopWithError(String reason) {
+        cluster.trace().recordEvent(id, "may fail:", reason);
         mayFail = true;
     }
 
@@ -246,7 +246,7 @@ public final class SimMember<R> implements MemberView {
      * violate safety.
      */
     public void markCorrupt(String reason) {
-        cluster.trace().add(id, "has corrupt data:", reason);
+        cluster.trace().recordEvent(id, "has corrupt data:", reason);
         corrupt = true;
         mayFail = true;
     }
@@ -257,7 +257,7 @@ public final class SimMember<R> implements MemberView {
     }
 
     /** Checks the invariants for an outgoing message before it enters the network. */
-    void onSend(RaftMessage message) {
+    void checkSentMessage(RaftMessage message) {
         if (cluster.hasNoFailure()) {
             try {
                 invariants().onSend(this, message);
@@ -284,11 +284,11 @@ public final class SimMember<R> implements MemberView {
     }
 
     /** Kills the process. The machine keeps running, so unsynced writes are preserved. */
-    public void exit(String reason) {
+    public void exitProcess(String reason) {
         if (isUp()) {
             cluster.trace().recordStateChange(id, Trace.State.DOWN, "EXITS:", reason);
             kill();
-            disk.processExit();
+            disk.simulateProcessExit();
         }
     }
 
@@ -300,12 +300,12 @@ public final class SimMember<R> implements MemberView {
         }
         int currentRun = processRun;
         stoppingRun = processRun;
-        cluster.trace().add(id, "is asked to stop", null);
+        cluster.trace().recordEvent(id, "is asked to stop", null);
         stopping.beginClose(timeout);
         stopping.stopped()
                 .handle((none, failure) -> {
                     if (processRun == currentRun) {
-                        exit(failure == null ? "graceful shutdown" : "its log could not be closed");
+                        exitProcess(failure == null ? "graceful shutdown" : "its log could not be closed");
                     }
                     return failure == null;
                 })
@@ -322,20 +322,20 @@ public final class SimMember<R> implements MemberView {
                 logFiles().stream().filter(path -> path.endsWith(".log")).toList();
         if (segments.size() > 1) {
             String path = choice.pick(segments.subList(0, segments.size() - 1));
-            disk.flipBit(path, choice.below(disk.writtenBytes(path) + 1L), choice.between(0, 7));
+            disk.flipBit(path, choice.below(disk.lengthWithoutTrailingZeros(path) + 1L), choice.between(0, 7));
             durableLogModel.recordDataLoss();
         }
     }
 
     /** Crashes the member and deletes all its log files. */
-    public void loseLog() {
+    public void crashAndLoseLog() {
         crash("its log is lost");
         logFiles().forEach(disk::loseFile);
         durableLogModel.recordDataLoss();
     }
 
     /** Crashes the member, and deletes its snapshots and the persistent data of its state machine. */
-    public void loseState() {
+    public void crashAndLoseSnapshots() {
         crash("its state is lost");
         filesIn("/snapshot/").forEach(disk::loseFile);
         durableLogModel.recordDataLoss();
@@ -352,7 +352,7 @@ public final class SimMember<R> implements MemberView {
     }
 
     private List<String> filesIn(String directory) {
-        return disk.files().keySet().stream()
+        return disk.fileSizesByPath().keySet().stream()
                 .filter(path -> path.contains(directory))
                 .toList();
     }
@@ -390,7 +390,7 @@ public final class SimMember<R> implements MemberView {
                 server.durableIndex(),
                 server.commitIndex(),
                 server.appliedIndex(),
-                server.configurationId(),
+                server.configurationEntryId(),
                 server.configuration().voters(),
                 server.configuration().isJoint()
                         ? " + " + server.configuration().outgoingVoters()

@@ -50,10 +50,10 @@ public final class CoverageCollector {
         CoverageCollector coverage = new CoverageCollector(agent);
         Path home = codeSourceOf(example);
         if (Files.isDirectory(home)) {
-            coverage.addAll(home, packages);
+            coverage.addClassesOfPackages(home, packages);
         } else {
             try (FileSystem archive = FileSystems.newFileSystem(home)) {
-                coverage.addAll(archive.getPath("/"), packages);
+                coverage.addClassesOfPackages(archive.getPath("/"), packages);
             }
         }
         coverage.agent.reset(); // Discard the coverage of code that was executed before the first run.
@@ -70,7 +70,7 @@ public final class CoverageCollector {
         }
     }
 
-    private void addAll(Path root, List<String> packages) throws IOException {
+    private void addClassesOfPackages(Path root, List<String> packages) throws IOException {
         for (String packageName : packages) {
             List<Path> files;
             try (Stream<Path> found = Files.list(root.resolve(packageName))) {
@@ -88,7 +88,7 @@ public final class CoverageCollector {
     }
 
     /** Records the coverage of the run that has just ended, and resets the agent for the next one. */
-    public void endRun() throws IOException {
+    public void recordRunCoverage() throws IOException {
         ExecutionDataStore executed = new ExecutionDataStore();
         ExecutionDataReader reader = new ExecutionDataReader(new ByteArrayInputStream(agent.getExecutionData(true)));
         reader.setSessionInfoVisitor(session -> {});
@@ -97,7 +97,7 @@ public final class CoverageCollector {
         executed.getContents().forEach(data -> {
             ProbedClass probed = classes.get(data.getId());
             if (probed != null) {
-                probed.add(data.getProbes());
+                probed.countExecutedProbes(data.getProbes());
             }
         });
         runCount++;
@@ -110,7 +110,7 @@ public final class CoverageCollector {
     /** Returns the line and branch coverage of each source file, over all runs. */
     Collection<ISourceFileCoverage> fileCoverage() {
         CoverageBuilder builder = new CoverageBuilder();
-        classes.values().forEach(probed -> probed.analyze(builder));
+        classes.values().forEach(probed -> probed.analyzeCoverage(builder));
         return builder.getSourceFiles();
     }
 

@@ -85,12 +85,12 @@ public final class CoverageTable {
      * @param sources the root directory of the sources
      * @param rare also print lines with a block that at most this many runs executed
      */
-    public void printLines(PrintStream out, Path sources, int rare) throws IOException {
+    public void printUncoveredLines(PrintStream out, Path sources, int rare) throws IOException {
         for (List<ISourceFileCoverage> files : packages.values()) {
             for (ISourceFileCoverage file : files) {
                 Path source = sources.resolve(file.getPackageName()).resolve(file.getName());
                 List<String> text = Files.exists(source) ? Files.readAllLines(source) : List.of();
-                Map<Integer, String> notes = lineLabels(file, rare);
+                Map<Integer, String> notes = labelPoorlyCoveredLines(file, rare);
                 if (!notes.isEmpty()) {
                     out.println(file.getPackageName().replaceAll(".*/", "") + "/" + file.getName());
                 }
@@ -101,7 +101,7 @@ public final class CoverageTable {
     }
 
     /** Returns a label for each uncovered, partly covered or rarely covered line of a file, by line number. */
-    private Map<Integer, String> lineLabels(ISourceFileCoverage file, int rare) {
+    private Map<Integer, String> labelPoorlyCoveredLines(ISourceFileCoverage file, int rare) {
         Map<Integer, String> notes = new TreeMap<>();
         for (CoverageCollector.Block block : blocksOf(file)) {
             if (block.runCount() > 0 && block.runCount() <= rare) {

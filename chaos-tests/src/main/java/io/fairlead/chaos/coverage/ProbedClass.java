@@ -21,7 +21,7 @@ final class ProbedClass {
     ProbedClass(byte[] code) {
         this.code = code;
         CoverageBuilder builder = new CoverageBuilder();
-        analyze(new ExecutionDataStore(), builder);
+        analyzeCoverage(new ExecutionDataStore(), builder);
         this.classStructure = builder.getClasses().stream().findFirst().orElse(null);
     }
 
@@ -47,7 +47,7 @@ final class ProbedClass {
         return classStructure().getPackageName() + "/" + classStructure().getSourceFileName();
     }
 
-    void add(boolean[] probes) {
+    void countExecutedProbes(boolean[] probes) {
         if (runsOfProbe.length == 0) {
             runsOfProbe = new int[probes.length];
         }
@@ -57,12 +57,12 @@ final class ProbedClass {
     }
 
     /** Adds the combined coverage of all runs to {@code builder}. */
-    void analyze(CoverageBuilder builder) {
+    void analyzeCoverage(CoverageBuilder builder) {
         boolean[] executed = new boolean[runsOfProbe.length];
         for (int i = 0; i < executed.length; i++) {
             executed[i] = runsOfProbe[i] > 0;
         }
-        analyze(executed, builder);
+        analyzeCoverage(executed, builder);
     }
 
     /**
@@ -75,23 +75,23 @@ final class ProbedClass {
             boolean[] alone = new boolean[runsOfProbe.length];
             alone[i] = true;
             CoverageBuilder builder = new CoverageBuilder();
-            analyze(alone, builder);
+            analyzeCoverage(alone, builder);
             IClassCoverage executed = builder.getClasses().iterator().next();
-            int line = lastLine(executed);
-            if (line > 0 && !isInitializer(executed)) {
+            int line = lastExecutedLine(executed);
+            if (line > 0 && !isStaticInitializer(executed)) {
                 blocks.add(new CoverageCollector.Block(line, runsOfProbe[i]));
             }
         }
         return blocks;
     }
 
-    private static boolean isInitializer(IClassCoverage executed) {
+    private static boolean isStaticInitializer(IClassCoverage executed) {
         return executed.getMethods().stream()
                 .anyMatch(method -> method.getName().equals("<clinit>")
                         && method.getInstructionCounter().getCoveredCount() > 0);
     }
 
-    private static int lastLine(IClassCoverage executed) {
+    private static int lastExecutedLine(IClassCoverage executed) {
         int line = executed.getLastLine();
         while (line > 0 && executed.getLine(line).getStatus() <= ICounter.NOT_COVERED) {
             line--;
@@ -99,15 +99,15 @@ final class ProbedClass {
         return line;
     }
 
-    private void analyze(boolean[] executed, CoverageBuilder builder) {
+    private void analyzeCoverage(boolean[] executed, CoverageBuilder builder) {
         ExecutionDataStore store = new ExecutionDataStore();
         if (executed.length > 0) {
             store.put(new ExecutionData(id(), classStructure().getName(), executed));
         }
-        analyze(store, builder);
+        analyzeCoverage(store, builder);
     }
 
-    private void analyze(ExecutionDataStore executed, CoverageBuilder builder) {
+    private void analyzeCoverage(ExecutionDataStore executed, CoverageBuilder builder) {
         try {
             new Analyzer(executed, builder).analyzeClass(code, "");
         } catch (IOException e) {

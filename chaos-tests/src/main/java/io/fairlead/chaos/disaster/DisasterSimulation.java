@@ -163,8 +163,8 @@ public final class DisasterSimulation {
 
     private void setIsolated(SimMember<Long> member, boolean isolated) {
         for (Long other : cluster.members().keySet()) {
-            cluster.network().link(member.id(), other).blocked = isolated;
-            cluster.network().link(other, member.id()).blocked = isolated;
+            cluster.network().linkFaults(member.id(), other).blocked = isolated;
+            cluster.network().linkFaults(other, member.id()).blocked = isolated;
         }
     }
 
@@ -176,8 +176,8 @@ public final class DisasterSimulation {
         List<SimMember<Long>> all = new ArrayList<>();
         TreeSet<Long> voters = new TreeSet<>();
         for (SimMember<Long> member : cluster.members().values()) {
-            if (member.disk().files().containsKey("member")) {
-                Survivor report = Survivor.in(mount(member));
+            if (member.disk().fileSizesByPath().containsKey("member")) {
+                Survivor report = Survivor.in(mountDiskWithoutFaults(member));
                 Optional<GroupState> group = report.group(SimCluster.GROUP);
                 if (group.isPresent() && group.get().configuration().isVoter(member.id())) {
                     all.add(member);
@@ -208,18 +208,19 @@ public final class DisasterSimulation {
         DurableImage log = base.durableState().copy();
         checkSurvivorChoice(survivorState, base, survivors);
         JournalClients clients = restartInNewCluster(base, clusterId);
-        if (cluster.failure().isPresent() || !await(() -> isReadyLeader(base))) {
+        if (cluster.failure().isPresent() || !simulateUntil(() -> isReadyLeader(base))) {
             reportLivenessFailure("D4 the recovered cluster makes no progress: the survivor does not become leader");
             return;
         }
         newClusterMembers.add(base.id());
         List<SimMember<Long>> old = cluster.members().values().stream()
-                .filter(member -> member != base && member.disk().files().containsKey("member"))
+                .filter(member ->
+                        member != base && member.disk().fileSizesByPath().containsKey("member"))
                 .toList();
         for (SimMember<Long> member : old) {
             runAfterRandomDelay(() -> restartOldMember(member, clusterId));
         }
-        if (!await(() -> true) || !addNewMembers(base, clusterId)) {
+        if (!simulateUntil(() -> true) || !addNewMembers(base, clusterId)) {
             return;
         }
         cluster.runUntil(cluster.scheduler().now() + 8_000 * MILLIS);
@@ -229,7 +230,7 @@ public final class DisasterSimulation {
         }
         cluster.runUntil(cluster.scheduler().now() + 4_000 * MILLIS);
         clients.stop();
-        if (!await(() -> haveMembersConverged(clusterId))) {
+        if (!simulateUntil(() -> haveMembersConverged(clusterId))) {
             reportLivenessFailure("D4 the recovered cluster makes no progress: its members do not converge");
             return;
         }
@@ -239,7 +240,8 @@ public final class DisasterSimulation {
 
     /** Restarts the survivor under the new cluster ID, and returns clients for that cluster. */
     private JournalClients restartInNewCluster(SimMember<Long> base, long clusterId) throws IOException {
-        LogStore.Recovered log = new LogInspector(mount(base), OfflineGroups.directoryOf(SimCluster.GROUP) + "/log")
+        LogStore.Recovered log = new LogInspector(
+                        mountDiskWithoutFaults(base), OfflineGroups.directoryOf(SimCluster.GROUP) + "/log")
                 .readRecoveredState();
         base.configureToJoin(clusterId);
         base.onDiskModified();
@@ -248,7 +250,7 @@ public final class DisasterSimulation {
         return new JournalClients(cluster, clusterId, FIRST_VALUE_AFTER_RECOVERY);
     }
 
-    private static Disk mount(SimMember<Long> member) {
+    private static Disk mountDiskWithoutFaults(SimMember<Long> member) {
         return member.disk().mount((operation, path, bytes) -> {});
     }
 
@@ -283,7 +285,7 @@ public final class DisasterSimulation {
         List<Member> voters = new ArrayList<>();
         voters.add(SimCluster.memberOf(base.id()));
         for (SimMember<Long> member : cluster.members().values()) {
-            if (voters.size() < 3 && !member.disk().files().containsKey("member")) {
+            if (voters.size() < 3 && !member.disk().fileSizesByPath().containsKey("member")) {
                 voters.add(SimCluster.memberOf(member.id()));
                 newClusterMembers.add(member.id());
                 member.configureToJoin(clusterId);
@@ -292,7 +294,7 @@ public final class DisasterSimulation {
         }
         boolean[] done = {voters.size() == 1};
         boolean[] inFlight = {false};
-        boolean joined = await(() -> {
+        boolean joined = simulateUntil(() -> {
             RaftGroup<Long> group = base.group();
             if (!done[0] && !inFlight[0] && group != null) {
                 inFlight[0] = true;
@@ -323,13 +325,13 @@ public final class DisasterSimulation {
         boolean holds();
     }
 
-    private boolean await(Condition condition) {
+    private boolean simulateUntil(Condition condition) {
         long end = cluster.scheduler().now() + timeout;
         while (cluster.scheduler().now() < end) {
             if (!cluster.runUntil(cluster.scheduler().now() + 20 * MILLIS)) {
                 return false;
             }
-            checkMembers();
+            checkNoOldMemberIsVoter();
             if (condition.holds()) {
                 return true;
             }
@@ -361,7 +363,7 @@ public final class DisasterSimulation {
     // Safety checks
 
     /** Checks that the new cluster has no voters other than the survivor and the members added after recovery. */
-    private void checkMembers() {
+    private void checkNoOldMemberIsVoter() {
         for (Long id : newClusterMembers) {
             RaftServer server = cluster.member(id).server();
             if (server != null
@@ -375,10 +377,10 @@ public final class DisasterSimulation {
 
     /** Checks that the chosen survivor has every committed entry that any other survivor has. */
     private void checkSurvivorChoice(GroupState survivorState, SimMember<Long> base, List<SimMember<Long>> survivors) {
-        ClusterLog logs = cluster.invariants().logs();
+        ClusterLog logs = cluster.invariants().clusterLog();
         for (SimMember<Long> other : survivors) {
             for (long index = 1; index <= logs.commitIndex(); index++) {
-                EntryId committed = logs.committedAt(index);
+                EntryId committed = logs.committedEntryIdAt(index);
                 if (other.durableState().containsEntry(committed)
                         && !base.durableState().containsEntry(committed)) {
                     throw new AssertionError("D2 avoidable data loss: entry " + committed + ", which survivor "
@@ -389,7 +391,7 @@ public final class DisasterSimulation {
     }
 
     /** Returns the log index after which, according to the recovery tool's warning, entries may be lost. */
-    private static long lossWarningIndex(RecoveryPlan plan) {
+    private static long parseIndexFromDataLossWarning(RecoveryPlan plan) {
         Pattern sentence = Pattern.compile("entries that other members committed after entry (\\d+) .*lost");
         return plan.consequences().stream()
                 .map(sentence::matcher)
@@ -405,11 +407,12 @@ public final class DisasterSimulation {
             JournalClients before,
             JournalClients clients,
             SortedMap<Long, Long> numbers) {
-        ClusterLog logs = cluster.invariants().logs();
+        ClusterLog logs = cluster.invariants().clusterLog();
         GroupState survivorState = plan.base().group(SimCluster.GROUP).orElseThrow();
-        long announced = lossWarningIndex(plan);
+        long announced = parseIndexFromDataLossWarning(plan);
         before.acknowledgedWrites().forEach((index, number) -> {
-            boolean mayBeLost = index > survivorState.commitIndex() && !log.containsEntry(logs.committedAt(index));
+            boolean mayBeLost =
+                    index > survivorState.commitIndex() && !log.containsEntry(logs.committedEntryIdAt(index));
             boolean isLost = !number.equals(numbers.get(index));
             lost += isLost ? 1 : 0;
             if (isLost && index <= announced) {

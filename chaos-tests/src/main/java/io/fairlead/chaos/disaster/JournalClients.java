@@ -73,13 +73,13 @@ final class JournalClients {
             return;
         }
         if (random.chance(0.7)) {
-            write(group);
+            proposeUniqueValue(group);
         } else {
-            read(group);
+            readAndCheckFreshness(group);
         }
     }
 
-    private void write(RaftGroup<Long> group) {
+    private void proposeUniqueValue(RaftGroup<Long> group) {
         long number = firstNumber + written++;
         group.propose(ByteBuffer.allocate(8).putLong(0, number))
                 .handle((index, failure) -> failure == null && acknowledgedWrites.put(index, number) == null)
@@ -87,7 +87,7 @@ final class JournalClients {
                 .isDone();
     }
 
-    private void read(RaftGroup<Long> group) {
+    private void readAndCheckFreshness(RaftGroup<Long> group) {
         long before = acknowledgedWrites.isEmpty() ? 0 : acknowledgedWrites.lastKey();
         group.readBarrier(Consistency.LINEARIZABLE)
                 .handle((index, failure) -> {

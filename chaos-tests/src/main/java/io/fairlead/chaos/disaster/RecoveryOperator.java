@@ -55,7 +55,10 @@ final class RecoveryOperator {
         for (SimMember<Long> base : order) {
             RecoveryPlan plan = createPlan(base, survivors);
             cluster.trace()
-                    .add(base.id(), "recovery tool output:", plan.objections().isEmpty() ? plan : plan.objections());
+                    .recordEvent(
+                            base.id(),
+                            "recovery tool output:",
+                            plan.objections().isEmpty() ? plan : plan.objections());
             objections.addAll(plan.objections());
             if (plan.objections().isEmpty()) {
                 return Optional.of(new RecoveryResult(base, plan, plan.base(), runRecoveryTool(base, plan)));
@@ -89,15 +92,16 @@ final class RecoveryOperator {
     private long runRecoveryTool(SimMember<Long> base, RecoveryPlan plan) throws IOException {
         while (true) {
             try {
-                return runOnce(base, plan, random.chance(0.7) ? random.between(1, MAX_OPERATIONS) : Integer.MAX_VALUE);
+                return attemptForceNewCluster(
+                        base, plan, random.chance(0.7) ? random.between(1, MAX_OPERATIONS) : Integer.MAX_VALUE);
             } catch (SimulatedCrash crash) {
-                cluster.trace().add(base.id(), "recovery tool crashes:", crash.getMessage());
+                cluster.trace().recordEvent(base.id(), "recovery tool crashes:", crash.getMessage());
                 base.disk().crash();
             }
         }
     }
 
-    private long runOnce(SimMember<Long> base, RecoveryPlan plan, int crashAt) throws IOException {
+    private long attemptForceNewCluster(SimMember<Long> base, RecoveryPlan plan, int crashAt) throws IOException {
         int[] operations = {0};
         Disk disk = base.disk().mount((operation, path, bytes) -> {
             if (operation != SimDisk.Operation.READ && ++operations[0] == crashAt) {
@@ -107,7 +111,7 @@ final class RecoveryOperator {
         try (DisasterRecovery recovery = DisasterRecovery.open(disk)) {
             long found = recovery.survivor().clusterId();
             long clusterId = found == plan.base().clusterId() ? recovery.forceNewCluster(plan, random::next) : found;
-            cluster.trace().add(base.id(), "is recovered as cluster", Long.toHexString(clusterId));
+            cluster.trace().recordEvent(base.id(), "is recovered as cluster", Long.toHexString(clusterId));
             return clusterId;
         } finally {
             if (random.chance(0.5)) {

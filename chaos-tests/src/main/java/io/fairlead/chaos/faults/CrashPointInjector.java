@@ -39,9 +39,9 @@ final class CrashPointInjector {
     CrashPointInjector(Nemesis nemesis, SimCluster<?> cluster) {
         this.nemesis = nemesis;
         this.cluster = cluster;
-        cluster.network().addSendObserver((message, group) -> onSend(message));
-        cluster.addLeaderObserver(this::onLeader);
-        cluster.invariants().addSnapshotObserver((member, snapshot) -> onSnapshot(member));
+        cluster.network().addSendObserver((message, group) -> maybeCrashSender(message));
+        cluster.addLeaderObserver(this::maybeCrashNewLeader);
+        cluster.invariants().addSnapshotObserver((member, snapshot) -> maybeCrashAfterSnapshot(member));
     }
 
     void enable(Randomness choices) {
@@ -52,8 +52,8 @@ final class CrashPointInjector {
         onRare = choices.unit() * 0.1;
         onLeader = choices.chance(0.5) ? choices.unit() * 0.3 : 0;
         onSnapshot = choices.chance(0.5) ? choices.unit() * 0.3 : 0;
-        double onName = choices.chance(0.5) ? choices.unit() * 0.05 : 0;
-        cluster.members().values().forEach(member -> member.diskFaults().crashAtDirectoryChange = onName);
+        double directoryCrashChance = choices.chance(0.5) ? choices.unit() * 0.05 : 0;
+        cluster.members().values().forEach(member -> member.diskFaults().crashAtDirectoryChange = directoryCrashChance);
         enabled = true;
     }
 
@@ -61,7 +61,7 @@ final class CrashPointInjector {
         enabled = false;
     }
 
-    private void onSend(RaftMessage message) {
+    private void maybeCrashSender(RaftMessage message) {
         if (!enabled) {
             return;
         }
@@ -69,7 +69,7 @@ final class CrashPointInjector {
         if (message instanceof RequestVote || (message instanceof RequestVoteReply reply && reply.granted())) {
             chance = onVote;
         } else if (message instanceof AppendEntries append && !append.entries().isEmpty()) {
-            chance = hasConfiguration(append) ? onRare : onAppend;
+            chance = containsConfigurationEntry(append) ? onRare : onAppend;
         } else if (message instanceof AppendEntriesReply) {
             chance = onAcknowledge;
         } else if (message instanceof TimeoutNow
@@ -91,7 +91,7 @@ final class CrashPointInjector {
         }
     }
 
-    private static boolean hasConfiguration(AppendEntries append) {
+    private static boolean containsConfigurationEntry(AppendEntries append) {
         for (Entry entry : append.entries()) {
             if (entry.kind() == EntryKind.CONFIGURATION) {
                 return true;
@@ -101,7 +101,7 @@ final class CrashPointInjector {
     }
 
     /** May crash a member that has just taken or installed a snapshot, and has not yet compacted its log. */
-    private void onSnapshot(MemberView member) {
+    private void maybeCrashAfterSnapshot(MemberView member) {
         if (enabled && onSnapshot > 0 && random.chance(onSnapshot)) {
             long delay = random.logUniform(1, 10_000_000);
             cluster.scheduler()
@@ -112,7 +112,7 @@ final class CrashPointInjector {
         }
     }
 
-    private void onLeader(SimMember<?> leader) {
+    private void maybeCrashNewLeader(SimMember<?> leader) {
         if (enabled && onLeader > 0 && random.chance(onLeader)) {
             long delay = random.logUniform(1, 30_000_000);
             cluster.scheduler().scheduleAfter(delay, LABEL, () -> crashAndRestart(leader, "after becoming leader"));

@@ -75,7 +75,7 @@ final class DataLossInjector {
     void injectDataLoss(Fault fault, Randomness random) {
         SimMember<?> leader = cluster.leader().orElse(null);
         RaftServer core = leader == null ? null : leader.server();
-        if (core == null || membership.pollPendingChanges()) {
+        if (core == null || membership.pruneAndCheckPendingChanges()) {
             return;
         }
         Configuration configuration = core.configuration();
@@ -92,8 +92,8 @@ final class DataLossInjector {
         SimMember<?> member = cluster.member(victim);
         switch (fault.kind()) {
             case LOSS_BIT -> member.corruptLogBit(random);
-            case LOSS_LOG -> member.loseLog();
-            case LOSS_STATE -> member.loseState();
+            case LOSS_LOG -> member.crashAndLoseLog();
+            case LOSS_STATE -> member.crashAndLoseSnapshots();
             default -> member.wipeDisk();
         }
         nemesis.restartLater(member, random.chance(0.5) ? random.below(5_000_000) : fault.duration());
@@ -113,10 +113,10 @@ final class DataLossInjector {
     }
 
     private static void flipRandomBit(SimMember<?> member, Randomness random) {
-        List<String> files = List.copyOf(member.disk().files().keySet());
+        List<String> files = List.copyOf(member.disk().fileSizesByPath().keySet());
         if (!files.isEmpty()) {
             String file = random.pick(files);
-            long size = member.disk().files().getOrDefault(file, 0L);
+            long size = member.disk().fileSizesByPath().getOrDefault(file, 0L);
             if (size > 0) {
                 member.disk().flipBit(file, random.below(size), (int) random.below(8));
             }

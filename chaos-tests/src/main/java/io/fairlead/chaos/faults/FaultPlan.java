@@ -55,10 +55,10 @@ public record FaultPlan(List<Fault> faults, int drawn) {
 
     /** Returns a plan that contains only the faults with the given numbers. */
     public FaultPlan keeping(List<Integer> numbers) {
-        Set<Integer> expected = Set.copyOf(numbers);
+        Set<Integer> keptNumbers = Set.copyOf(numbers);
         return new FaultPlan(
                 faults.stream()
-                        .filter(fault -> expected.contains(fault.number()))
+                        .filter(fault -> keptNumbers.contains(fault.number()))
                         .toList(),
                 drawn);
     }

@@ -32,7 +32,7 @@ final class MembershipNemesis {
     }
 
     /** Returns whether a requested membership change is still pending. Forgets the completed requests. */
-    boolean pollPendingChanges() {
+    boolean pruneAndCheckPendingChanges() {
         requests.removeIf(request -> !request.isPending());
         return !requests.isEmpty();
     }
@@ -71,10 +71,14 @@ final class MembershipNemesis {
             return;
         }
         cluster.trace()
-                .add(receiver.id(), "receives a membership change to voters " + voters + " learners " + learners, null);
+                .recordEvent(
+                        receiver.id(),
+                        "receives a membership change to voters " + voters + " learners " + learners,
+                        null);
         long version = group.status().configurationIndex();
         long expected = random.chance(0.5) ? -1 : sendsInvalidRequests && random.chance(0.2) ? version - 1 : version;
-        Membership target = new Membership(members(voters), members(learners), current.leaderLease());
+        Membership target =
+                new Membership(toMemberDescriptors(voters), toMemberDescriptors(learners), current.leaderLease());
         requests.add(new Request(
                 receiver,
                 receiver.processRun(),
@@ -83,7 +87,7 @@ final class MembershipNemesis {
                         .toCompletableFuture()));
     }
 
-    private static List<Member> members(SortedSet<Long> ids) {
+    private static List<Member> toMemberDescriptors(SortedSet<Long> ids) {
         return ids.stream().map(SimCluster::memberOf).toList();
     }
 }

@@ -84,7 +84,7 @@ public final class Nemesis {
     private void injectFault(Fault fault) {
         countFault(fault.kind());
         Randomness random = Randomness.of(fault.choice(), "fault");
-        cluster.trace().add(0, "fault:", fault);
+        cluster.trace().recordEvent(0, "fault:", fault);
         switch (fault.kind()) {
             case NET_DELAY, NET_LOSS, NET_DUPLICATE, NET_OLD_TERM, NET_CAPACITY -> degradeLinks(fault.kind(), random);
             case NET_CLOG -> pickLink(random).cloggedUntil = cluster.scheduler().now() + fault.duration();
@@ -98,7 +98,8 @@ public final class Nemesis {
             case PROC_CRASH_ALL ->
                 ids.forEach(id -> killAndRestart(
                         cluster.member(id), member -> member.crash("power loss on all machines"), fault, random));
-            case PROC_EXIT -> killAndRestart(pickTarget(random), member -> member.exit("planned fault"), fault, random);
+            case PROC_EXIT ->
+                killAndRestart(pickTarget(random), member -> member.exitProcess("planned fault"), fault, random);
             case PROC_STOP -> stopAndRestart(pickTarget(random), fault, random);
             case PROC_PAUSE, PROC_SLOW -> pauseOrSlowDown(pickTarget(random), fault, random);
             case DISK_CRASH ->
@@ -123,10 +124,10 @@ public final class Nemesis {
         }
     }
 
-    private void scheduleWhileActive(long delay, Runnable undo) {
+    private void scheduleUnlessFaultsEnded(long delay, Runnable action) {
         cluster.scheduler().scheduleAfter(delay, LABEL, () -> {
             if (active) {
-                undo.run();
+                action.run();
             }
         });
     }
@@ -140,14 +141,14 @@ public final class Nemesis {
     // Network faults
 
     private LinkFaults pickLink(Randomness random) {
-        return cluster.network().link(random.pick(ids), random.pick(ids));
+        return cluster.network().linkFaults(random.pick(ids), random.pick(ids));
     }
 
     private void degradeLinks(FaultKind kind, Randomness random) {
         double strength = random.unit();
         for (Long from : ids) {
             for (Long to : ids) {
-                LinkFaults link = cluster.network().link(from, to);
+                LinkFaults link = cluster.network().linkFaults(from, to);
                 double share = strength * random.unit();
                 switch (kind) {
                     case NET_DELAY -> {
@@ -169,13 +170,13 @@ public final class Nemesis {
     private void dropMessageType(Fault fault, Randomness random) {
         LinkFaults link = pickLink(random);
         link.droppedKind = random.pick(FILTERED);
-        scheduleWhileActive(fault.duration(), () -> link.droppedKind = null);
+        scheduleUnlessFaultsEnded(fault.duration(), () -> link.droppedKind = null);
     }
 
     private void partitionNetwork(Fault fault, Randomness random) {
         Partitions.Partition partition = randomPartition(fault.kind(), random);
         partitions.add(partition);
-        scheduleWhileActive(fault.duration(), () -> partitions.remove(partition));
+        scheduleUnlessFaultsEnded(fault.duration(), () -> partitions.remove(partition));
     }
 
     private Partitions.Partition randomPartition(FaultKind kind, Randomness random) {
@@ -211,13 +212,13 @@ public final class Nemesis {
 
     /** Restarts a member after a delay, if it is down then. If fault injection ends first, the restart is skipped. */
     void restartLater(SimMember<?> member, long delay) {
-        scheduleWhileActive(delay, member::start);
+        scheduleUnlessFaultsEnded(delay, member::start);
     }
 
     private void stopAndRestart(SimMember<?> member, Fault fault, Randomness random) {
         member.stopGracefully(Duration.ofMillis(random.below(2_000)));
-        scheduleWhileActive(3_000 * MILLIS + fault.duration(), () -> {
-            member.exit("it did not stop in time");
+        scheduleUnlessFaultsEnded(3_000 * MILLIS + fault.duration(), () -> {
+            member.exitProcess("it did not stop in time");
             member.start();
         });
     }
@@ -231,7 +232,7 @@ public final class Nemesis {
             workers.pauseUntil(cluster.scheduler().now() + Math.min(MAX_PAUSE, fault.duration()));
         } else {
             workers.slowDown(2 + 50 * random.unit());
-            scheduleWhileActive(fault.duration(), () -> workers.slowDown(1));
+            scheduleUnlessFaultsEnded(fault.duration(), () -> workers.slowDown(1));
         }
     }
 
@@ -240,27 +241,27 @@ public final class Nemesis {
         switch (fault.kind()) {
             case DISK_SLOW -> {
                 disk.meanExtraLatency = random.logUniform(MILLIS, 500 * MILLIS);
-                scheduleWhileActive(fault.duration(), () -> disk.meanExtraLatency = 100_000);
+                scheduleUnlessFaultsEnded(fault.duration(), () -> disk.meanExtraLatency = 100_000);
             }
             case DISK_STUCK -> disk.stallUntil(cluster.scheduler().now() + fault.duration());
             case DISK_ERROR -> {
                 disk.failure = random.unit() * 0.2;
-                scheduleWhileActive(fault.duration(), () -> {
+                scheduleUnlessFaultsEnded(fault.duration(), () -> {
                     disk.failure = 0;
                     restartLater(member, 10 * MILLIS);
                 });
             }
             case DISK_READ_ERROR -> {
                 disk.readFailure = random.unit() * 0.2;
-                scheduleWhileActive(fault.duration(), () -> {
+                scheduleUnlessFaultsEnded(fault.duration(), () -> {
                     disk.readFailure = 0;
                     restartLater(member, 10 * MILLIS);
                 });
             }
             default -> {
-                member.allowFailure("its disk gets full");
+                member.allowStopWithError("its disk gets full");
                 member.disk().setCapacity(member.disk().usedBytes() + random.below(20_000));
-                scheduleWhileActive(fault.duration(), () -> {
+                scheduleUnlessFaultsEnded(fault.duration(), () -> {
                     member.disk().setCapacity(Long.MAX_VALUE);
                     restartLater(member, 10 * MILLIS);
                 });
@@ -289,8 +290,8 @@ public final class Nemesis {
     }
 
     /** Returns whether a requested membership change is still pending. */
-    public boolean pollMembershipChanges() {
-        return membership.pollPendingChanges();
+    public boolean pollForPendingMembershipChange() {
+        return membership.pruneAndCheckPendingChanges();
     }
 
     /** Ends all faults, and restarts the members that are down. */
@@ -307,7 +308,7 @@ public final class Nemesis {
         cluster.network().stopReplays();
         for (Long from : ids) {
             for (Long to : ids) {
-                LinkFaults link = cluster.network().link(from, to);
+                LinkFaults link = cluster.network().linkFaults(from, to);
                 link.clearFaults();
                 link.minDelay = 50_000;
                 link.meanExtraDelay = 200_000;

@@ -38,7 +38,8 @@ final class Partitions {
     private void updateBlockedLinks() {
         for (Long from : members) {
             for (Long to : members) {
-                network.link(from, to).blocked = active.stream().anyMatch(partition -> partition.blocks(from, to));
+                network.linkFaults(from, to).blocked =
+                        active.stream().anyMatch(partition -> partition.blocks(from, to));
             }
         }
     }

@@ -21,23 +21,23 @@ final class AccountsChecker {
         if (opened.size() != 1) {
             return new Verdict.Unknown("accounts must be opened exactly once, not " + opened.size() + " times");
         }
-        long total = sum(opened.get(0).input().path("value"));
+        long total = sumBalances(opened.get(0).input().path("value"));
         for (Operation<JsonNode, JsonNode> read : RawJsonFormat.successfulCalls(history, "read")) {
             JsonNode balances = RawJsonFormat.responseOf(read).path("value");
-            if (sum(balances) != total) {
-                return RawJsonFormat.violation(
-                        read, "the balances add up to " + sum(balances) + " instead of " + total);
+            if (sumBalances(balances) != total) {
+                return RawJsonFormat.violationVerdict(
+                        read, "the balances add up to " + sumBalances(balances) + " instead of " + total);
             }
             for (JsonNode balance : balances) {
                 if (balance.longValue() < 0) {
-                    return RawJsonFormat.violation(read, "an account has a negative balance");
+                    return RawJsonFormat.violationVerdict(read, "an account has a negative balance");
                 }
             }
         }
         return new Verdict.Linearizable(history.size());
     }
 
-    private static long sum(JsonNode balances) {
+    private static long sumBalances(JsonNode balances) {
         long sum = 0;
         for (JsonNode balance : balances) {
             sum += balance.longValue();

@@ -45,7 +45,7 @@ final class DependencyGraph {
         }
     }
 
-    void add(int from, int to, Kind kind, String reason) {
+    void addEdge(int from, int to, Kind kind, String reason) {
         if (from != to) {
             Edge edge = new Edge(from, to, kind, reason);
             edges.get(from).add(edge);

@@ -25,28 +25,28 @@ final class FencingChecker {
             for (Operation<JsonNode, JsonNode> write : RawJsonFormat.successfulCalls(calls, "write").stream()
                     .filter(write ->
                             RawJsonFormat.responseOf(write).path("done").asBoolean(true))
-                    .sorted(Comparator.comparingLong(write -> responseNumber(write, "revision")))
+                    .sorted(Comparator.comparingLong(write -> numericResponseField(write, "revision")))
                     .toList()) {
-                if (responseNumber(write, "fence") < fence) {
-                    return RawJsonFormat.violation(
+                if (numericResponseField(write, "fence") < fence) {
+                    return RawJsonFormat.violationVerdict(
                             write, "a later owner with fencing token " + fence + " had already written");
                 }
-                fence = responseNumber(write, "fence");
+                fence = numericResponseField(write, "fence");
             }
             long acquired = Long.MIN_VALUE;
             for (Operation<JsonNode, JsonNode> acquire : RawJsonFormat.successfulCalls(calls, "acquire").stream()
-                    .sorted(Comparator.comparingLong(acquire -> responseNumber(acquire, "fence")))
+                    .sorted(Comparator.comparingLong(acquire -> numericResponseField(acquire, "fence")))
                     .toList()) {
-                if (responseNumber(acquire, "fence") == acquired) {
-                    return RawJsonFormat.violation(acquire, "another owner has the same fencing token");
+                if (numericResponseField(acquire, "fence") == acquired) {
+                    return RawJsonFormat.violationVerdict(acquire, "another owner has the same fencing token");
                 }
-                acquired = responseNumber(acquire, "fence");
+                acquired = numericResponseField(acquire, "fence");
             }
         }
         return new Verdict.Linearizable(history.size());
     }
 
-    private static long responseNumber(Operation<JsonNode, JsonNode> call, String field) {
+    private static long numericResponseField(Operation<JsonNode, JsonNode> call, String field) {
         return RawJsonFormat.responseOf(call).path(field).longValue();
     }
 }

@@ -45,7 +45,7 @@ final class GrowOnlySetChecker {
             reads.add(new Read(call, values));
             for (JsonNode value : values) {
                 if (firstPossible.getOrDefault(value, Long.MAX_VALUE) > call.returnedAt()) {
-                    return RawJsonFormat.violation(call, "no client had added " + value);
+                    return RawJsonFormat.violationVerdict(call, "no client had added " + value);
                 }
             }
         }
@@ -58,7 +58,7 @@ final class GrowOnlySetChecker {
         for (Read read : reads) {
             for (Operation<JsonNode, JsonNode> add : adds) {
                 if (add.returnedAt() < read.call.invokedAt() && !read.values.contains(addedValue(add))) {
-                    return RawJsonFormat.violation(
+                    return RawJsonFormat.violationVerdict(
                             read.call, addedValue(add) + " is missing, although it was added before the read");
                 }
             }
@@ -74,10 +74,10 @@ final class GrowOnlySetChecker {
         for (int i = 0; i < bySize.size(); i++) {
             Read read = bySize.get(i);
             if (i > 0 && !read.values.containsAll(bySize.get(i - 1).values)) {
-                return RawJsonFormat.violation(read.call, "two reads each contain a value that the other lacks");
+                return RawJsonFormat.violationVerdict(read.call, "two reads each contain a value that the other lacks");
             }
             if (latest > read.call.returnedAt()) {
-                return RawJsonFormat.violation(read.call, "a later read returned fewer values than this read");
+                return RawJsonFormat.violationVerdict(read.call, "a later read returned fewer values than this read");
             }
             latest = Math.max(latest, read.call.invokedAt());
         }

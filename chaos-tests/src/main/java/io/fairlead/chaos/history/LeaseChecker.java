@@ -87,18 +87,18 @@ final class LeaseChecker {
             List<Operation<Input, Set<JsonNode>>> calls = each.getValue();
             calls.addAll(lists);
             calls.sort(Comparator.comparingLong(Operation::returnedAt));
-            LeaseChecker rules = new LeaseChecker(each.getKey(), calls);
+            LeaseChecker checker = new LeaseChecker(each.getKey(), calls);
             for (Operation<Input, Set<JsonNode>> call : calls) {
-                String problem = rules.checkCall(each.getKey(), call);
+                String problem = checker.checkCall(each.getKey(), call);
                 if (problem != null) {
-                    return violation(each.getKey() + " " + problem, calls, call);
+                    return violationVerdict(each.getKey() + " " + problem, calls, call);
                 }
             }
         }
         return new Verdict.Linearizable(history.size());
     }
 
-    private static Verdict violation(
+    private static Verdict violationVerdict(
             String description,
             List<Operation<Input, Set<JsonNode>>> calls,
             Operation<Input, Set<JsonNode>> violatingCall) {
@@ -116,10 +116,10 @@ final class LeaseChecker {
         if (alive == null || function == Function.GRANT || function == Function.REVOKE) {
             return null;
         }
-        return alive.contains(lease) ? checkLiveLease(call, function) : checkMissingLease(call);
+        return alive.contains(lease) ? checkLeaseMayBeAlive(call, function) : checkLeaseMayBeGone(call);
     }
 
-    private @Nullable String checkMissingLease(Operation<?, ?> call) {
+    private @Nullable String checkLeaseMayBeGone(Operation<?, ?> call) {
         long renewed = acknowledgedRenewals.latestStartOfCallsEndedBefore(call.invokedAt());
         boolean revoked = revokes.latestEndOfCallsStartedBy(call.returnedAt()) >= renewed;
         return renewed != CallIntervals.NEVER && !revoked && call.returnedAt() < renewed + minTtl
@@ -127,7 +127,7 @@ final class LeaseChecker {
                 : null;
     }
 
-    private @Nullable String checkLiveLease(Operation<?, ?> call, Function function) {
+    private @Nullable String checkLeaseMayBeAlive(Operation<?, ?> call, Function function) {
         long granted = grants.latestEndOfCallsStartedBy(call.returnedAt());
         if (granted == CallIntervals.NEVER) {
             return "exists, but was never granted";

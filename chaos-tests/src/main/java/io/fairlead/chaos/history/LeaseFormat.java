@@ -69,13 +69,13 @@ final class LeaseFormat implements HistoryFormat<Input, Set<JsonNode>> {
                 throw new IllegalArgumentException("\"alive\" is not a list: " + listed);
             }
             listed.forEach(alive::add);
-        } else if (isAlive(input.function(), line)) {
+        } else if (responseShowsLiveLease(input.function(), line)) {
             alive.add(input.lease());
         }
         return alive;
     }
 
-    private static boolean isAlive(Function function, JsonNode line) {
+    private static boolean responseShowsLiveLease(Function function, JsonNode line) {
         return switch (function) {
             case GET -> HistoryFormat.requireBoolean(line, "alive");
             case RENEW -> !line.has("done") || HistoryFormat.requireBoolean(line, "done");

@@ -72,7 +72,7 @@ record RawJsonFormat(Map<String, Set<String>> functions) implements HistoryForma
         return byKey;
     }
 
-    static Verdict.NotLinearizable violation(Operation<JsonNode, JsonNode> call, String problem) {
+    static Verdict.NotLinearizable violationVerdict(Operation<JsonNode, JsonNode> call, String problem) {
         String text = call.toString();
         return new Verdict.NotLinearizable(problem + ": " + (text.length() < 1_000 ? text : text.substring(0, 1_000)));
     }

@@ -39,7 +39,7 @@ final class RevisionOrder {
         for (Operation<Input, Response> call : history) {
             Response response = call.output();
             if (response != null) {
-                add(call, response);
+                addCompletedCall(call, response);
             } else if (call.outcome() == Operation.Outcome.UNKNOWN
                     && call.input().function() != Function.GET) {
                 indeterminate.add(call);
@@ -63,11 +63,11 @@ final class RevisionOrder {
         return calls;
     }
 
-    private void add(Operation<Input, Response> call, Response response) {
+    private void addCompletedCall(Operation<Input, Response> call, Response response) {
         Input input = call.input();
         OrderedCall added =
                 new OrderedCall(call, response.revision(), input.function() != Function.GET && response.done());
-        insertInOrder(added);
+        indexOrderedCall(added);
         last = Math.max(last, response.revision());
         if (response.found().modified() > 0) {
             read.put(
@@ -76,7 +76,7 @@ final class RevisionOrder {
         }
     }
 
-    private void insertInOrder(OrderedCall added) {
+    private void indexOrderedCall(OrderedCall added) {
         placed.add(added);
         byKey.computeIfAbsent(added.call().input().key(), key -> new TreeMap<>())
                 .computeIfAbsent(2 * added.revision() + (added.changes() ? 0 : 1), slot -> new ArrayList<>())
@@ -97,7 +97,7 @@ final class RevisionOrder {
             Long revision =
                     wanted.remove(new KeyValue(call.input().key(), call.input().value()));
             if (revision != null) {
-                insertInOrder(new OrderedCall(call, revision, true));
+                indexOrderedCall(new OrderedCall(call, revision, true));
             }
             return revision != null;
         });
@@ -145,7 +145,7 @@ final class RevisionOrder {
         }
         indeterminate.remove(best);
         OrderedCall taken = new OrderedCall(best, revision, true);
-        insertInOrder(taken);
+        indexOrderedCall(taken);
         return taken;
     }
 
@@ -188,7 +188,7 @@ final class RevisionOrder {
                 .tailMap(2 * revision + 1)
                 .values()) {
             for (OrderedCall next : seen) {
-                if (!isConsistentWith(next, written)) {
+                if (!isConsistentWithModRevision(next, written)) {
                     return next;
                 }
                 if (next.changes()) {
@@ -199,7 +199,7 @@ final class RevisionOrder {
         return null;
     }
 
-    private static boolean isConsistentWith(OrderedCall next, long written) {
+    private static boolean isConsistentWithModRevision(OrderedCall next, long written) {
         Input input = next.call().input();
         Response response = next.call().output();
         return switch (input.function()) {

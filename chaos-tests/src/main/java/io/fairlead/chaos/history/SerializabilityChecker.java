@@ -70,7 +70,7 @@ final class SerializabilityChecker {
             return null;
         }
         Anomaly anomaly = dependencies.findWorstAnomaly();
-        return anomaly == null ? "a dependency cycle that is too large to classify" : describe(anomaly);
+        return anomaly == null ? "a dependency cycle that is too large to classify" : describeAnomaly(anomaly);
     }
 
     private @Nullable List<WrongHistory.Step> serialOrder() {
@@ -237,7 +237,7 @@ final class SerializabilityChecker {
             case ANTI_DEPENDENCY -> "read " + key + " without seeing the append of";
             case TIME -> "completed before the start of";
         };
-        dependencies.add(from, to, kind, reason);
+        dependencies.addEdge(from, to, kind, reason);
     }
 
     /**
@@ -255,9 +255,9 @@ final class SerializabilityChecker {
         }
         byEnd.sort(Comparator.comparingLong(i -> transactions.get(i).returnedAt()));
         for (int i = 0; i < byEnd.size(); i++) {
-            dependencies.add(byEnd.get(i), count + i, Kind.TIME, "");
+            dependencies.addEdge(byEnd.get(i), count + i, Kind.TIME, "");
             if (i > 0) {
-                dependencies.add(count + i - 1, count + i, Kind.TIME, "");
+                dependencies.addEdge(count + i - 1, count + i, Kind.TIME, "");
             }
             ends.put(transactions.get(byEnd.get(i)).returnedAt(), count + i);
         }
@@ -265,12 +265,12 @@ final class SerializabilityChecker {
             Map.Entry<Long, Integer> before =
                     ends.lowerEntry(transactions.get(i).invokedAt());
             if (before != null) {
-                dependencies.add(before.getValue(), i, Kind.TIME, "");
+                dependencies.addEdge(before.getValue(), i, Kind.TIME, "");
             }
         }
     }
 
-    private String describe(Anomaly anomaly) {
+    private String describeAnomaly(Anomaly anomaly) {
         StringBuilder text = new StringBuilder(200);
         List<Edge> cycle = anomaly.cycle();
         text.append(isLostUpdate(cycle) ? "lost update" : anomaly.name()).append(": dependency cycle\n");

@@ -64,7 +64,7 @@ final class WatchChecker {
                         ? List.of()
                         : List.copyOf(changes.subMap(from, true, last, true).keySet());
                 if (!received.equals(expected)) {
-                    return RawJsonFormat.violation(
+                    return RawJsonFormat.violationVerdict(
                             watch, "the watcher received the revisions " + received + " instead of " + expected);
                 }
             }
@@ -75,10 +75,10 @@ final class WatchChecker {
     private @Nullable Verdict recordAndCheckChange(Operation<JsonNode, JsonNode> call, long revision, JsonNode value) {
         JsonNode known = changes.putIfAbsent(revision, value);
         if (known != null && !known.equals(value)) {
-            return RawJsonFormat.violation(call, "revision " + revision + " is both " + known + " and " + value);
+            return RawJsonFormat.violationVerdict(call, "revision " + revision + " is both " + known + " and " + value);
         }
         if (!possiblyWritten.contains(value) || (known == null && !seen.add(value))) {
-            return RawJsonFormat.violation(
+            return RawJsonFormat.violationVerdict(
                     call, value + (possiblyWritten.contains(value) ? " appears at two revisions" : " was never put"));
         }
         return null;

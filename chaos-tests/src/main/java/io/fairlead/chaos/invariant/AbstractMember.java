@@ -107,12 +107,12 @@ final class AbstractMember {
     }
 
     /** Returns whether the leader of any term from the current one to {@code newTerm} sent the entry to this server. */
-    boolean wasSent(long index, long entryTerm, long newTerm) {
+    boolean wasEntrySentByLeader(long index, long entryTerm, long newTerm) {
         LeaderMessages last = lastFromLeader;
         if (last != null && lastTerm >= currentTerm && lastTerm <= newTerm && last.termAt(index) == entryTerm) {
             return true; // Fast path: the most recent leader sent the entry.
         }
-        for (LeaderMessages sent : acceptableMessages(newTerm)) {
+        for (LeaderMessages sent : leaderMessagesInTermRange(newTerm)) {
             if (sent.termAt(index) == entryTerm) {
                 return true;
             }
@@ -138,7 +138,7 @@ final class AbstractMember {
      */
     long maxAllowedCommit(long newTerm) {
         long allowed = latestSnapshot;
-        for (LeaderMessages sent : acceptableMessages(newTerm)) {
+        for (LeaderMessages sent : leaderMessagesInTermRange(newTerm)) {
             allowed = Math.max(allowed, sent.commitIndex);
         }
         return allowed;
@@ -148,7 +148,7 @@ final class AbstractMember {
      * Returns the leader messages that this server may have accepted while moving to {@code newTerm}. Only a message's
      * term matters, not its age: a server that lost its disk is back in term 0, and accepts duplicates of old messages.
      */
-    private Collection<LeaderMessages> acceptableMessages(long newTerm) {
+    private Collection<LeaderMessages> leaderMessagesInTermRange(long newTerm) {
         return fromLeaders.subMap(currentTerm, true, newTerm, true).values();
     }
 

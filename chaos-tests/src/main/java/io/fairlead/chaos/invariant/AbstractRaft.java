@@ -48,7 +48,7 @@ final class AbstractRaft extends Invariant
         this.logs = logs;
     }
 
-    private AbstractMember member(long id) {
+    private AbstractMember modelOfMember(long id) {
         return members.getOrCreate(id);
     }
 
@@ -60,22 +60,22 @@ final class AbstractRaft extends Invariant
     @Override
     public void onStarted(MemberView view) {
         RaftServer server = view.server();
-        AbstractMember member = member(view.id());
+        AbstractMember member = modelOfMember(view.id());
         member.started = false;
         if (server == null) {
             return;
         }
         HardState durable = view.durableState().hardState();
-        require(
+        requireLegalStep(
                 server.term() == durable.term() && server.votedFor() == durable.votedFor(),
                 view,
                 () -> "Restart: term and vote differ from those on disk, " + durable);
-        require(!server.isLeader(), view, () -> "Restart: the member restarted as leader");
-        copyState(member, server);
+        requireLegalStep(!server.isLeader(), view, () -> "Restart: the member restarted as leader");
+        copyServerStateToModel(member, server);
         member.started = true;
     }
 
-    private static void copyState(AbstractMember member, RaftServer server) {
+    private static void copyServerStateToModel(AbstractMember member, RaftServer server) {
         member.currentTerm = server.term();
         member.votedFor = server.votedFor();
         member.isLeader = server.isLeader();
@@ -90,7 +90,7 @@ final class AbstractRaft extends Invariant
     @Override
     public void afterStep(MemberView view) {
         RaftServer server = view.server();
-        AbstractMember before = member(view.id());
+        AbstractMember before = modelOfMember(view.id());
         if (server == null || !before.started) {
             return;
         }
@@ -99,11 +99,11 @@ final class AbstractRaft extends Invariant
         if (leads && !(before.isLeader && before.currentTerm == server.term())) {
             checkBecomeLeader(view, before, server);
         }
-        checkLog(view, before, server, leads);
+        checkLogChangeIsLegal(view, before, server, leads);
         if (server.commitIndex() > before.commitIndex) {
-            checkCommit(view, before, server, leads);
+            checkCommitAdvanceIsLegal(view, before, server, leads);
         }
-        copyState(before, server);
+        copyServerStateToModel(before, server);
     }
 
     /**
@@ -117,7 +117,7 @@ final class AbstractRaft extends Invariant
         }
         long highestKnownTerm = Math.max(before.currentTerm, before.highestMessageTerm);
         boolean timeout = vote == view.id() && term > before.currentTerm;
-        require(
+        requireLegalStep(
                 term >= before.currentTerm && term <= (timeout ? highestKnownTerm + 1 : highestKnownTerm),
                 view,
                 () -> "UpdateTerm, Timeout: from term " + before.currentTerm + " to " + term + ", highest known term "
@@ -125,7 +125,7 @@ final class AbstractRaft extends Invariant
         if (vote == 0 || timeout) {
             return;
         }
-        require(
+        requireLegalStep(
                 term > before.currentTerm || before.votedFor == 0,
                 view,
                 () -> "HandleRequestVote: this term's vote was already granted to " + before.votedFor + "'s");
@@ -134,15 +134,17 @@ final class AbstractRaft extends Invariant
         }
         EntryId candidateLast = before.voteRequests(term).get(vote);
         EntryId last = server.entryId(server.lastIndex());
-        require(
-                candidateLast != null && (isUpToDate(candidateLast, last) || isUpToDate(candidateLast, before.lastLog)),
+        requireLegalStep(
+                candidateLast != null
+                        && (isCandidateLogUpToDate(candidateLast, last)
+                                || isCandidateLogUpToDate(candidateLast, before.lastLog)),
                 view,
                 () -> "HandleRequestVote: " + vote + " requested a vote with last entry " + candidateLast
                         + ", the voter has " + last);
     }
 
     /** Compares two logs as in §5.4.1 of the Raft paper. Does not use the library's comparison, which is under test. */
-    private static boolean isUpToDate(EntryId candidate, EntryId voter) {
+    private static boolean isCandidateLogUpToDate(EntryId candidate, EntryId voter) {
         return candidate.term() > voter.term()
                 || (candidate.term() == voter.term() && candidate.index() >= voter.index());
     }
@@ -154,7 +156,7 @@ final class AbstractRaft extends Invariant
     private void checkBecomeLeader(MemberView view, AbstractMember before, RaftServer server) {
         long term = server.term();
         recordLeader(view.id(), term, view);
-        require(
+        requireLegalStep(
                 hasVoteQuorum(view, before, server, term),
                 view,
                 () -> "BecomeLeader: votes of " + before.votesGranted(term) + " and, on disk, "
@@ -173,7 +175,7 @@ final class AbstractRaft extends Invariant
      * Returns whether the server can have won {@code term} and stepped down again within one step, as after a long
      * process pause. If so, records it as that term's leader.
      */
-    private boolean recordIfLedWithinStep(MemberView view, AbstractMember before, RaftServer server, long term) {
+    private boolean recordIfBrieflyLeader(MemberView view, AbstractMember before, RaftServer server, long term) {
         boolean led = term >= before.currentTerm && term < server.term() && hasVoteQuorum(view, before, server, term);
         if (led) {
             recordLeader(view.id(), term, view);
@@ -188,19 +190,20 @@ final class AbstractRaft extends Invariant
         lastLeader = leader;
         lastTerm = term;
         Long other = leaders.putIfAbsent(term, leader);
-        require(other == null || other == leader, view, () -> "BecomeLeader: term " + term + " belongs to " + other);
+        requireLegalStep(
+                other == null || other == leader, view, () -> "BecomeLeader: term " + term + " belongs to " + other);
     }
 
     /**
      * Checks log changes against the specification: ClientRequest on a leader, and HandleAppendEntries or
      * InstallSnapshot on a follower.
      */
-    private void checkLog(MemberView view, AbstractMember before, RaftServer server, boolean leads) {
+    private void checkLogChangeIsLegal(MemberView view, AbstractMember before, RaftServer server, boolean leads) {
         long kept = logs.lastUnchangedIndex(view.id());
         long last = server.lastIndex();
         if (kept < before.lastLog.index()) {
             EntryId base = server.entryId(server.firstIndex() - 1);
-            require(
+            requireLegalStep(
                     last > kept || before.snapshots.contains(base),
                     view,
                     () -> "HandleAppendEntries: entries after " + kept + " were removed, and none took their place");
@@ -209,9 +212,9 @@ final class AbstractRaft extends Invariant
             long term = server.termAt(index);
             boolean own = (leads && term == server.term()) || (before.isLeader && term == before.currentTerm);
             if (!own
-                    && !before.wasSent(index, term, server.term())
-                    && !recordIfLedWithinStep(view, before, server, term)) {
-                throw illegalStep(
+                    && !before.wasEntrySentByLeader(index, term, server.term())
+                    && !recordIfBrieflyLeader(view, before, server, term)) {
+                throw illegalStepViolation(
                         view, "HandleAppendEntries: no leader sent entry " + term + ":" + index + " to this server");
             }
         }
@@ -221,14 +224,14 @@ final class AbstractRaft extends Invariant
      * Checks an increase of the commit index. A leader needs a quorum of acknowledgments, and a follower needs a
      * leader's message.
      */
-    private void checkCommit(MemberView view, AbstractMember before, RaftServer server, boolean leads) {
+    private void checkCommitAdvanceIsLegal(MemberView view, AbstractMember before, RaftServer server, boolean leads) {
         long commit = server.commitIndex();
         if ((leads && mayAdvanceCommit(view, before, server, server.term()))
                 || before.mayCommit(commit, server.term())
                 || (before.isLeader && mayAdvanceCommit(view, before, server, before.currentTerm))) {
             return;
         }
-        throw illegalStep(
+        throw illegalStepViolation(
                 view,
                 "AdvanceCommitIndex: " + server.entryId(commit) + " is not acknowledged by a quorum of "
                         + server.configuration() + ", " + describeAcknowledgments(before, server) + "; leaders allowed "
@@ -266,7 +269,7 @@ final class AbstractRaft extends Invariant
      */
     private static boolean leftJointConfigurationBeforeStepDown(
             MemberView view, AbstractMember before, RaftServer server, long term) {
-        EntryId joint = server.configurationId();
+        EntryId joint = server.configurationEntryId();
         LongPredicate hasEntry = member -> member == view.id()
                 ? view.durableState().containsEntry(joint)
                 : before.quorumMatchIndex(term, member) >= joint.index();
@@ -281,7 +284,8 @@ final class AbstractRaft extends Invariant
         if (!before.configuration.isJoint()) {
             return true;
         }
-        ConfigurationAt joint = server.configurationAt(server.configurationId().index() - 1);
+        ConfigurationAt joint =
+                server.configurationAt(server.configurationEntryId().index() - 1);
         LongPredicate hasEntry = member -> member == view.id()
                 ? view.durableState().containsEntry(joint.id())
                 : before.matchIndex(term, member) >= joint.id().index();
@@ -304,16 +308,16 @@ final class AbstractRaft extends Invariant
 
     @Override
     public void onSend(MemberView from, RaftMessage message) {
-        AbstractMember to = member(message.to());
+        AbstractMember to = modelOfMember(message.to());
         if (message instanceof AppendEntries m) {
-            onAppendEntries(from, m, to);
+            recordAppendEntries(from, m, to);
         } else if (message instanceof AppendEntriesReply m) {
-            onAppendEntriesReply(from, m, to);
+            checkAndRecordAcknowledgment(from, m, to);
         } else if (message instanceof Heartbeat m) {
             recordMessageTerm(to, m.term());
             recordLeader(m.from(), m.term(), from);
-            long match = member(m.from()).matchIndex(m.term(), m.to());
-            require(
+            long match = modelOfMember(m.from()).matchIndex(m.term(), m.to());
+            requireLegalStep(
                     m.commitIndex() <= match,
                     from,
                     () -> "Heartbeat: commits " + m.commitIndex() + ", but the follower acknowledged only " + match);
@@ -329,11 +333,11 @@ final class AbstractRaft extends Invariant
         } else if (message instanceof InstallSnapshotReply m) {
             recordMessageTerm(to, m.term());
         } else {
-            onElectionMessage(message, to);
+            recordElectionMessage(message, to);
         }
     }
 
-    private static void onElectionMessage(RaftMessage message, AbstractMember to) {
+    private static void recordElectionMessage(RaftMessage message, AbstractMember to) {
         if (message instanceof RequestVote m) {
             recordMessageTerm(to, m.term());
             to.voteRequests(m.term()).put(m.from(), m.last());
@@ -359,7 +363,7 @@ final class AbstractRaft extends Invariant
         sent.commitIndex = Math.max(sent.commitIndex, commit);
     }
 
-    private void onAppendEntries(MemberView from, AppendEntries request, AbstractMember to) {
+    private void recordAppendEntries(MemberView from, AppendEntries request, AbstractMember to) {
         recordMessageTerm(to, request.term());
         recordLeader(request.from(), request.term(), from);
         AbstractMember.LeaderMessages sent = to.leaderMessages(request.term());
@@ -375,15 +379,15 @@ final class AbstractRaft extends Invariant
      * Checks that a successful AppendEntries response acknowledges only entries that the leader sent, that are
      * committed, or that a snapshot contains.
      */
-    private void onAppendEntriesReply(MemberView from, AppendEntriesReply reply, AbstractMember leader) {
+    private void checkAndRecordAcknowledgment(MemberView from, AppendEntriesReply reply, AbstractMember leader) {
         recordMessageTerm(leader, reply.term());
         if (!reply.success()) {
             return;
         }
-        AbstractMember follower = member(reply.from());
+        AbstractMember follower = modelOfMember(reply.from());
         RaftServer server = from.server();
         long known = Math.max(follower.latestSnapshot, server == null ? 0 : server.commitIndex());
-        require(
+        requireLegalStep(
                 reply.index() <= Math.max(known, follower.leaderMessages(reply.term()).matchIndex),
                 from,
                 () -> "HandleAppendEntries: acknowledges " + reply.index() + ", but the leader sent only up to "
@@ -393,13 +397,13 @@ final class AbstractRaft extends Invariant
     }
 
     /** Throws a violation unless the condition holds. The message is built lazily, because violations are rare. */
-    private void require(boolean holds, MemberView view, Supplier<String> action) {
+    private void requireLegalStep(boolean holds, MemberView view, Supplier<String> action) {
         if (!holds) {
-            throw illegalStep(view, action.get());
+            throw illegalStepViolation(view, action.get());
         }
     }
 
-    private SafetyViolation illegalStep(MemberView view, String action) {
+    private SafetyViolation illegalStepViolation(MemberView view, String action) {
         return violation("member " + view.id() + " took a step that no action allows; " + action);
     }
 }

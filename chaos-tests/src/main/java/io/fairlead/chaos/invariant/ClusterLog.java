@@ -62,12 +62,12 @@ public final class ClusterLog {
     }
 
     /** Returns the ID of the committed entry at an index, which must not exceed {@link #commitIndex()}. */
-    public EntryId committedAt(long index) {
+    public EntryId committedEntryIdAt(long index) {
         return new EntryId(committedTerms[(int) index], index);
     }
 
     /** Returns the highest index known to have been committed in a term before {@code term}. */
-    long committedBefore(long term) {
+    long commitIndexBeforeTerm(long term) {
         Map.Entry<Long, Long> lower = committedByTerm.lowerEntry(term);
         return lower == null ? 0 : lower.getValue();
     }
@@ -81,13 +81,13 @@ public final class ClusterLog {
         return logMirrorOf(member).kept;
     }
 
-    private static long hash(long prefix, long term) {
+    private static long extendPrefixHash(long prefix, long term) {
         long z = (prefix ^ (term * 0x9E3779B97F4A7C15L)) * 0xBF58476D1CE4E5B9L;
         return z ^ (z >>> 29);
     }
 
     /** Updates the copy of a member's log. Throws if the Log Matching property is violated (§5.3). */
-    void update(MemberView member, RaftServer server) {
+    void updateLogMirror(MemberView member, RaftServer server) {
         LogMirror mirror = logMirrorOf(member.id());
         mirror.shrunk = false;
         boolean restarted = mirror.processRun != member.processRun();
@@ -111,9 +111,9 @@ public final class ClusterLog {
             mirror.shrunk = true;
             mirror.count = (int) (same - mirror.base + 1);
         }
-        recheckNextEntry(mirror, server, member);
+        spotCheckEntryTerm(mirror, server, member);
         for (long index = mirror.lastIndex() + 1; index <= last; index++) {
-            append(mirror, server.termAt(index), member);
+            appendToMirror(mirror, server.termAt(index), member);
         }
     }
 
@@ -140,7 +140,7 @@ public final class ClusterLog {
     }
 
     /** Checks that an existing entry still has its term. Each call checks one entry, cycling through the log. */
-    private static void recheckNextEntry(LogMirror mirror, RaftServer server, MemberView member) {
+    private static void spotCheckEntryTerm(LogMirror mirror, RaftServer server, MemberView member) {
         long index = mirror.checked + 1;
         if (!mirror.containsIndex(index) || index < mirror.first) {
             index = Math.max(mirror.base, mirror.first);
@@ -155,12 +155,12 @@ public final class ClusterLog {
         }
     }
 
-    private void append(LogMirror mirror, long term, MemberView member) {
+    private void appendToMirror(LogMirror mirror, long term, MemberView member) {
         if (mirror.count == mirror.terms.length) {
             mirror.terms = Arrays.copyOf(mirror.terms, mirror.count * 2);
             mirror.hashes = Arrays.copyOf(mirror.hashes, mirror.count * 2);
         }
-        long hash = hash(mirror.hashes[mirror.count - 1], term);
+        long hash = extendPrefixHash(mirror.hashes[mirror.count - 1], term);
         mirror.terms[mirror.count] = term;
         mirror.hashes[mirror.count] = hash;
         mirror.count++;
@@ -187,7 +187,7 @@ public final class ClusterLog {
                         "I9",
                         "committed prefixes agree",
                         "member " + member.id() + " committed " + server.entryId(commit) + ", others "
-                                + committedAt(commit));
+                                + committedEntryIdAt(commit));
             }
             return;
         }
@@ -200,7 +200,7 @@ public final class ClusterLog {
                     "I9",
                     "committed prefixes agree",
                     "member " + member.id() + " committed up to " + server.entryId(commit) + " without the committed "
-                            + committedAt(commitIndex));
+                            + committedEntryIdAt(commitIndex));
         }
         for (long index = commitIndex + 1; index <= commit; index++) {
             committedHashes[(int) index] = mirror.hashAt(index);

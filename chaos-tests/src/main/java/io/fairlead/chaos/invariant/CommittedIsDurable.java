@@ -48,7 +48,7 @@ final class CommittedIsDurable extends Invariant implements Invariant.StepObserv
         last.configuration = after;
         if (logs.commitIndex() > checked) {
             checked = logs.commitIndex();
-            check(logs.committedAt(checked), before == null ? after : before, after);
+            checkEntryIsDurableOnQuorum(logs.committedEntryIdAt(checked), before == null ? after : before, after);
         }
     }
 
@@ -61,14 +61,14 @@ final class CommittedIsDurable extends Invariant implements Invariant.StepObserv
         RaftServer server = from.server();
         if (server != null && server.isLeader() && server.commitIndex() > checked) {
             checked = server.commitIndex();
-            check(
+            checkEntryIsDurableOnQuorum(
                     server.entryId(checked),
                     requireNonNullElse(lastSteps.getOrCreate(from.id()).configuration, server.configuration()),
                     server.configuration());
         }
     }
 
-    private void check(EntryId id, Configuration before, Configuration after) {
+    private void checkEntryIsDurableOnQuorum(EntryId id, Configuration before, Configuration after) {
         if (!isHeldByQuorum(id, after) && !isHeldByQuorum(id, before)) {
             throw violation(id + " is committed, but no quorum has it on disk; " + after
                     + (before.equals(after) ? "" : ", before this step " + before));

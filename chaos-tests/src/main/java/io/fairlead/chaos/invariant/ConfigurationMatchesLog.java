@@ -28,7 +28,7 @@ public final class ConfigurationMatchesLog extends Invariant implements Invarian
         if (server == null || server.repairState() != Standing.WHOLE) {
             return;
         }
-        EntryId inUse = server.configurationId();
+        EntryId inUse = server.configurationEntryId();
         long commit = Math.min(server.commitIndex(), server.lastIndex());
         // A configuration from a snapshot has the snapshot's term, so only uncommitted ones are compared by term.
         if (inUse.index() > server.commitIndex()) {
@@ -43,7 +43,7 @@ public final class ConfigurationMatchesLog extends Invariant implements Invarian
             EntryId entry = entries.get(i);
             if (entry.index() > inUse.index()
                     && entry.index() <= Math.min(commit, logs.commitIndex())
-                    && logs.committedAt(entry.index()).equals(entry)) {
+                    && logs.committedEntryIdAt(entry.index()).equals(entry)) {
                 throw violation(
                         "member " + member.id() + " has committed configuration " + entry + ", but uses " + inUse);
             }

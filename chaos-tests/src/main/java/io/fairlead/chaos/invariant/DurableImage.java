@@ -21,7 +21,7 @@ public final class DurableImage {
     private @Nullable DurableImage beforeDataLoss;
 
     /** Applies a log write that has been synced. */
-    public void write(LogStore.Write write) {
+    public void applySyncedWrite(LogStore.Write write) {
         EntryId reset = write.reset();
         if (reset != null) {
             beforeFirst = reset;
@@ -37,7 +37,7 @@ public final class DurableImage {
                 throw new SafetyViolation(
                         "I0", "log without holes", "entry " + entry + " is written after index " + lastIndex());
             }
-            append(entry.term());
+            appendEntryTerm(entry.term());
         }
         HardState written = write.hardState();
         if (written != null) {
@@ -45,7 +45,7 @@ public final class DurableImage {
         }
     }
 
-    private void append(long term) {
+    private void appendEntryTerm(long term) {
         if (count == terms.length) {
             terms = Arrays.copyOf(terms, count * 2);
         }
@@ -67,7 +67,7 @@ public final class DurableImage {
             while (next < firstOfTerms.size() && firstOfTerms.get(next).index() <= index) {
                 term = firstOfTerms.get(next++).term();
             }
-            append(term);
+            appendEntryTerm(term);
         }
     }
 
@@ -92,7 +92,7 @@ public final class DurableImage {
     }
 
     /** Returns the last entry that the newest snapshot includes. */
-    public EntryId snapshot() {
+    public EntryId lastSnapshotEntryId() {
         return snapshot;
     }
 
@@ -102,7 +102,7 @@ public final class DurableImage {
     }
 
     /** Returns the ID of the entry that precedes the first log entry. */
-    public EntryId beforeFirst() {
+    public EntryId entryIdBeforeLogStart() {
         return beforeFirst;
     }
 
@@ -136,7 +136,7 @@ public final class DurableImage {
      * Returns an empty image for use after a data loss. It remembers this image for {@link #containedBeforeDataLoss}, because leaders
      * may still count earlier acknowledgments.
      */
-    public DurableImage afterDataLoss() {
+    public DurableImage emptyImageAfterDataLoss() {
         DurableImage left = new DurableImage();
         left.beforeDataLoss = this;
         return left;

@@ -16,12 +16,12 @@ final class EntriesAreUnique extends Invariant implements Invariant.MessageObser
     public void onSend(MemberView from, RaftMessage message) {
         if (message instanceof AppendEntries append) {
             for (Entry entry : append.entries()) {
-                check(from, entry);
+                recordAndCompareChecksum(from, entry);
             }
         }
     }
 
-    private void check(MemberView member, Entry entry) {
+    private void recordAndCompareChecksum(MemberView member, Entry entry) {
         long known = checksums.putIfAbsent(entry.term(), entry.index(), entry.crc32c());
         if (known == EntryIdMap.NONE && !entry.isIntact()) {
             throw violation("member " + member.id() + " has a corrupt " + entry);

@@ -94,7 +94,7 @@ public final class Invariants {
     }
 
     /** Returns the record of all members' logs and of the committed entries. */
-    public ClusterLog logs() {
+    public ClusterLog clusterLog() {
         return logs;
     }
 
@@ -117,11 +117,11 @@ public final class Invariants {
      */
     public void afterStep(MemberView member) {
         RaftServer server = member.server();
-        if (server == null || !detectChange(member, server)) {
+        if (server == null || !detectMemberStateChange(member, server)) {
             return;
         }
         checkCount += STEP_CHECKS + steps.size();
-        logs.update(member, server);
+        logs.updateLogMirror(member, server);
         logs.recordCommitIndex(member, server);
         electionSafety.afterStep(member);
         leaderAppendOnly.afterStep(member);
@@ -136,7 +136,7 @@ public final class Invariants {
         }
     }
 
-    private boolean detectChange(MemberView member, RaftServer server) {
+    private boolean detectMemberStateChange(MemberView member, RaftServer server) {
         checkCount++;
         return changeDetectors.getOrCreate(member.id()).updateIfChanged(member, server)
                 || ++unchanged % FORCED_CHECK_INTERVAL == 0;

@@ -27,10 +27,10 @@ final class LeaderCompleteness extends Invariant implements Invariant.StepObserv
             return;
         }
         before.term = server.term();
-        long committed = logs.committedBefore(server.term());
+        long committed = logs.commitIndexBeforeTerm(server.term());
         if (!logs.hasCommittedPrefix(member, committed)) {
             throw violation("member " + member.id() + " leads term " + server.term() + " without the committed "
-                    + logs.committedAt(committed) + "; its log ends at " + server.entryId(server.lastIndex()));
+                    + logs.committedEntryIdAt(committed) + "; its log ends at " + server.entryId(server.lastIndex()));
         }
     }
 }

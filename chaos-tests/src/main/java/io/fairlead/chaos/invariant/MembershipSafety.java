@@ -44,7 +44,7 @@ final class MembershipSafety extends Invariant implements Invariant.StepObserver
         if (server == null) {
             return;
         }
-        EntryId active = server.configurationId();
+        EntryId active = server.configurationEntryId();
         LastConfiguration seen = lastSeen.getOrCreate(member.id());
         if (active.equals(seen.active)) {
             return;

@@ -31,13 +31,13 @@ final class MonotonicState extends Invariant implements Invariant.StartObserver,
             // A member in repair mode may have lost its term and vote.
             before.durable = member.durableState().hardState();
         }
-        checkHardState(member, before);
+        checkAndRecordHardState(member, before);
         before.term = server == null ? 0 : server.term();
         before.commit = 0;
         before.applied = 0;
     }
 
-    private void checkHardState(MemberView member, PreviousState before) {
+    private void checkAndRecordHardState(MemberView member, PreviousState before) {
         HardState durable = member.durableState().hardState();
         if (durable.equals(before.durable)) {
             return;
@@ -59,7 +59,7 @@ final class MonotonicState extends Invariant implements Invariant.StartObserver,
         if (server == null) {
             return;
         }
-        checkHardState(member, before);
+        checkAndRecordHardState(member, before);
         if (server.term() < before.term
                 || server.commitIndex() < before.commit
                 || server.appliedIndex() < before.applied) {

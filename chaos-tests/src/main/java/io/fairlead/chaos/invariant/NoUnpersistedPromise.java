@@ -30,22 +30,22 @@ final class NoUnpersistedPromise extends Invariant implements Invariant.MessageO
     public void onSend(MemberView from, RaftMessage message) {
         HardState durable = from.durableState().hardState();
         if (message instanceof RequestVoteReply reply) {
-            checkTerm(message, reply.term(), durable);
+            checkTermIsDurable(message, reply.term(), durable);
             if (reply.granted()) {
-                checkVote(message, reply.term(), reply.to(), durable);
+                checkVoteIsDurable(message, reply.term(), reply.to(), durable);
             }
         } else if (message instanceof RequestVote request) {
-            checkTerm(message, request.term(), durable);
-            checkVote(message, request.term(), request.from(), durable);
+            checkTermIsDurable(message, request.term(), durable);
+            checkVoteIsDurable(message, request.term(), request.from(), durable);
         } else if (message instanceof AppendEntriesReply reply) {
-            checkTerm(message, reply.term(), durable);
+            checkTermIsDurable(message, reply.term(), durable);
             // Skip responses of an older term. One sync may cover both the entries acknowledged to an old leader and
             // the entries that replaced them, which is equivalent to two syncs with the response between them.
             if (reply.success() && reply.term() == durable.term()) {
-                checkAcknowledged(from, reply);
+                checkAcknowledgedEntriesAreDurable(from, reply);
             }
         } else {
-            checkTerm(message, termOf(message), durable);
+            checkTermIsDurable(message, termOf(message), durable);
         }
     }
 
@@ -68,21 +68,21 @@ final class NoUnpersistedPromise extends Invariant implements Invariant.MessageO
         return message instanceof TimeoutNow now ? now.term() : 0;
     }
 
-    private void checkTerm(RaftMessage message, long term, HardState durable) {
+    private void checkTermIsDurable(RaftMessage message, long term, HardState durable) {
         if (term > durable.term()) {
             throw violation("member " + message.from() + " sends a message in term " + term + ", but its disk has "
                     + durable + ": " + message);
         }
     }
 
-    private void checkVote(RaftMessage message, long term, long candidate, HardState durable) {
+    private void checkVoteIsDurable(RaftMessage message, long term, long candidate, HardState durable) {
         if (durable.term() == term && durable.votedFor() != candidate) {
             throw violation("member " + message.from() + " gives its vote of term " + term + " to " + candidate
                     + ", but its disk has " + durable);
         }
     }
 
-    private void checkAcknowledged(MemberView from, AppendEntriesReply reply) {
+    private void checkAcknowledgedEntriesAreDurable(MemberView from, AppendEntriesReply reply) {
         DurableImage disk = from.durableState();
         if (reply.index() > disk.lastIndex()) {
             throw violation(
@@ -91,13 +91,16 @@ final class NoUnpersistedPromise extends Invariant implements Invariant.MessageO
         MemberView leader = members.get(reply.to());
         RaftServer server = leader == null ? null : leader.server();
         boolean leads = server != null && server.isLeader() && server.term() == reply.term();
-        if (!leads || server == null || reply.index() <= disk.beforeFirst().index()) {
+        if (!leads
+                || server == null
+                || reply.index() <= disk.entryIdBeforeLogStart().index()) {
             return;
         }
-        long leaders = server.termAt(reply.index());
-        if (leaders > 0 && leaders != disk.termAt(reply.index())) {
-            throw violation("member " + from.id() + " acknowledges up to " + reply.index()
-                    + ", where the leader has term " + leaders + ", but its own disk " + disk.termAt(reply.index()));
+        long leaderEntryTerm = server.termAt(reply.index());
+        if (leaderEntryTerm > 0 && leaderEntryTerm != disk.termAt(reply.index())) {
+            throw violation(
+                    "member " + from.id() + " acknowledges up to " + reply.index() + ", where the leader has term "
+                            + leaderEntryTerm + ", but its own disk " + disk.termAt(reply.index()));
         }
     }
 }

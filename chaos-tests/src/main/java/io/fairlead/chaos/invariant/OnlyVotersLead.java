@@ -19,7 +19,7 @@ public final class OnlyVotersLead extends Invariant implements Invariant.StepObs
                 || !(server.isLeader() || server.role().endsWith("CANDIDATE"))) {
             return;
         }
-        long index = server.configurationId().index();
+        long index = server.configurationEntryId().index();
         boolean isBeingRemoved = index > server.commitIndex()
                 && server.configurationAt(index - 1).configuration().isVoter(member.id());
         if (!isBeingRemoved) {

@@ -29,11 +29,11 @@ final class QuiescenceSafety extends Invariant implements Invariant.StepObserver
         boolean before = leader.quiescent;
         leader.quiescent = server != null && server.isQuiesced() && server.isLeader();
         if (server != null && leader.quiescent && !before) {
-            check(server);
+            checkAllMembersHaveLastEntry(server);
         }
     }
 
-    private void check(RaftServer leader) {
+    private void checkAllMembersHaveLastEntry(RaftServer leader) {
         EntryId last = leader.entryId(leader.lastIndex());
         for (MemberView member : members.values()) {
             RaftServer server = member.server();

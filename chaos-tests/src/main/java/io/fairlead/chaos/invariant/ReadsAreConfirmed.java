@@ -38,19 +38,20 @@ public final class ReadsAreConfirmed extends Invariant implements Invariant.Mess
         } else if (message instanceof ReadIndexRequest request) {
             requests.getOrCreate(from.id()).put(request.requestId(), time);
         } else if (message instanceof ReadIndexReply reply && reply.refusal() == Refusal.NONE) {
-            check(from, reply);
+            checkQuorumConfirmedRead(from, reply);
         }
     }
 
-    private void check(MemberView leader, ReadIndexReply reply) {
+    private void checkQuorumConfirmedRead(MemberView leader, ReadIndexReply reply) {
         RaftServer server = leader.server();
         Long requestedAt = requests.getOrCreate(reply.to()).remove(reply.requestId());
         if (server == null || !server.isLeader() || requestedAt == null) {
             return;
         }
         // The configuration may have changed in the step that sent the response.
-        Configuration previous =
-                server.configurationAt(server.configurationId().index() - 1).configuration();
+        Configuration previous = server.configurationAt(
+                        server.configurationEntryId().index() - 1)
+                .configuration();
         if (!isReadConfirmed(server.configuration(), leader.id(), requestedAt)
                 && !isReadConfirmed(previous, leader.id(), requestedAt)) {
             throw violation("member " + leader.id() + " sends " + reply + " without a new response from a quorum");

@@ -22,9 +22,9 @@ final class SnapshotSafety extends Invariant implements Invariant.SnapshotObserv
             throw violation("member " + member.id() + " has a snapshot at " + included + ", but the commit index is "
                     + logs.commitIndex());
         }
-        if (included.index() > 0 && !logs.committedAt(included.index()).equals(included)) {
+        if (included.index() > 0 && !logs.committedEntryIdAt(included.index()).equals(included)) {
             throw violation("member " + member.id() + " has a snapshot at " + included + ", but the committed entry is "
-                    + logs.committedAt(included.index()));
+                    + logs.committedEntryIdAt(included.index()));
         }
         if (snapshot.configurationIndex() > included.index()) {
             throw violation(

@@ -32,7 +32,7 @@ final class StateChangeDetector {
                 && quiescent == server.isQuiesced()
                 && role.equals(server.role())
                 && last.term() == server.termAt(last.index())
-                && configuration.equals(server.configurationId())
+                && configuration.equals(server.configurationEntryId())
                 && durable.equals(member.durableState().hardState());
         if (!same) {
             processRun = member.processRun();
@@ -45,7 +45,7 @@ final class StateChangeDetector {
             durableIndex = server.durableIndex();
             first = server.firstIndex();
             last = server.entryId(server.lastIndex());
-            configuration = server.configurationId();
+            configuration = server.configurationEntryId();
             durable = member.durableState().hardState();
         }
         return !same;

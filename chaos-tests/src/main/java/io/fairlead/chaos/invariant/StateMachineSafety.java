@@ -38,14 +38,14 @@ final class StateMachineSafety extends Invariant implements Invariant.CommandObs
         }
         last.processRun = member.processRun();
         last.index = command.index();
-        Command first = recordIfFirst(command);
+        Command first = recordFirstCommandAtIndex(command);
         if (first.term() != command.term() || !first.payload().equals(command.payload())) {
             throw violation("member " + member.id() + " applied a different command of term " + command.term() + " at "
                     + command.index() + " than was applied first, of term " + first.term());
         }
     }
 
-    private Command recordIfFirst(Command command) {
+    private Command recordFirstCommandAtIndex(Command command) {
         int index = Math.toIntExact(command.index());
         while (applied.size() <= index) {
             applied.add(null);

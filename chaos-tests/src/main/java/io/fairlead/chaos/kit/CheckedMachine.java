@@ -25,7 +25,8 @@ final class CheckedMachine<M extends StateMachine<R>, R> extends ForwardingMachi
     public void applyAll(List<Command> commands, Results<R> results) {
         checker.recordCommands(commands);
         super.applyAll(commands, results);
-        checker.checkState(member, delegate(), commands.get(commands.size() - 1).index());
+        checker.checkRulesAndCompareState(
+                member, delegate(), commands.get(commands.size() - 1).index());
     }
 
     /**
@@ -43,7 +44,7 @@ final class CheckedMachine<M extends StateMachine<R>, R> extends ForwardingMachi
                 try {
                     snapshot.writeTo(bytes);
                 } catch (IOException e) {
-                    checker.fail(new SafetyViolation(
+                    checker.reportFailure(new SafetyViolation(
                             "K5", "snapshots can be written", "writeTo failed on member " + member + ": " + e));
                     throw e;
                 }
@@ -60,6 +61,6 @@ final class CheckedMachine<M extends StateMachine<R>, R> extends ForwardingMachi
     @Override
     public void restore(InputStream snapshot, long lastIncludedIndex) throws IOException {
         super.restore(snapshot, lastIncludedIndex);
-        checker.checkState(member, delegate(), lastIncludedIndex);
+        checker.checkRulesAndCompareState(member, delegate(), lastIncludedIndex);
     }
 }

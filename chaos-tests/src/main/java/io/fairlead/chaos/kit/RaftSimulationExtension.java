@@ -52,18 +52,18 @@ final class RaftSimulationExtension implements ParameterResolver, InvocationInte
         long start = singleSeed != null ? singleSeed : Long.getLong("fairlead.start", annotation.start());
         long seeds = singleSeed != null ? 1 : Integer.getInteger("fairlead.seeds", annotation.seeds());
         for (long seed = start; seed < start + seeds; seed++) {
-            run(simulated, Scenario.of(seed, limits), singleSeed != null, MAX_SHRINK_NANOS);
+            runAndShrinkOnFailure(simulated, Scenario.of(seed, limits), singleSeed != null, MAX_SHRINK_NANOS);
         }
     }
 
-    static <M extends StateMachine<R>, R> void run(
+    static <M extends StateMachine<R>, R> void runAndShrinkOnFailure(
             Simulated<M, R> simulated, Scenario scenario, boolean echo, long maxShrinkNanos) {
-        SimulationResult result = runOnce(simulated, scenario, echo);
+        SimulationResult result = runScenario(simulated, scenario, echo);
         if (result.failure().isEmpty()) {
             return;
         }
         Shrinker.Shrunk shrunk =
-                Shrinker.shrink(scenario, result, smaller -> runOnce(simulated, smaller, false), maxShrinkNanos);
+                Shrinker.shrink(scenario, result, smaller -> runScenario(simulated, smaller, false), maxShrinkNanos);
         FailureReport report = shrunk.result().failure().orElseThrow();
         StringBuilder text = new StringBuilder("seed " + scenario.seed() + " fails: " + report.what());
         text.append("\nto reproduce: -Dfairlead.seed=").append(scenario.seed());
@@ -73,7 +73,7 @@ final class RaftSimulationExtension implements ParameterResolver, InvocationInte
         throw new AssertionError(text.append('\n').append(report.text()).toString());
     }
 
-    private static <M extends StateMachine<R>, R> SimulationResult runOnce(
+    private static <M extends StateMachine<R>, R> SimulationResult runScenario(
             Simulated<M, R> simulated, Scenario scenario, boolean echo) {
         return Simulation.run(scenario, simulated.subject(scenario.load()), echo);
     }

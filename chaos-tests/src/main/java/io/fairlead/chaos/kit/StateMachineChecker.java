@@ -34,12 +34,12 @@ final class StateMachineChecker<M extends StateMachine<R>, R> {
      * Checks a state machine that has applied the log up to {@code index}, and compares it with the other members at
      * that index.
      */
-    void checkState(long member, M machine, long index) {
+    void checkRulesAndCompareState(long member, M machine, long index) {
         checkRules("K1", member, machine, simulated.rules());
         Object state = simulated.stateOf(machine);
         Object first = state == null ? null : states.putIfAbsent(index, state);
         if (first != null && !first.equals(state)) {
-            fail(new SafetyViolation(
+            reportFailure(new SafetyViolation(
                     "K2",
                     "equal logs make equal states",
                     "at index " + index + ", member " + member + " has " + state + " but another has " + first
@@ -54,12 +54,12 @@ final class StateMachineChecker<M extends StateMachine<R>, R> {
     private void checkRules(String id, long member, M machine, List<Simulated.Rule<M>> rules) {
         for (Simulated.Rule<M> rule : rules) {
             if (!rule.holds().test(machine)) {
-                fail(new SafetyViolation(id, rule.name(), "violated on member " + member + ": " + machine));
+                reportFailure(new SafetyViolation(id, rule.name(), "violated on member " + member + ": " + machine));
             }
         }
     }
 
-    void fail(Throwable reason) {
+    void reportFailure(Throwable reason) {
         SimCluster<R> watched = cluster;
         if (watched != null) {
             watched.reportFailure(reason);

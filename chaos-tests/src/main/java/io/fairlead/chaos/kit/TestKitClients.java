@@ -75,7 +75,7 @@ final class TestKitClients<M extends StateMachine<R>, R> implements Workload<R> 
         ByteBuffer command = simulated.newCommand(random);
         RaftGroup<R> group = Objects.requireNonNull(member.group());
         Call call = new Call(member, command.asReadOnlyBuffer());
-        call.awaitResponse(group.propose(command));
+        call.registerResponseAndTimeoutHandlers(group.propose(command));
     }
 
     @Override
@@ -95,18 +95,19 @@ final class TestKitClients<M extends StateMachine<R>, R> implements Workload<R> 
         for (SimMember<R> member : cluster.members().values()) {
             RaftGroup<R> group = member.group();
             if (group != null) {
-                new Call(member, null).awaitResponse(group.readBarrier(Consistency.LINEARIZABLE));
+                new Call(member, null).registerResponseAndTimeoutHandlers(group.readBarrier(Consistency.LINEARIZABLE));
             }
         }
     }
 
     @Override
     public boolean alike(StateMachine<R> first, StateMachine<R> other) {
-        return Objects.equals(simulated.stateOf(unwrap(first)), simulated.stateOf(unwrap(other)));
+        return Objects.equals(
+                simulated.stateOf(unwrapStateMachine(first)), simulated.stateOf(unwrapStateMachine(other)));
     }
 
     @SuppressWarnings("unchecked") // The test kit has created all state machines of this cluster.
-    private M unwrap(StateMachine<R> wrapped) {
+    private M unwrapStateMachine(StateMachine<R> wrapped) {
         return ((CheckedMachine<M, R>) wrapped).delegate();
     }
 
@@ -115,7 +116,7 @@ final class TestKitClients<M extends StateMachine<R>, R> implements Workload<R> 
         for (SimMember<R> member : cluster.members().values()) {
             StateMachine<R> machine = member.machine();
             if (machine != null) {
-                checker.checkFinalState(member.id(), unwrap(machine));
+                checker.checkFinalState(member.id(), unwrapStateMachine(machine));
             }
         }
     }
@@ -144,8 +145,8 @@ final class TestKitClients<M extends StateMachine<R>, R> implements Workload<R> 
             pending++;
         }
 
-        void awaitResponse(CompletionStage<?> response) {
-            cluster.scheduler().scheduleAfter(load.patience(), LABEL, () -> complete(false));
+        void registerResponseAndTimeoutHandlers(CompletionStage<?> response) {
+            cluster.scheduler().scheduleAfter(load.patience(), LABEL, () -> completeRequest(false));
             BiConsumer<@Nullable Object, @Nullable Throwable> whenDone = this::onResponse;
             response.whenComplete(whenDone);
         }
@@ -160,13 +161,13 @@ final class TestKitClients<M extends StateMachine<R>, R> implements Workload<R> 
                     && response != null
                     && proposed != null
                     && !simulated.isValidResult(proposed, (R) response)) {
-                checker.fail(new SafetyViolation(
+                checker.reportFailure(new SafetyViolation(
                         "K4", "results are valid", "member " + member.id() + " returned " + response));
             }
-            complete(failure == null);
+            completeRequest(failure == null);
         }
 
-        private void complete(boolean succeeded) {
+        private void completeRequest(boolean succeeded) {
             if (!ended) {
                 ended = true;
                 pending--;

@@ -58,7 +58,7 @@ final class ModelledStore extends ForwardingMachine<KvStateMachine, KvResult> {
         super.applyAll(commands, (position, result) -> {
             Command command = commands.get(position);
             if (command.index() > known) { // Commands replayed after a restart have no result to check.
-                oracle.checkApplied(member, command, result);
+                oracle.applyToModelAndCompareResult(member, command, result);
             }
             results.complete(position, result);
         });
@@ -71,7 +71,7 @@ final class ModelledStore extends ForwardingMachine<KvStateMachine, KvResult> {
         long due = store().currentRevision() / HASHED_EVERY * HASHED_EVERY;
         if (due > hashed && due >= store().compactedRevision()) {
             hashed = due;
-            checkHash(due);
+            compareHashWithOtherMembers(due);
         }
     }
 
@@ -90,8 +90,8 @@ final class ModelledStore extends ForwardingMachine<KvStateMachine, KvResult> {
         oracle.checkPolledEvents(member, from, events, result, store().compactedRevision());
     }
 
-    private void checkHash(long revision) {
-        oracle.checkHash(
+    private void compareHashWithOtherMembers(long revision) {
+        oracle.recordAndCompareHash(
                 member,
                 revision,
                 store().compactedRevision(),
@@ -103,18 +103,18 @@ final class ModelledStore extends ForwardingMachine<KvStateMachine, KvResult> {
         KvStore store = store();
         long newest = store.currentRevision();
         oracle.checkRecoveredState(member, store.appliedIndex(), newest, store.compactedRevision());
-        checkHash(newest);
+        compareHashWithOtherMembers(newest);
         checkWatchEvents(Math.max(1, store.compactedRevision()));
         long oldest = Math.max(1, store.compactedRevision());
         for (long revision : new long[] {oldest, (oldest + newest) / 2, newest}) {
-            var everything = RequestGenerator.readAllKeys(revision);
+            var everything = RequestGenerator.allKeysRangeRequest(revision);
             oracle.checkRead(member, everything, store.range(everything), newest);
         }
     }
 
     @Override
     public Snapshot snapshot() {
-        return snapshotReferences.wrapSnapshot(super.snapshot(), store().currentRevision());
+        return snapshotReferences.replaceSnapshotWithReference(super.snapshot(), store().currentRevision());
     }
 
     @Override

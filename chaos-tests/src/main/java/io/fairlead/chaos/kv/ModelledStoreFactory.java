@@ -28,7 +28,7 @@ final class ModelledStoreFactory implements AutoCloseable {
         this.seed = seed;
     }
 
-    Subject<KvResult> subject(MapClients.Load load) {
+    Subject<KvResult> createSimulationSubject(MapClients.Load load) {
         return new Subject<>(this::openStore, started -> {
             cluster = started;
             oracle.attachTo(started);
@@ -37,10 +37,10 @@ final class ModelledStoreFactory implements AutoCloseable {
     }
 
     private ModelledStore openStore(long member) {
-        boolean hasNewDisk =
-                cluster != null && cluster.member(member).disk().files().isEmpty();
-        KvStateMachine real =
-                files.restart(member, hasNewDisk ? StoreFiles.Loss.EVERYTHING : StoreFiles.Loss.UNFLUSHED);
+        boolean hasNewDisk = cluster != null
+                && cluster.member(member).disk().fileSizesByPath().isEmpty();
+        KvStateMachine real = files.reopenStoreAfterCrash(
+                member, hasNewDisk ? StoreFiles.Loss.EVERYTHING : StoreFiles.Loss.UNFLUSHED);
         int processRun = processRuns.merge(member, 1, Integer::sum);
         return new ModelledStore(
                 member, real, oracle, files.snapshotReferences(), Randomness.of(seed, "store-" + member, processRun));

@@ -86,7 +86,7 @@ final class RequestGenerator {
             range.setKey(ByteString.copyFromUtf8("\0")).setRangeEnd(ByteString.copyFromUtf8("\0"));
         } else {
             String from = randomKey();
-            range.setKey(bytes(from)).setRangeEnd(randomRangeEnd(from));
+            range.setKey(toByteString(from)).setRangeEnd(randomRangeEnd(from));
         }
         if (random.chance(0.4)) {
             range.setRevision(randomRevisionNear(revision));
@@ -98,7 +98,7 @@ final class RequestGenerator {
     }
 
     /** Returns a request that reads all keys at a revision. */
-    static RangeRequest readAllKeys(long revision) {
+    static RangeRequest allKeysRangeRequest(long revision) {
         return RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("\0"))
                 .setRangeEnd(ByteString.copyFromUtf8("\0"))
@@ -112,7 +112,7 @@ final class RequestGenerator {
     }
 
     /** Returns the serial number of the request in a command. */
-    static long serialOf(ByteBuffer command) {
+    static long readSerialNumber(ByteBuffer command) {
         return command.getLong(command.position() + REQUEST_ID_OFFSET);
     }
 
@@ -170,7 +170,7 @@ final class RequestGenerator {
 
     private PutRequest randomPut(boolean keepsValue) {
         PutRequest.Builder put =
-                PutRequest.newBuilder().setKey(bytes(randomKey())).setPrevKv(random.chance(0.3));
+                PutRequest.newBuilder().setKey(toByteString(randomKey())).setPrevKv(random.chance(0.3));
         if (random.chance(0.05)) {
             put.setIgnoreLease(true);
         } else if (random.chance(LEASE_PROBABILITY)) {
@@ -180,13 +180,14 @@ final class RequestGenerator {
             return put.setIgnoreValue(true).build();
         }
         int padding = maxPadding == 0 ? 0 : (int) random.below(maxPadding);
-        return put.setValue(bytes("v" + nextValue++ + ".".repeat(padding))).build();
+        return put.setValue(toByteString("v" + nextValue++ + ".".repeat(padding)))
+                .build();
     }
 
     private DeleteRangeRequest randomDelete() {
         String from = randomKey();
         return DeleteRangeRequest.newBuilder()
-                .setKey(bytes(from))
+                .setKey(toByteString(from))
                 .setRangeEnd(randomRangeEnd(from))
                 .setPrevKv(random.chance(0.3))
                 .build();
@@ -201,21 +202,21 @@ final class RequestGenerator {
         TxnRequest.Builder txn = TxnRequest.newBuilder()
                 .addCompare(randomCompare(revision))
                 .addSuccess(RequestOp.newBuilder().setRequestPut(first))
-                .addSuccess(RequestOp.newBuilder().setRequestRange(readAllKeys(0)))
+                .addSuccess(RequestOp.newBuilder().setRequestRange(allKeysRangeRequest(0)))
                 .addFailure(RequestOp.newBuilder().setRequestDeleteRange(randomDelete()));
         PutRequest second = randomPut(false);
         if (!second.getKey().equals(first.getKey())) {
             txn.addSuccess(RequestOp.newBuilder().setRequestPut(second));
         }
         if (random.chance(0.3)) {
-            txn.addFailure(RequestOp.newBuilder().setRequestRange(readAllKeys(randomRevisionNear(revision))));
+            txn.addFailure(RequestOp.newBuilder().setRequestRange(allKeysRangeRequest(randomRevisionNear(revision))));
         }
         return txn.build();
     }
 
     private Compare randomCompare(long revision) {
         Compare.Builder compare = Compare.newBuilder()
-                .setKey(bytes(randomKey()))
+                .setKey(toByteString(randomKey()))
                 .setResult(random.pick(List.of(
                         Compare.CompareResult.EQUAL,
                         Compare.CompareResult.NOT_EQUAL,
@@ -237,7 +238,7 @@ final class RequestGenerator {
             default ->
                 compare.setTarget(Compare.CompareTarget.VALUE)
                         .setResult(Compare.CompareResult.EQUAL)
-                        .setValue(bytes("v" + (nextValue - 1)))
+                        .setValue(toByteString("v" + (nextValue - 1)))
                         .build();
         };
     }
@@ -260,13 +261,13 @@ final class RequestGenerator {
     /** Picks a range end that selects one key, all keys with its prefix, or all keys from it onward. */
     private ByteString randomRangeEnd(String from) {
         return switch (random.between(0, 3)) {
-            case 0 -> bytes(from + "~");
+            case 0 -> toByteString(from + "~");
             case 1 -> ByteString.copyFromUtf8("\0");
             default -> ByteString.EMPTY;
         };
     }
 
-    private static ByteString bytes(String text) {
+    private static ByteString toByteString(String text) {
         return ByteString.copyFrom(text, StandardCharsets.US_ASCII);
     }
 }

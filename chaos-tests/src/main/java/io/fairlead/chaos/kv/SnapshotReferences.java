@@ -28,12 +28,12 @@ public final class SnapshotReferences {
     }
 
     /** Returns a snapshot that saves the real one to a file, and writes only a reference and padding. */
-    public Snapshot wrapSnapshot(Snapshot real, long size) {
+    public Snapshot replaceSnapshotWithReference(Snapshot real, long size) {
         return new Snapshot() {
             @Override
             public void writeTo(OutputStream out) throws IOException {
                 long reference = ++issued;
-                try (OutputStream file = Files.newOutputStream(file(reference))) {
+                try (OutputStream file = Files.newOutputStream(snapshotFilePath(reference))) {
                     real.writeTo(file);
                 }
                 DataOutputStream data = new DataOutputStream(out);
@@ -54,7 +54,7 @@ public final class SnapshotReferences {
      * errors reach the caller.
      */
     public InputStream openReferencedSnapshot(InputStream reference) throws IOException {
-        Path file = file(new DataInputStream(reference).readLong());
+        Path file = snapshotFilePath(new DataInputStream(reference).readLong());
         long length = Files.size(file);
         InputStream real = new BufferedInputStream(Files.newInputStream(file));
         return new InputStream() {
@@ -83,7 +83,7 @@ public final class SnapshotReferences {
         };
     }
 
-    private Path file(long reference) {
+    private Path snapshotFilePath(long reference) {
         return directory.resolve("snapshot-" + reference);
     }
 }

@@ -82,7 +82,7 @@ final class StoreClients implements Workload<KvResult> {
             streams.add(new StreamWatcher(cluster, services, oracle, this::randomMember, i));
             holders.add(new LeaseHolder(cluster, services, oracle, this::randomMember, i));
         }
-        streams.forEach(StreamWatcher::start);
+        streams.forEach(StreamWatcher::scheduleNextStallOrReconnect);
         holders.forEach(LeaseHolder::start);
     }
 
@@ -129,12 +129,12 @@ final class StoreClients implements Workload<KvResult> {
         if (member == null) {
             scheduleNextRequest();
         } else if (!random.chance(load.readShare())) {
-            new Write(member, requests.nextWrite(oracle.model().revision()), true).start();
+            new Write(member, requests.nextWrite(oracle.model().revision()), true).sendWithTimeout();
         } else if (random.chance(LOCAL_READS)) {
             readLocally(member, requests.nextRead(oracle.model().revision()), 1);
             scheduleNextRequest();
         } else {
-            new Read(member, requests.nextRead(oracle.model().revision()), true).start();
+            new Read(member, requests.nextRead(oracle.model().revision()), true).sendWithTimeout();
         }
     }
 
@@ -151,13 +151,14 @@ final class StoreClients implements Workload<KvResult> {
     @Override
     public void writeOnce(SimMember<KvResult> member) {
         if (member.group() != null) {
-            new Write(member, requests.nextWrite(oracle.model().revision()), false).start();
+            new Write(member, requests.nextWrite(oracle.model().revision()), false).sendWithTimeout();
         }
     }
 
     @Override
     public void readEverywhere() {
-        membersWithOpenStore().forEach(member -> new Read(member, RequestGenerator.readAllKeys(0), false).start());
+        membersWithOpenStore()
+                .forEach(member -> new Read(member, RequestGenerator.allKeysRangeRequest(0), false).sendWithTimeout());
     }
 
     @Override
@@ -245,8 +246,8 @@ final class StoreClients implements Workload<KvResult> {
         /** Called if the request was rejected and certainly had no effect. */
         abstract void onRejected();
 
-        void start() {
-            cluster.trace().add(member.id(), "receives request:", this);
+        void sendWithTimeout() {
+            cluster.trace().recordEvent(member.id(), "receives request:", this);
             cluster.scheduler().scheduleAfter(load.patience(), LABEL, this::onTimeout);
             BiConsumer<@Nullable KvResult, @Nullable Throwable> whenDone = this::onResponse;
             send(Objects.requireNonNull(member.group())).whenComplete(whenDone);
@@ -256,7 +257,7 @@ final class StoreClients implements Workload<KvResult> {
             if (ended || member.processRun() != processRun || !member.isUp()) {
                 return; // Ignore a response after the timeout, or from a process that has crashed.
             }
-            complete();
+            completeRequest();
             if (result != null) {
                 acknowledged++;
                 checkResult(result);
@@ -277,11 +278,11 @@ final class StoreClients implements Workload<KvResult> {
         private void onTimeout() {
             if (!ended) {
                 unknown++;
-                complete();
+                completeRequest();
             }
         }
 
-        private void complete() {
+        private void completeRequest() {
             ended = true;
             pending--;
             if (schedulesNext) {

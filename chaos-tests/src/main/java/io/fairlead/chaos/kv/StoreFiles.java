@@ -41,7 +41,7 @@ public final class StoreFiles implements AutoCloseable {
     }
 
     private record OpenStore(KvStateMachine machine, RetainedDatabase database) {
-        boolean canStayOpen(Loss loss) {
+        boolean canReuseDatabaseAfterCrash(Loss loss) {
             return !database.isReplaced()
                     && switch (loss) {
                         case NOTHING -> true;
@@ -65,20 +65,20 @@ public final class StoreFiles implements AutoCloseable {
     }
 
     /** Closes the member's store as a crash does, if it has one, and opens the store of its next run. */
-    public KvStateMachine restart(long member, Loss loss) {
+    public KvStateMachine reopenStoreAfterCrash(long member, Loss loss) {
         KvStateMachine kept = null;
         OpenStore former = open.remove(member);
         if (former != null) {
             former.machine.closeWithoutFlush();
-            kept = former.canStayOpen(loss) ? former.database.reopen() : null;
+            kept = former.canReuseDatabaseAfterCrash(loss) ? former.database.reopen() : null;
             former.database.close();
         }
-        KvStateMachine machine = kept == null ? openFiles(member, loss) : kept;
+        KvStateMachine machine = kept == null ? openStoreFromDisk(member, loss) : kept;
         open.put(member, new OpenStore(machine, machine.retainDatabase()));
         return machine;
     }
 
-    private KvStateMachine openFiles(long member, Loss loss) {
+    private KvStateMachine openStoreFromDisk(long member, Loss loss) {
         Path path = directory.resolve("member-" + member);
         try {
             if (loss == Loss.EVERYTHING) {

@@ -76,7 +76,7 @@ final class StoreModel {
     }
 
     /** Returns the events of a revision, each with the previous version of its key. */
-    List<Event> changesOf(long revision) {
+    List<Event> eventsAtRevision(long revision) {
         return events.get((int) revision);
     }
 
@@ -98,7 +98,7 @@ final class StoreModel {
     StoreResult execute(Message request, long term) {
         beginRevision();
         try {
-            Message response = write(request, term);
+            Message response = applyWriteRequest(request, term);
             commitRevision();
             return StoreResult.of(response);
         } catch (RejectedException rejection) {
@@ -119,9 +119,9 @@ final class StoreModel {
         }
     }
 
-    private Message write(Message request, long term) throws RejectedException {
+    private Message applyWriteRequest(Message request, long term) throws RejectedException {
         if (request instanceof PutRequest put) {
-            checkLease(put);
+            checkLeaseExists(put);
             checkKeyExistsIfRequired(put);
             return put(put);
         }
@@ -129,73 +129,73 @@ final class StoreModel {
             return delete(delete);
         }
         if (request instanceof TxnRequest txn) {
-            return txn(txn);
+            return applyTxn(txn);
         }
         if (request instanceof CompactionRequest compaction) {
             return compact(compaction.getRevision());
         }
         if (request instanceof LeaseGrantRequest grant) {
-            return grant(grant);
+            return grantLease(grant);
         }
         if (request instanceof LeaseRevokeRequest revocation) {
-            return revoke(revocation.getID());
+            return revokeLease(revocation.getID());
         }
         if (request instanceof ExpireLeasesRequest expiry) {
-            return expire(expiry, term);
+            return expireLeases(expiry, term);
         }
         if (request instanceof CheckpointLeasesRequest checkpoint) {
-            checkTerm(checkpoint.getTerm(), term);
+            rejectIfTermChanged(checkpoint.getTerm(), term);
             return LeaseCheckpointResponse.newBuilder()
-                    .setHeader(header(revision()))
+                    .setHeader(responseHeader(revision()))
                     .build();
         }
         throw new IllegalArgumentException("the model does not know " + request);
     }
 
-    private LeaseGrantResponse grant(LeaseGrantRequest request) throws RejectedException {
+    private LeaseGrantResponse grantLease(LeaseGrantRequest request) throws RejectedException {
         if (leases.containsKey(request.getID())) {
             throw new RejectedException(KvError.LEASE_EXISTS);
         }
         leases.put(request.getID(), new Lease(++grants, request.getTTL()));
         return LeaseGrantResponse.newBuilder()
-                .setHeader(header(revision()))
+                .setHeader(responseHeader(revision()))
                 .setID(request.getID())
                 .setTTL(request.getTTL())
                 .build();
     }
 
-    private LeaseRevokeResponse revoke(long lease) throws RejectedException {
+    private LeaseRevokeResponse revokeLease(long lease) throws RejectedException {
         if (leases.remove(lease) == null) {
             throw new RejectedException(KvError.LEASE_NOT_FOUND);
         }
-        deleteKeysOf(lease);
+        deleteKeysOfLease(lease);
         return LeaseRevokeResponse.newBuilder()
-                .setHeader(header(headerRevision()))
+                .setHeader(responseHeader(headerRevision()))
                 .build();
     }
 
     /** Expires the listed leases that still exist. The keys of each lease are deleted in a separate revision. */
-    private ExpireLeasesResponse expire(ExpireLeasesRequest expiry, long term) throws RejectedException {
-        checkTerm(expiry.getTerm(), term);
+    private ExpireLeasesResponse expireLeases(ExpireLeasesRequest expiry, long term) throws RejectedException {
+        rejectIfTermChanged(expiry.getTerm(), term);
         for (long lease : expiry.getIDsList()) {
             if (leases.remove(lease) != null) {
-                deleteKeysOf(lease);
+                deleteKeysOfLease(lease);
                 commitRevision();
             }
         }
         return ExpireLeasesResponse.newBuilder()
-                .setHeader(header(revision()))
+                .setHeader(responseHeader(revision()))
                 .setExpired(expiry.getIDsCount())
                 .build();
     }
 
-    private static void checkTerm(long decided, long term) throws RejectedException {
+    private static void rejectIfTermChanged(long decided, long term) throws RejectedException {
         if (decided != term) {
             throw new RejectedException(KvError.LEADER_CHANGED);
         }
     }
 
-    private void deleteKeysOf(long lease) {
+    private void deleteKeysOfLease(long lease) {
         List.copyOf(current.values()).stream()
                 .filter(kv -> kv.getLease() == lease)
                 .forEach(kv -> {
@@ -217,20 +217,20 @@ final class StoreModel {
     }
 
     /** Returns the expected result of a read on a store whose current revision is {@code revision}. */
-    StoreResult read(RangeRequest range, long revision) {
+    StoreResult expectedReadResult(RangeRequest range, long revision) {
         long at = range.getRevision() > 0 ? range.getRevision() : revision;
-        return StoreResult.of(range(range, contents.get((int) at), revision));
+        return StoreResult.of(buildRangeResponse(range, contents.get((int) at), revision));
     }
 
     private long headerRevision() {
         return revision() + (changes.isEmpty() ? 0 : 1);
     }
 
-    private static ResponseHeader header(long revision) {
+    private static ResponseHeader responseHeader(long revision) {
         return ResponseHeader.newBuilder().setRevision(revision).build();
     }
 
-    private void checkLease(PutRequest put) throws RejectedException {
+    private void checkLeaseExists(PutRequest put) throws RejectedException {
         if (put.getLease() != 0 && !leases.containsKey(put.getLease())) {
             throw new RejectedException(KvError.LEASE_NOT_FOUND);
         }
@@ -243,7 +243,7 @@ final class StoreModel {
         }
     }
 
-    private void check(RangeRequest range) throws RejectedException {
+    private void checkRevisionIsReadable(RangeRequest range) throws RejectedException {
         if (range.getRevision() > revision()) {
             throw new RejectedException(KvError.FUTURE_REVISION);
         }
@@ -272,7 +272,7 @@ final class StoreModel {
         }
         current.put(key, after.build());
         changes.add(event.build());
-        return response.setHeader(header(headerRevision())).build();
+        return response.setHeader(responseHeader(headerRevision())).build();
     }
 
     private DeleteRangeResponse delete(DeleteRangeRequest delete) {
@@ -286,25 +286,25 @@ final class StoreModel {
             }
         }
         deleted.clear();
-        return response.setHeader(header(headerRevision())).build();
+        return response.setHeader(responseHeader(headerRevision())).build();
     }
 
-    private TxnResponse txn(TxnRequest txn) throws RejectedException {
+    private TxnResponse applyTxn(TxnRequest txn) throws RejectedException {
         boolean succeeded = txn.getCompareList().stream().allMatch(this::evaluateCompare);
         List<RequestOp> ops = succeeded ? txn.getSuccessList() : txn.getFailureList();
         for (RequestOp op : ops) {
             if (op.hasRequestPut()) {
                 checkKeyExistsIfRequired(op.getRequestPut());
-                checkLease(op.getRequestPut());
+                checkLeaseExists(op.getRequestPut());
             } else if (op.hasRequestRange()) {
-                check(op.getRequestRange());
+                checkRevisionIsReadable(op.getRequestRange());
             }
         }
         TxnResponse.Builder response = TxnResponse.newBuilder().setSucceeded(succeeded);
         for (RequestOp op : ops) {
             response.addResponses(execute(op));
         }
-        return response.setHeader(header(headerRevision())).build();
+        return response.setHeader(responseHeader(headerRevision())).build();
     }
 
     private ResponseOp execute(RequestOp op) {
@@ -316,7 +316,7 @@ final class StoreModel {
         } else {
             RangeRequest range = op.getRequestRange();
             var content = range.getRevision() > 0 ? contents.get((int) range.getRevision()) : current;
-            response.setResponseRange(range(range, content, headerRevision()));
+            response.setResponseRange(buildRangeResponse(range, content, headerRevision()));
         }
         return response.build();
     }
@@ -359,14 +359,17 @@ final class StoreModel {
             throw new RejectedException(KvError.FUTURE_REVISION);
         }
         compactedRevision = revision;
-        return CompactionResponse.newBuilder().setHeader(header(revision())).build();
+        return CompactionResponse.newBuilder()
+                .setHeader(responseHeader(revision()))
+                .build();
     }
 
-    private static RangeResponse range(RangeRequest range, NavigableMap<String, KeyValue> content, long revision) {
+    private static RangeResponse buildRangeResponse(
+            RangeRequest range, NavigableMap<String, KeyValue> content, long revision) {
         var found = selectRange(
                 content, range.getKey().toStringUtf8(), range.getRangeEnd().toStringUtf8());
         RangeResponse.Builder response =
-                RangeResponse.newBuilder().setHeader(header(revision)).setCount(found.size());
+                RangeResponse.newBuilder().setHeader(responseHeader(revision)).setCount(found.size());
         if (!range.getCountOnly()) {
             long limit = range.getLimit() > 0 ? range.getLimit() : Long.MAX_VALUE;
             found.values().stream()

@@ -77,26 +77,30 @@ final class StoreOracle {
     // Checks of the members' stores
 
     /** Checks the result of a command that a member has applied. */
-    void checkApplied(long member, Command command, KvResult result) {
-        long clientSerial = RequestGenerator.serialOf(command.payload());
+    void applyToModelAndCompareResult(long member, Command command, KvResult result) {
+        long clientSerial = RequestGenerator.readSerialNumber(command.payload());
         long serial = clientSerial == 0 ? -command.index() : clientSerial;
         Message request =
                 clientSerial == 0 ? RequestGenerator.parseLeaderCommand(command.payload()) : requests.get(serial);
         if (request == null || rejected.contains(serial)) {
-            fail("S2", "commands take effect once", "command " + serial + " at " + command.index() + " was rejected");
+            reportViolation(
+                    "S2",
+                    "commands take effect once",
+                    "command " + serial + " at " + command.index() + " was rejected");
             return;
         }
         Effect effect = effects.get(serial);
         if (effect == null && command.index() > states.lastKey()) {
             if (request instanceof ExpireLeasesRequest expiry && expiry.getTerm() == command.term()) {
-                expiry.getIDsList().forEach(this::checkExpiry);
+                expiry.getIDsList().forEach(this::recordAndCheckLeaseExpiry);
             }
             effect = new Effect(command.index(), model.execute(request, command.term()));
             effects.put(serial, effect);
             states.put(command.index(), new State(model.revision(), model.compactedRevision()));
         }
         if (effect == null || effect.index != command.index()) {
-            fail("S2", "commands take effect once", "command " + serial + " at " + command.index() + ", " + effect);
+            reportViolation(
+                    "S2", "commands take effect once", "command " + serial + " at " + command.index() + ", " + effect);
             return;
         }
         checkSameResult(
@@ -133,14 +137,14 @@ final class StoreOracle {
         }
         Long end = expiryTimes.get(grant);
         if (end != null && end < until && end > sentAt) {
-            fail(
+            reportViolation(
                     "S7",
                     "a renewed lease does not expire early",
                     "lease " + lease + " was renewed and had expired at " + end);
         }
     }
 
-    private void checkExpiry(long lease) {
+    private void recordAndCheckLeaseExpiry(long lease) {
         SimCluster<?> watched = cluster;
         long grant = model.grantNumberOf(lease);
         if (watched == null || grant == 0) {
@@ -149,7 +153,7 @@ final class StoreOracle {
         long now = fastestClockTime();
         expiryTimes.put(grant, now);
         if (promises.getOrDefault(grant, 0L) > now) {
-            fail(
+            reportViolation(
                     "S7",
                     "a renewed lease does not expire early",
                     "lease " + lease + " expires at " + now + ", but was renewed until " + promises.get(grant));
@@ -164,7 +168,7 @@ final class StoreOracle {
         State found = new State(revision, compacted);
         State expected = states.floorEntry(index).getValue();
         if (!found.equals(expected)) {
-            fail(
+            reportViolation(
                     "S5",
                     "stores recover their state",
                     "member " + member + " at " + index + " has " + found + ", not " + expected);
@@ -172,10 +176,10 @@ final class StoreOracle {
     }
 
     /** Checks that all members with the same compacted revision have the same hash at a revision. */
-    void checkHash(long member, long revision, long compacted, long hash) {
+    void recordAndCompareHash(long member, long revision, long compacted, long hash) {
         Long other = hashes.putIfAbsent(new State(revision, compacted), hash);
         if (other != null && other != hash) {
-            fail(
+            reportViolation(
                     "S4",
                     "equal logs make equal stores",
                     "member " + member + " has a different hash at revision " + revision + " compacted at "
@@ -189,7 +193,7 @@ final class StoreOracle {
     void recordRejection(long serial) {
         rejected.add(serial);
         if (effects.containsKey(serial)) {
-            fail("S2", "commands take effect once", "command " + serial + " was rejected but is in the log");
+            reportViolation("S2", "commands take effect once", "command " + serial + " was rejected but is in the log");
         }
     }
 
@@ -198,7 +202,7 @@ final class StoreOracle {
         Effect effect = effects.get(serial);
         Message request = requests.get(serial);
         if (effect == null || request == null || effect.index <= floor) {
-            fail(
+            reportViolation(
                     "S3",
                     "histories are linearizable",
                     "command " + serial + " was answered by member " + member + "; its effect is " + effect
@@ -225,17 +229,18 @@ final class StoreOracle {
                     ? range.getRevision() > floor
                     : result.error() == KvError.COMPACTED && range.getRevision() < model.compactedRevision();
             if (!isValid) {
-                fail("S1", "results match the model", "member " + member + " answers " + range + " " + result);
+                reportViolation(
+                        "S1", "results match the model", "member " + member + " answers " + range + " " + result);
             }
         } else if (result.revision() < floor || result.revision() > model.revision()) {
-            fail(
+            reportViolation(
                     "S3",
                     "histories are linearizable",
                     "member " + member + " answers a read at revision " + result.revision() + ", when revision " + floor
                             + " had been seen");
         } else {
             StoreResult found = StoreResult.of(result, RangeResponse.getDefaultInstance());
-            checkSameResult(member, "a read", range, found, model.read(range, result.revision()));
+            checkSameResult(member, "a read", range, found, model.expectedReadResult(range, result.revision()));
         }
     }
 
@@ -243,7 +248,7 @@ final class StoreOracle {
     void checkPolledEvents(long member, long from, List<Event> events, KvResult result, long compacted) {
         if (result.isError()) {
             if (result.error() != KvError.COMPACTED || from >= model.compactedRevision()) {
-                fail(
+                reportViolation(
                         "S6",
                         "watchers miss nothing",
                         "member " + member + " rejects a watch from revision " + from + ": " + result);
@@ -252,13 +257,13 @@ final class StoreOracle {
         }
         int next = 0;
         for (long revision = from; revision <= Math.min(result.revision(), model.revision()); revision++) {
-            for (Event change : model.changesOf(revision)) {
+            for (Event change : model.eventsAtRevision(revision)) {
                 Event expected = revision - 1 >= compacted
                         ? change
                         : change.toBuilder().clearPrevKv().build();
                 Event found = next < events.size() ? events.get(next) : null;
                 if (!expected.equals(found)) {
-                    fail(
+                    reportViolation(
                             "S6",
                             "watchers miss nothing",
                             "member " + member + " returns for a watch from revision " + from + " as event " + next
@@ -269,7 +274,7 @@ final class StoreOracle {
             }
         }
         if (next != events.size()) {
-            fail(
+            reportViolation(
                     "S6",
                     "watchers miss nothing",
                     "member " + member + " returns for a watch from revision " + from + " on " + events);
@@ -284,10 +289,10 @@ final class StoreOracle {
         long revision = Math.max(FIRST_CHANGE, from);
         int next = 0;
         while (next < events.size()) {
-            List<Event> expected = revision > model.revision() ? List.of() : model.changesOf(revision);
+            List<Event> expected = revision > model.revision() ? List.of() : model.eventsAtRevision(revision);
             List<Event> found = events.subList(next, Math.min(events.size(), next + expected.size()));
             if (expected.isEmpty() || !eventsMatch(expected, found, revision)) {
-                fail(
+                reportViolation(
                         "S6",
                         "watchers miss nothing",
                         "member " + member + " delivers for revision " + revision + " " + found + ", not " + expected);
@@ -318,7 +323,7 @@ final class StoreOracle {
     /** Checks that a watch was cancelled for compaction only if its next revision really was compacted. */
     void checkWatchCompacted(long member, long next, long compacted) {
         if (next >= compacted || compacted > model.compactedRevision()) {
-            fail(
+            reportViolation(
                     "S6",
                     "watchers miss nothing",
                     "member " + member + " reports that revision " + next + " is unavailable, compacted at "
@@ -329,7 +334,7 @@ final class StoreOracle {
     private void checkSameResult(
             long member, String description, Message request, StoreResult found, StoreResult expected) {
         if (!found.equals(expected)) {
-            fail(
+            reportViolation(
                     "S1",
                     "results match the model",
                     "member " + member + " answers " + description + ", " + StoreResult.of(request) + ", with " + found
@@ -337,7 +342,7 @@ final class StoreOracle {
         }
     }
 
-    void fail(String id, String rule, String description) {
+    void reportViolation(String id, String rule, String description) {
         SimCluster<?> watched = cluster;
         if (watched != null) {
             watched.reportFailure(new SafetyViolation(id, rule, description));

@@ -21,7 +21,7 @@ public final class StoreSimulation {
      */
     public static SimulationResult run(Scenario scenario, boolean echo) {
         try (ModelledStoreFactory stores = new ModelledStoreFactory(scenario.seed())) {
-            return Simulation.run(scenario, stores.subject(scenario.load()), echo);
+            return Simulation.run(scenario, stores.createSimulationSubject(scenario.load()), echo);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create or delete the directory for the stores", e);
         }

@@ -51,12 +51,12 @@ final class StreamWatcher {
      * Schedules the watcher's next action: stalling, resuming, or reconnecting to a random member. Actions repeat until
      * the run ends.
      */
-    void start() {
+    void scheduleNextStallOrReconnect() {
         cluster.scheduler().scheduleAfter(random.exponential(MEAN_MOVE_INTERVAL), LABEL, this::stallOrReconnect);
     }
 
     private void stallOrReconnect() {
-        start();
+        scheduleNextStallOrReconnect();
         Connection current = connection;
         if (current != null && current.isStalled) {
             current.isStalled = false;
@@ -120,7 +120,8 @@ final class StreamWatcher {
 
         @Override
         public void refused(Refusal refusal, long revision) {
-            oracle.fail("S6", "watchers miss nothing", "member " + member.id() + " rejects a watch: " + refusal);
+            oracle.reportViolation(
+                    "S6", "watchers miss nothing", "member " + member.id() + " rejects a watch: " + refusal);
         }
 
         @Override

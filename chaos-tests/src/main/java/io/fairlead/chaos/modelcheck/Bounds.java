@@ -36,7 +36,7 @@ public record Bounds(int voters, int spares, int messages, long left) {
     }
 
     /** Returns a copy that allows an event the given number of times, at most 15. */
-    public Bounds with(Event event, int times) {
+    public Bounds withEventBudget(Event event, int times) {
         if (times < 0 || times > MAX_BUDGET) {
             throw new IllegalArgumentException(event + " may happen 0 to " + MAX_BUDGET + " times, not " + times);
         }
@@ -52,8 +52,8 @@ public record Bounds(int voters, int spares, int messages, long left) {
         return remainingBudget(event) > 0;
     }
 
-    Bounds spendBudget(Event event) {
-        return with(event, remainingBudget(event) - 1);
+    Bounds withBudgetDecremented(Event event) {
+        return withEventBudget(event, remainingBudget(event) - 1);
     }
 
     @SuppressWarnings("EnumOrdinal") // The ordinal is never stored outside this process.

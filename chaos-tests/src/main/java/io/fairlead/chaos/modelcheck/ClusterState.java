@@ -37,7 +37,7 @@ final class ClusterState {
 
     /** The sequence of actions that leads to a state. */
     record Path(@Nullable Path before, Action action) {
-        List<String> steps() {
+        List<String> describeActions() {
             List<String> steps = new ArrayList<>();
             for (Path at = this; at != null; at = at.before()) {
                 steps.add(0, at.action().toString());
@@ -99,12 +99,12 @@ final class ClusterState {
             }
         }
         for (MemberState member : members) {
-            addActionsOf(member, actions);
+            addEnabledActionsOfMember(member, actions);
         }
         return actions;
     }
 
-    private void addActionsOf(MemberState member, List<Action> actions) {
+    private void addEnabledActionsOfMember(MemberState member, List<Action> actions) {
         if (!member.up) {
             actions.add(new Action(Action.Kind.RESTART, member.id, 0, null));
             return;
@@ -139,7 +139,7 @@ final class ClusterState {
     }
 
     /** Returns the state that results from an action. */
-    ClusterState afterAction(Action action) {
+    ClusterState stateAfterAction(Action action) {
         Path reached = new Path(path, action);
         try {
             return applyAction(action, reached);
@@ -154,9 +154,20 @@ final class ClusterState {
         return switch (action.kind()) {
             case DELIVER ->
                 applyInput(
-                        before, inputKey(action), receive(action), withoutMessage(action.argument()), bounds, reached);
+                        before,
+                        transitionCacheKey(action),
+                        messageDeliveryInput(action),
+                        withoutMessage(action.argument()),
+                        bounds,
+                        reached);
             case DUPLICATE ->
-                applyInput(before, inputKey(action), receive(action), this, spendBudget(Event.DUPLICATE), reached);
+                applyInput(
+                        before,
+                        transitionCacheKey(action),
+                        messageDeliveryInput(action),
+                        this,
+                        spendBudget(Event.DUPLICATE),
+                        reached);
             case DROP -> {
                 ClusterState less = withoutMessage(action.argument());
                 yield new ClusterState(
@@ -169,40 +180,59 @@ final class ClusterState {
                         reached);
             }
             case TIMEOUT ->
-                applyInput(before, inputKey(action), ClusterState::tick, this, spendBudget(Event.TIMEOUT), reached);
+                applyInput(
+                        before,
+                        transitionCacheKey(action),
+                        ClusterState::fireNextTimer,
+                        this,
+                        spendBudget(Event.TIMEOUT),
+                        reached);
             case HEARTBEAT ->
-                applyInput(before, inputKey(action), ClusterState::tick, this, spendBudget(Event.HEARTBEAT), reached);
-            case PROPOSE -> applyInput(before, inputKey(action), propose(), this, spendBudget(Event.PROPOSE), reached);
+                applyInput(
+                        before,
+                        transitionCacheKey(action),
+                        ClusterState::fireNextTimer,
+                        this,
+                        spendBudget(Event.HEARTBEAT),
+                        reached);
+            case PROPOSE ->
+                applyInput(
+                        before, transitionCacheKey(action), proposalInput(), this, spendBudget(Event.PROPOSE), reached);
             case REMOVE ->
                 applyInput(
                         before,
-                        inputKey(action),
-                        changeMembership(before, false),
+                        transitionCacheKey(action),
+                        membershipChangeInput(before, false),
                         this,
                         spendBudget(Event.CHANGE),
                         reached);
             case ADD ->
                 applyInput(
                         before,
-                        inputKey(action),
-                        changeMembership(before, true),
+                        transitionCacheKey(action),
+                        membershipChangeInput(before, true),
                         this,
                         spendBudget(Event.CHANGE),
                         reached);
-            case PERSIST -> applyInput(before, inputKey(action), member -> member.persist(NOW), this, bounds, reached);
+            case PERSIST ->
+                applyInput(before, transitionCacheKey(action), member -> member.persist(NOW), this, bounds, reached);
             case CRASH ->
-                withMemberState(transitions.crash(before, action.argument()), this, spendBudget(Event.CRASH), reached);
-            case RESTART -> withMemberState(transitions.restart(before), this, bounds, reached);
+                withMemberState(
+                        transitions.stateAfterCrash(before, action.argument()),
+                        this,
+                        spendBudget(Event.CRASH),
+                        reached);
+            case RESTART -> withMemberState(transitions.stateAfterRestart(before), this, bounds, reached);
         };
     }
 
     private Bounds spendBudget(Event event) {
-        return bounds.spendBudget(event);
+        return bounds.withBudgetDecremented(event);
     }
 
     /** Returns a cache key that uniquely identifies the input that an action gives to a member. */
     @SuppressWarnings("EnumOrdinal") // The ordinal is never stored outside this process.
-    private long inputKey(Action action) {
+    private long transitionCacheKey(Action action) {
         return switch (action.kind()) {
             case DELIVER, DUPLICATE -> messageHashes[action.argument()];
             case PROPOSE -> Event.PROPOSE.ordinal() * 100L + bounds.remainingBudget(Event.PROPOSE);
@@ -210,18 +240,18 @@ final class ClusterState {
         };
     }
 
-    private static void tick(CoreMember member) {
+    private static void fireNextTimer(CoreMember member) {
         long now = member.server().nextDeadlineNanos();
-        member.step(now, core -> core.onTick(now));
+        member.processInput(now, core -> core.onTick(now));
     }
 
-    private static Consumer<CoreMember> receive(Action action) {
+    private static Consumer<CoreMember> messageDeliveryInput(Action action) {
         RaftMessage message = java.util.Objects.requireNonNull(action.message());
         boolean vote = message instanceof RequestVote || message instanceof RequestPreVote;
         long now = vote ? MUCH_LATER : NOW;
         return member -> {
-            RaftMessage sent = withSendTime(message, NOW + member.steps());
-            member.step(now, core -> core.onMessage(sent, now));
+            RaftMessage sent = withSendTime(message, NOW + member.stepCount());
+            member.processInput(now, core -> core.onMessage(sent, now));
         };
     }
 
@@ -247,9 +277,9 @@ final class ClusterState {
         return message;
     }
 
-    private Consumer<CoreMember> propose() {
+    private Consumer<CoreMember> proposalInput() {
         long value = bounds.remainingBudget(Event.PROPOSE);
-        return member -> member.step(
+        return member -> member.processInput(
                 NOW,
                 core -> core.propose(
                         Entry.proposal(
@@ -261,7 +291,7 @@ final class ClusterState {
     }
 
     /** Returns an input that makes the leader remove the first other voter, or add a spare member as a voter. */
-    private Consumer<CoreMember> changeMembership(MemberState leader, boolean add) {
+    private Consumer<CoreMember> membershipChangeInput(MemberState leader, boolean add) {
         List<Member> voters = new ArrayList<>();
         long skipped = add ? 0 : leader.id == 1 ? 2 : 1;
         for (Long id : leader.configuration.voters()) {
@@ -276,7 +306,7 @@ final class ClusterState {
             }
         }
         Configuration target = Configuration.ofVoters(voters);
-        return member -> member.step(NOW, core -> core.changeMembership(1, target, -1, NOW));
+        return member -> member.processInput(NOW, core -> core.changeMembership(1, target, -1, NOW));
     }
 
     private ClusterState applyInput(
@@ -286,7 +316,7 @@ final class ClusterState {
             ClusterState network,
             Bounds left,
             Path reached) {
-        TransitionCache.Transition transition = transitions.applyInput(memberState, key, input);
+        TransitionCache.Transition transition = transitions.getOrComputeTransition(memberState, key, input);
         return withMemberState(transition.after(), network.withSentMessages(transition), left, reached);
     }
 
@@ -299,7 +329,7 @@ final class ClusterState {
                 network.messages,
                 network.messageHashes,
                 left,
-                properties.check(all, before, after),
+                properties.checkTransition(all, before, after),
                 transitions,
                 reached);
     }

@@ -53,12 +53,12 @@ public final class CoreMember implements Outbox {
     }
 
     /** Returns settings whose limits are small enough to be reached with short logs. */
-    static ServerSettings settings(long id) {
+    static ServerSettings smallServerSettings(long id) {
         return new ServerSettings(id, ELECTION_TIMEOUT, HEARTBEAT, 1 << 12, 4, 1 << 16, 1 << 16, 1 << 16, 1 << 16);
     }
 
     /** Passes one input to the core, and then applies the resulting commits and snapshots. */
-    void step(long now, Consumer<RaftServer> input) {
+    void processInput(long now, Consumer<RaftServer> input) {
         steps++;
         input.accept(server);
         server.flush(now);
@@ -81,7 +81,7 @@ public final class CoreMember implements Outbox {
         PersistBatch batch = pendingWrites.remove();
         disk.write(batch);
         sent.addAll(batch.messagesAfterSync());
-        step(now, core -> core.onPersisted(batch.number(), now));
+        processInput(now, core -> core.onPersisted(batch.number(), now));
     }
 
     /** Syncs the oldest pending write without notifying the core, as in a crash right after a sync. */
@@ -96,7 +96,7 @@ public final class CoreMember implements Outbox {
             throw new IllegalStateException("no snapshot was offered");
         }
         fetching = null;
-        step(now, core -> core.onSnapshotReceived(snapshot, now));
+        processInput(now, core -> core.onSnapshotReceived(snapshot, now));
     }
 
     /** Takes a snapshot at the applied index, and compacts the log up to it. */
@@ -111,14 +111,14 @@ public final class CoreMember implements Outbox {
                 0);
         disk.publishSnapshot(snapshot);
         disk.compactTo(last.index());
-        step(now, core -> {
+        processInput(now, core -> {
             core.onSnapshotAvailable(snapshot, now);
             core.onCompacted(last.index() + 1);
         });
     }
 
     /** Returns the number of steps since the member started. */
-    long steps() {
+    long stepCount() {
         return steps;
     }
 
@@ -221,8 +221,8 @@ public final class CoreMember implements Outbox {
 
     @Override
     public void onConfigurationChanged(Configuration configuration, EntryId at, boolean committed) {
-        events.accept(
-                "configuration " + at + (committed ? " committed" : " in force") + ": " + describe(configuration));
+        events.accept("configuration " + at + (committed ? " committed" : " in force") + ": "
+                + describeConfiguration(configuration));
     }
 
     @Override
@@ -230,7 +230,7 @@ public final class CoreMember implements Outbox {
         events.accept("change " + changeId + " ended: " + refusal + ", " + reason);
     }
 
-    static String describe(Configuration configuration) {
+    static String describeConfiguration(Configuration configuration) {
         return "voters " + configuration.voters()
                 + (configuration.isJoint() ? " and " + configuration.outgoingVoters() : "")
                 + (configuration.learners().isEmpty() ? "" : " learners " + configuration.learners());

@@ -32,7 +32,7 @@ public final class Explorer {
         private static final long serialVersionUID = 1L;
 
         Violation(ClusterState.Path path, Throwable cause) {
-            super(cause + "\n  " + String.join("\n  ", path.steps()), cause);
+            super(cause + "\n  " + String.join("\n  ", path.describeActions()), cause);
         }
     }
 
@@ -59,7 +59,7 @@ public final class Explorer {
     private void expandState(ClusterState state) {
         List<Action> actions = state.enabledActions();
         for (Action action : actions) {
-            ClusterState next = state.afterAction(action);
+            ClusterState next = state.stateAfterAction(action);
             steps++;
             if (visited.add(next.fingerprint())) {
                 unexpanded.addLast(next);

@@ -145,7 +145,7 @@ final class Fingerprint {
     private void addFields(Object object) {
         add((long) object.getClass().getName().hashCode());
         try {
-            for (Field field : FIELDS.computeIfAbsent(object.getClass(), Fingerprint::fieldsOf)) {
+            for (Field field : FIELDS.computeIfAbsent(object.getClass(), Fingerprint::hashedFieldsOf)) {
                 Class<?> type = field.getType();
                 if (type == long.class) {
                     add(field.getLong(object));
@@ -162,7 +162,7 @@ final class Fingerprint {
         }
     }
 
-    private static Field[] fieldsOf(Class<?> type) {
+    private static Field[] hashedFieldsOf(Class<?> type) {
         List<Field> fields = new ArrayList<>();
         for (Class<?> element = type;
                 element != Object.class && element != Record.class;

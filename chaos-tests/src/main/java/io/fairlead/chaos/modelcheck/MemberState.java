@@ -39,14 +39,14 @@ final class MemberState {
         this.diskAtStart = diskAtStart;
         this.inputs = inputs;
         this.hardState = disk.hardState();
-        this.durable = terms(disk.lastEntryId().index(), disk::entryIdAt);
+        this.durable = collectLogTerms(disk.lastEntryId().index(), disk::entryIdAt);
         this.up = member != null;
         RaftServer server = member == null ? null : member.server();
         this.term = server == null ? 0 : server.term();
         this.isLeader = server != null && server.role().equals("LEADER");
         this.hasElectionTimer = server != null && !isLeader && server.nextDeadlineNanos() != Long.MAX_VALUE;
         this.commit = server == null ? 0 : server.commitIndex();
-        this.log = server == null ? durable : terms(server.lastIndex(), server::entryId);
+        this.log = server == null ? durable : collectLogTerms(server.lastIndex(), server::entryId);
         this.pendingWrites = member == null ? 0 : member.pendingWriteCount();
         this.configuration = server == null ? Configuration.empty() : server.configuration();
         long hash = Fingerprint.mix(Fingerprint.of(disk), id);
@@ -58,20 +58,20 @@ final class MemberState {
     }
 
     private interface Log {
-        EntryId id(long index);
+        EntryId entryIdAt(long index);
     }
 
-    private static long[] terms(long last, Log log) {
+    private static long[] collectLogTerms(long last, Log log) {
         long[] terms = new long[(int) last + 1];
         for (int index = 1; index <= last; index++) {
-            terms[index] = log.id(index).term();
+            terms[index] = log.entryIdAt(index).term();
         }
         return terms;
     }
 
     /** Returns the state of a member that has just started with an empty disk. */
     static MemberState initialState(long id, Configuration initial) {
-        return stoppedState(id, new CoreDisk(initial)).afterStart();
+        return stoppedState(id, new CoreDisk(initial)).stateAfterStart();
     }
 
     private static MemberState stoppedState(long id, CoreDisk disk) {
@@ -80,8 +80,8 @@ final class MemberState {
 
     /** Rebuilds a running member in this state by replaying its inputs. The caller may modify the result. */
     CoreMember rebuildMember() {
-        CoreMember member =
-                new CoreMember(id, diskAtStart.copy(), CoreMember.settings(id), ClusterState.NOW, ignored -> {});
+        CoreMember member = new CoreMember(
+                id, diskAtStart.copy(), CoreMember.smallServerSettings(id), ClusterState.NOW, ignored -> {});
         List<Consumer<CoreMember>> all = new ArrayList<>();
         for (Inputs element = inputs; element != null; element = element.earlier()) {
             all.add(element.newest());
@@ -94,12 +94,12 @@ final class MemberState {
     }
 
     /** Returns the state of a member that was rebuilt from this state and has then processed {@code input}. */
-    MemberState afterInput(Consumer<CoreMember> input, CoreMember member) {
+    MemberState stateAfterInput(Consumer<CoreMember> input, CoreMember member) {
         return new MemberState(id, diskAtStart, new Inputs(inputs, input), member, member.disk());
     }
 
     /** Returns the state after a crash in which {@code writes} pending writes reached the disk. */
-    MemberState afterCrash(int writes) {
+    MemberState stateAfterCrash(int writes) {
         CoreMember member = rebuildMember();
         for (int i = 0; i < writes; i++) {
             member.persistWithoutNotifying();
@@ -108,9 +108,9 @@ final class MemberState {
     }
 
     /** Returns the state after the member has started from its disk. */
-    MemberState afterStart() {
-        CoreMember member =
-                new CoreMember(id, diskAtStart.copy(), CoreMember.settings(id), ClusterState.NOW, ignored -> {});
+    MemberState stateAfterStart() {
+        CoreMember member = new CoreMember(
+                id, diskAtStart.copy(), CoreMember.smallServerSettings(id), ClusterState.NOW, ignored -> {});
         return new MemberState(id, diskAtStart, null, member, diskAtStart);
     }
 }

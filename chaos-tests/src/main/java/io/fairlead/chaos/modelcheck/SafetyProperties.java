@@ -28,7 +28,7 @@ final class SafetyProperties {
     }
 
     /** Checks the changes of one member's step, and returns the updated history of leaders and commits. */
-    SafetyProperties check(MemberState[] members, MemberState before, MemberState after) {
+    SafetyProperties checkTransition(MemberState[] members, MemberState before, MemberState after) {
         if (!after.up) {
             return this;
         }
@@ -88,19 +88,20 @@ final class SafetyProperties {
         for (int index = first; index < more.length; index++) {
             moreIn[index] = after.term;
             require(
-                    isDurable(members, index, more[index], after.configuration)
-                            || isDurable(members, index, more[index], before.configuration),
+                    isEntryDurableOnQuorum(members, index, more[index], after.configuration)
+                            || isEntryDurableOnQuorum(members, index, more[index], before.configuration),
                     "committed is durable: entry " + index + " is not on the disks of a quorum");
         }
         return new SafetyProperties(leaders, more, moreIn);
     }
 
-    private static boolean isDurable(MemberState[] members, int index, long term, Configuration configuration) {
-        return isDurable(members, index, term, configuration.voters())
-                && isDurable(members, index, term, configuration.outgoingVoters());
+    private static boolean isEntryDurableOnQuorum(
+            MemberState[] members, int index, long term, Configuration configuration) {
+        return isEntryDurableOnQuorum(members, index, term, configuration.voters())
+                && isEntryDurableOnQuorum(members, index, term, configuration.outgoingVoters());
     }
 
-    private static boolean isDurable(MemberState[] members, int index, long term, SortedSet<Long> voters) {
+    private static boolean isEntryDurableOnQuorum(MemberState[] members, int index, long term, SortedSet<Long> voters) {
         int holders = 0;
         for (MemberState member : members) {
             boolean holds = index < member.durable.length && member.durable[index] == term;
@@ -115,9 +116,9 @@ final class SafetyProperties {
     static void checkDurableBeforeSend(MemberState sender, List<RaftMessage> sent) {
         for (RaftMessage message : sent) {
             if (message instanceof RequestVoteReply reply && reply.granted()) {
-                checkVote(sender, reply.term(), reply.to());
+                checkVoteIsDurable(sender, reply.term(), reply.to());
             } else if (message instanceof RequestVote request) {
-                checkVote(sender, request.term(), request.from());
+                checkVoteIsDurable(sender, request.term(), request.from());
             } else if (message instanceof AppendEntriesReply reply && reply.success()) {
                 require(
                         reply.index() < sender.durable.length,
@@ -126,7 +127,7 @@ final class SafetyProperties {
         }
     }
 
-    private static void checkVote(MemberState sender, long term, long candidate) {
+    private static void checkVoteIsDurable(MemberState sender, long term, long candidate) {
         long written = sender.hardState.term();
         require(
                 written > term || (written == term && sender.hardState.votedFor() == candidate),

@@ -29,7 +29,7 @@ final class TransitionCache {
      *
      * @param key uniquely identifies the input
      */
-    Transition applyInput(MemberState state, long key, Consumer<CoreMember> input) {
+    Transition getOrComputeTransition(MemberState state, long key, Consumer<CoreMember> input) {
         Long cacheKey = Fingerprint.mix(state.fingerprint, key);
         Transition transition = cache.get(cacheKey);
         if (transition == null) {
@@ -43,7 +43,7 @@ final class TransitionCache {
         CoreMember member = state.rebuildMember();
         input.accept(member);
         List<RaftMessage> sent = member.drainSentMessages();
-        MemberState after = state.afterInput(input, member);
+        MemberState after = state.stateAfterInput(input, member);
         SafetyProperties.checkDurableBeforeSend(after, sent);
         return new Transition(
                 after,
@@ -53,17 +53,18 @@ final class TransitionCache {
     }
 
     /** Returns a member's state after a crash in which {@code writes} pending writes reached the disk. */
-    MemberState crash(MemberState state, int writes) {
+    MemberState stateAfterCrash(MemberState state, int writes) {
         return cache.computeIfAbsent(
                         Fingerprint.mix(state.fingerprint, -100L - writes),
-                        key -> new Transition(state.afterCrash(writes), List.of()))
+                        key -> new Transition(state.stateAfterCrash(writes), List.of()))
                 .after();
     }
 
     /** Returns a member's state after a restart. */
-    MemberState restart(MemberState state) {
+    MemberState stateAfterRestart(MemberState state) {
         return cache.computeIfAbsent(
-                        Fingerprint.mix(state.fingerprint, -200L), key -> new Transition(state.afterStart(), List.of()))
+                        Fingerprint.mix(state.fingerprint, -200L),
+                        key -> new Transition(state.stateAfterStart(), List.of()))
                 .after();
     }
 

@@ -34,7 +34,8 @@ public final class ProductionSources {
         ProductionSources sources = new ProductionSources();
         for (Path module : modules) {
             try (Stream<Path> files = Files.walk(module.resolve(PACKAGES))) {
-                for (Path file : files.filter(ProductionSources::isClass).toList()) {
+                for (Path file :
+                        files.filter(ProductionSources::isClassSourceFile).toList()) {
                     sources.texts.put(file, Files.readString(file));
                 }
             } catch (IOException e) {
@@ -44,7 +45,7 @@ public final class ProductionSources {
         return sources;
     }
 
-    private static boolean isClass(Path file) {
+    private static boolean isClassSourceFile(Path file) {
         String name = String.valueOf(file.getFileName());
         return name.endsWith(".java") && !name.endsWith("-info.java");
     }
@@ -73,8 +74,8 @@ public final class ProductionSources {
     private SourceRange locateEdit(Bug bug, Bug.Edit edit, Map<Path, String> changed) {
         List<SourceRange> matches = new ArrayList<>();
         Pattern pattern = whitespaceInsensitivePattern(edit.original());
-        texts.forEach(
-                (file, text) -> findInMethod(file, changed.getOrDefault(file, text), edit.method(), pattern, matches));
+        texts.forEach((file, text) ->
+                findMatchesInMethodBody(file, changed.getOrDefault(file, text), edit.method(), pattern, matches));
         if (matches.size() != 1) {
             throw new AssertionError("bug " + bug.id() + " no longer matches the sources: method '" + edit.method()
                     + "' must have exactly one occurrence, but has " + matches.size() + " of:\n" + edit.original()
@@ -83,7 +84,7 @@ public final class ProductionSources {
         return matches.get(0);
     }
 
-    private static void findInMethod(
+    private static void findMatchesInMethodBody(
             Path file, String text, String method, Pattern pattern, List<SourceRange> matches) {
         Matcher name = Pattern.compile("\\b" + method + "\\s*\\(").matcher(text);
         while (name.find()) {

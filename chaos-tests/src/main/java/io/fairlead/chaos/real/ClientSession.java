@@ -73,7 +73,7 @@ public final class ClientSession {
     }
 
     /** Creates a jetcd client for {@link #assignedMember()}. The caller must close it. */
-    public Client connect() {
+    public Client connectEtcdClient() {
         return etcdClientBuilder(assignedMember()).build();
     }
 
@@ -119,7 +119,7 @@ public final class ClientSession {
      * @param responseFields extracts the fields to record from the response
      * @return the response, or empty if the call failed or timed out
      */
-    public <T> Optional<T> call(
+    public <T> Optional<T> callAndRecord(
             Map<String, ?> requestFields,
             Supplier<CompletableFuture<T>> request,
             Function<T, Map<String, ?>> responseFields)

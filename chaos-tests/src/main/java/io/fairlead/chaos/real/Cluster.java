@@ -56,11 +56,11 @@ public final class Cluster implements AutoCloseable {
     /**
      * Gives each member its own file system before the first start. Returns the reason if this machine cannot do that.
      */
-    public Optional<String> useVolumes() throws IOException, InterruptedException {
+    public Optional<String> mountVolumePerMember() throws IOException, InterruptedException {
         Optional<String> unsupportedReason = Volume.unsupportedReason();
         if (unsupportedReason.isEmpty()) {
             for (Member member : members) {
-                member.useVolume();
+                member.mountOwnVolume();
             }
         }
         return unsupportedReason;
@@ -96,7 +96,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Returns the fixed minority of members whose synced data a fault may destroy. */
-    public List<Member> expendableMembers() {
+    public List<Member> membersAllowedToLoseData() {
         return members.subList(0, (members.size() - 1) / 2);
     }
 
@@ -106,16 +106,16 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Returns the build to upgrade the members to, or empty if they already start with it. */
-    public Optional<Program> upgradeTarget() {
+    public Optional<Program> upgradeProgram() {
         return plan.program().equals(plan.upgrade()) ? Optional.empty() : Optional.of(plan.upgrade());
     }
 
     /** Returns the member that claims to be the leader in the highest term, if any. */
-    public Optional<Member> leader() throws InterruptedException {
+    public Optional<Member> findLeader() throws InterruptedException {
         Optional<Member> leader = Optional.empty();
         long latest = 0;
         for (Member member : members) {
-            JsonNode status = member.status();
+            JsonNode status = member.fetchStatus();
             boolean leads = status.path("leader")
                     .asText("")
                     .equals(status.at("/header/member_id").asText("none"));
@@ -128,10 +128,10 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Returns the highest term that any member reports. */
-    public long highestTerm() throws InterruptedException {
+    public long fetchHighestTerm() throws InterruptedException {
         long latest = 0;
         for (Member member : members) {
-            latest = Math.max(latest, termOf(member.status()));
+            latest = Math.max(latest, termOf(member.fetchStatus()));
         }
         return latest;
     }
@@ -172,7 +172,7 @@ public final class Cluster implements AutoCloseable {
      * Restarts the members other than {@code excluded} that have exited because of a fault. Such an exit can come after
      * the fault is healed.
      */
-    public void restartOtherMembers(Member excluded) throws IOException {
+    public void restartOtherExitedMembers(Member excluded) throws IOException {
         for (Member member : members) {
             if (member != excluded) {
                 member.restartAfterExpectedExit();
@@ -183,8 +183,8 @@ public final class Cluster implements AutoCloseable {
     /** Checks that no member has exited unless a fault caused it. */
     Verdict checkNoUnexpectedExits() {
         List<String> ended = members.stream()
-                .filter(member -> member.unexpectedExits() > 0)
-                .map(member -> member + " exited unexpectedly, count: " + member.unexpectedExits())
+                .filter(member -> member.unexpectedExitCount() > 0)
+                .map(member -> member + " exited unexpectedly, count: " + member.unexpectedExitCount())
                 .toList();
         return ended.isEmpty() ? new Verdict.Linearizable(0) : new Verdict.NotLinearizable(String.join("; ", ended));
     }
@@ -226,8 +226,8 @@ public final class Cluster implements AutoCloseable {
     private boolean areConnected(Member source, Member other) {
         return source == other
                 || network == null
-                || !(network.link(source, other).isCut()
-                        || network.link(other, source).isCut());
+                || !(network.linkBetween(source, other).isCut()
+                        || network.linkBetween(other, source).isCut());
     }
 
     /** Returns the user that requests authenticate as, or an empty string if they send no credentials. */
@@ -278,7 +278,7 @@ public final class Cluster implements AutoCloseable {
         for (Member member :
                 Stream.concat(members.stream(), standaloneMembers.stream()).toList()) {
             try {
-                member.destroy();
+                member.killAndUnmountVolume();
             } catch (IOException e) {
                 System.err.println(e.getMessage());
             } catch (InterruptedException e) {

@@ -109,15 +109,15 @@ public final class Experiment {
 
     private Report runAndCheck(Cluster cluster, List<ActiveWorkload> all, Timeline timeline, Path directory)
             throws Exception {
-        long firstTerm = cluster.highestTerm();
+        long firstTerm = cluster.fetchHighestTerm();
         for (ActiveWorkload each : all) {
-            each.workload.prepare(newSession(cluster, each.recorder, 0));
+            each.workload.setUp(newSession(cluster, each.recorder, 0));
         }
         List<Fault> faults = injectFaultsUnderLoad(cluster, all, timeline);
-        long elections = Math.max(firstTerm, cluster.highestTerm()) - firstTerm;
+        long elections = Math.max(firstTerm, cluster.fetchHighestTerm()) - firstTerm;
         if (verdicts.isEmpty()) {
             for (ActiveWorkload each : all) {
-                each.workload.finish(newSession(cluster, each.recorder, 0));
+                each.workload.readFinalState(newSession(cluster, each.recorder, 0));
             }
             verdicts.put("all members have the same data", StoreHashChecker.check(cluster));
             verdicts.put("no member exited unexpectedly", cluster.checkNoUnexpectedExits());
@@ -125,14 +125,14 @@ public final class Experiment {
         nemeses.values().forEach(nemesis -> verdicts.putAll(nemesis.verdicts()));
         List<String> measurements = new ArrayList<>();
         for (ActiveWorkload each : all) {
-            verdicts.put(all.size() == 1 ? each.workload.checkName() : each.name, each.checkHistory());
+            verdicts.put(all.size() == 1 ? each.workload.checkedPropertyName() : each.name, each.checkHistory());
             if (all.size() > 1) {
                 measurements.add(String.format(
                         Locale.ROOT,
                         "%s: %,d calls succeeded, %,d failed",
                         each.name,
-                        each.recorder.successes(),
-                        each.recorder.failures()));
+                        each.recorder.successCount(),
+                        each.recorder.failureCount()));
             }
             measurements.addAll(each.workload.measurements());
         }
@@ -145,7 +145,7 @@ public final class Experiment {
          * nothing.
          */
         Verdict checkHistory() throws IOException {
-            return recorder.successes() == 0
+            return recorder.successCount() == 0
                     ? new Verdict.Unknown("no call succeeded: " + recorder.lastFailure())
                     : workload.checkHistory(recorder);
         }
@@ -153,7 +153,7 @@ public final class Experiment {
 
     private void prepareNemeses(Cluster cluster) throws Exception {
         for (Map.Entry<String, Nemesis> nemesis : nemeses.entrySet()) {
-            Optional<String> unsupportedReason = nemesis.getValue().prepare(cluster);
+            Optional<String> unsupportedReason = nemesis.getValue().prepareCluster(cluster);
             unsupportedReason.ifPresent(reason -> skipped.put(nemesis.getKey(), reason));
         }
         nemeses.keySet().removeAll(skipped.keySet());
@@ -197,11 +197,11 @@ public final class Experiment {
     /** Records on the timeline when a majority of the members is up and connected, until the clients stop. */
     private void monitorMajority(Cluster cluster, Timeline timeline) throws InterruptedException {
         while (!end.await(MAJORITY_PROBE_MILLIS, TimeUnit.MILLISECONDS)) {
-            long probeStart = timeline.now();
+            long probeStart = timeline.elapsedNanos();
             boolean hasMajority = cluster.hasMajorityUp();
             // A probe can take as long as its timeout, so record a lost majority at the probe's start and a regained
             // one at its end.
-            timeline.recordMajority(hasMajority ? timeline.now() : probeStart, hasMajority);
+            timeline.recordMajorityAvailability(hasMajority ? timeline.elapsedNanos() : probeStart, hasMajority);
         }
     }
 

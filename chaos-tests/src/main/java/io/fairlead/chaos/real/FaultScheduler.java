@@ -42,8 +42,8 @@ final class FaultScheduler {
      * @throws NotServingException if the cluster does not recover
      */
     void injectFaultsFor(Duration duration) throws Exception {
-        long end = timeline.now() + duration.toNanos();
-        while (timeline.now() < end) {
+        long end = timeline.elapsedNanos() + duration.toNanos();
+        while (timeline.elapsedNanos() < end) {
             injectAndHealOnce();
             cluster.awaitServing();
             sleepRandomTime();
@@ -56,7 +56,7 @@ final class FaultScheduler {
         int faultCount = candidates.size() > 1 && random.nextInt(DOUBLE_FAULT_ODDS) == 0 ? 2 : 1;
         for (int i = 0; i < faultCount; i++) {
             Map.Entry<String, Nemesis> chosen = candidates.remove(random.nextInt(candidates.size()));
-            long injectedAt = timeline.now();
+            long injectedAt = timeline.elapsedNanos();
             String description = chosen.getValue().inject(cluster, random);
             active.add(new ActiveFault(chosen.getKey(), chosen.getValue(), description, injectedAt));
             sleepRandomTime();
@@ -64,7 +64,7 @@ final class FaultScheduler {
         active.sort(Comparator.comparing(fault -> fault.nemesis().needsMajorityToHeal()));
         for (ActiveFault fault : active) {
             fault.nemesis().heal(cluster);
-            faults.add(new Fault(fault.name(), fault.description(), fault.injectedAt(), timeline.now()));
+            faults.add(new Fault(fault.name(), fault.description(), fault.injectedAt(), timeline.elapsedNanos()));
             sleepRandomTime();
         }
     }

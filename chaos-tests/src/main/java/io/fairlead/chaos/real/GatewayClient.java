@@ -27,12 +27,12 @@ public final class GatewayClient {
         this.url = url;
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
-        tls.ifPresent(trusted -> builder.sslContext(trusted.clientContext()));
+        tls.ifPresent(trusted -> builder.sslContext(trusted.clientSslContext()));
         this.client = builder.build();
     }
 
     /** Returns an HTTP client that trusts the member's TLS certificate. */
-    public HttpClient client() {
+    public HttpClient httpClient() {
         return client;
     }
 
@@ -45,10 +45,12 @@ public final class GatewayClient {
      * Returns the login token of {@link #user}, logging in first if necessary. Returns an empty string if there is no
      * user.
      */
-    public String token() throws IOException, InterruptedException {
+    public String getOrFetchToken() throws IOException, InterruptedException {
         if (!user.isEmpty() && token.isEmpty()) {
             String login = "{\"name\":\"" + user + "\",\"password\":\"" + user + "\"}";
-            token = send("/v3/auth/authenticate", login).path("token").asText();
+            token = postWithoutLogin("/v3/auth/authenticate", login)
+                    .path("token")
+                    .asText();
         }
         return token;
     }
@@ -78,19 +80,19 @@ public final class GatewayClient {
      * @throws IOException if the response is an error or does not arrive within two seconds
      */
     public JsonNode post(String path, String body) throws IOException, InterruptedException {
-        var unused = token();
-        return send(path, body);
+        var unused = getOrFetchToken();
+        return postWithoutLogin(path, body);
     }
 
-    private JsonNode send(String path, String body) throws IOException, InterruptedException {
-        return execute(path, newRequest(path).POST(BodyPublishers.ofString(body)));
+    private JsonNode postWithoutLogin(String path, String body) throws IOException, InterruptedException {
+        return sendAndParseJson(path, newRequest(path).POST(BodyPublishers.ofString(body)));
     }
 
     /**
      * Sends a GET request to an endpoint such as {@code /health}, with the same timeout and errors as {@link #post}.
      */
     public JsonNode get(String path) throws IOException, InterruptedException {
-        return execute(path, newRequest(path));
+        return sendAndParseJson(path, newRequest(path));
     }
 
     private HttpRequest.Builder newRequest(String path) {
@@ -99,7 +101,8 @@ public final class GatewayClient {
         return token.isEmpty() ? request : request.header("Authorization", token);
     }
 
-    private JsonNode execute(String path, HttpRequest.Builder request) throws IOException, InterruptedException {
+    private JsonNode sendAndParseJson(String path, HttpRequest.Builder request)
+            throws IOException, InterruptedException {
         HttpResponse<String> response = client.send(request.build(), BodyHandlers.ofString());
         discardExpiredToken(response);
         if (response.statusCode() != 200) {

@@ -44,14 +44,14 @@ public final class HistoryRecorder implements AutoCloseable {
     }
 
     synchronized PendingCall recordInvocation(long process, Map<String, ?> requestFields) throws IOException {
-        long now = timeline.now();
+        long now = timeline.elapsedNanos();
         writeLine("invoke", process, now, requestFields);
         return new PendingCall(process, now);
     }
 
     synchronized void recordCompletion(PendingCall call, Outcome outcome, Map<String, ?> responseFields)
             throws IOException {
-        long now = timeline.now();
+        long now = timeline.elapsedNanos();
         String type = switch (outcome) {
             case OK -> "ok";
             case FAILED -> "fail";
@@ -68,12 +68,12 @@ public final class HistoryRecorder implements AutoCloseable {
     }
 
     /** The number of calls that succeeded. */
-    synchronized long successes() {
+    synchronized long successCount() {
         return successes;
     }
 
     /** The number of calls that failed or timed out. */
-    public synchronized long failures() {
+    public synchronized long failureCount() {
         return failures;
     }
 

@@ -57,11 +57,11 @@ public final class Link {
         notifyAll();
     }
 
-    void add(Socket connection) {
+    void addConnection(Socket connection) {
         connections.add(connection);
     }
 
-    void remove(Socket connection) {
+    void removeConnection(Socket connection) {
         connections.remove(connection);
     }
 

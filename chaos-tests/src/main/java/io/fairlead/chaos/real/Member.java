@@ -45,7 +45,7 @@ public final class Member {
     Member(String name, Path directory, Program program, Optional<Tls> tls) {
         this.name = name;
         this.tls = tls;
-        this.gateway = new GatewayClient(url(clientPort), tls);
+        this.gateway = new GatewayClient(urlForPort(clientPort), tls);
         tls.ifPresent(own -> options.addAll(own.serverOptions()));
         this.disk = directory.resolve(name);
         this.logFile = directory.resolve(name + ".log");
@@ -58,10 +58,10 @@ public final class Member {
 
     /** Returns the URL on which the member serves clients. */
     public String clientUrl() {
-        return url(clientPort);
+        return urlForPort(clientPort);
     }
 
-    private String url(int port) {
+    private String urlForPort(int port) {
         return (tls.isPresent() ? "https" : "http") + "://127.0.0.1:" + port;
     }
 
@@ -89,7 +89,7 @@ public final class Member {
 
     /** Returns the URL that the member advertises to its peers. */
     public synchronized String peerUrl() {
-        return url(advertisedPort);
+        return urlForPort(advertisedPort);
     }
 
     /** Returns the port on which the member listens for peers. */
@@ -128,13 +128,13 @@ public final class Member {
     }
 
     /** Gives the member its own file system. Must be called before the first start. */
-    public synchronized void useVolume() throws IOException, InterruptedException {
+    public synchronized void mountOwnVolume() throws IOException, InterruptedException {
         if (volume == null) {
             volume = Volume.create(disk.resolveSibling(name + ".ext4"), disk);
         }
     }
 
-    /** Returns the file system that {@link #useVolume} created. */
+    /** Returns the file system that {@link #mountOwnVolume} created. */
     public synchronized Volume volume() {
         if (volume == null) {
             throw new IllegalStateException(name + " has no volume");
@@ -153,7 +153,7 @@ public final class Member {
     }
 
     /** Makes the member join the existing cluster when it starts without data. */
-    public synchronized void joinExistingCluster() {
+    public synchronized void setJoinExistingCluster() {
         joinsExistingCluster = true;
     }
 
@@ -165,7 +165,7 @@ public final class Member {
         List<String> command = new ArrayList<>(program.command());
         command.addAll(List.of("--name", name, "--data-dir", dataDirectory().toString()));
         command.addAll(List.of("--listen-client-urls", clientUrl(), "--advertise-client-urls", clientUrl()));
-        command.addAll(List.of("--listen-peer-urls", url(peerPort)));
+        command.addAll(List.of("--listen-peer-urls", urlForPort(peerPort)));
         command.addAll(List.of("--initial-advertise-peer-urls", peerUrl()));
         command.addAll(List.of("--initial-cluster", initialCluster));
         if (joinsExistingCluster) {
@@ -196,7 +196,7 @@ public final class Member {
     }
 
     /** Marks an exit of the current process as expected, so that it does not fail the run. */
-    public synchronized void allowExit() {
+    public synchronized void markExitExpected() {
         isExitExpected = true;
     }
 
@@ -206,7 +206,7 @@ public final class Member {
     }
 
     /** Returns how often the process exited without an injected fault as the cause. */
-    synchronized int unexpectedExits() {
+    synchronized int unexpectedExitCount() {
         return unexpectedExits;
     }
 
@@ -269,7 +269,7 @@ public final class Member {
     }
 
     /** Kills the process, prevents further starts, and unmounts the member's volume. */
-    synchronized void destroy() throws IOException, InterruptedException {
+    synchronized void killAndUnmountVolume() throws IOException, InterruptedException {
         isDestroyed = true;
         kill();
         if (volume != null) {
@@ -309,7 +309,7 @@ public final class Member {
     }
 
     /** Returns the member's status response, or a missing node if the member does not respond. */
-    public JsonNode status() throws InterruptedException {
+    public JsonNode fetchStatus() throws InterruptedException {
         try {
             return isRunningAndNotPaused() ? gateway().post("/v3/maintenance/status", "{}") : MissingNode.getInstance();
         } catch (IOException e) {

@@ -12,7 +12,7 @@ public interface Nemesis {
      *
      * @return the reason why this machine cannot inject the fault, or empty if it can
      */
-    default Optional<String> prepare(Cluster cluster) throws Exception {
+    default Optional<String> prepareCluster(Cluster cluster) throws Exception {
         return Optional.empty();
     }
 

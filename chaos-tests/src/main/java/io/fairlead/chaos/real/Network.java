@@ -16,23 +16,23 @@ public final class Network implements AutoCloseable {
     private record LinkKey(Member from, Member to) {}
 
     private final Map<LinkKey, Link> links = new HashMap<>();
-    private final Map<Member, PeerProxy> relays = new ConcurrentHashMap<>();
+    private final Map<Member, PeerProxy> proxies = new ConcurrentHashMap<>();
 
     Network() {}
 
     /** Starts a proxy in front of a member's peer port, and returns the proxy's port. */
     int startProxyFor(Member to) throws IOException {
-        PeerProxy relay = new PeerProxy(this, to);
-        relays.put(to, relay);
-        relay.start();
-        return relay.port();
+        PeerProxy proxy = new PeerProxy(this, to);
+        proxies.put(to, proxy);
+        proxy.start();
+        return proxy.port();
     }
 
     Optional<Member> findConnectingMember(Socket accepted) throws IOException {
         Optional<SocketOwner> owner = SocketOwner.of(accepted);
         if (owner.isPresent()) {
-            for (Member member : relays.keySet()) {
-                if (member.isRunning() && owner.get().isProcess(member.pid())) {
+            for (Member member : proxies.keySet()) {
+                if (member.isRunning() && owner.get().isOwnedByProcess(member.pid())) {
                     return Optional.of(member);
                 }
             }
@@ -41,15 +41,15 @@ public final class Network implements AutoCloseable {
     }
 
     /** Returns the one-way link between two members, creating it if necessary. */
-    public synchronized Link link(Member from, Member to) {
+    public synchronized Link linkBetween(Member from, Member to) {
         return links.computeIfAbsent(new LinkKey(from, to), ends -> new Link());
     }
 
     /** Blocks traffic from each member in {@code from} to each member in {@code to}. */
-    public void cut(List<Member> from, List<Member> to) {
+    public void cutLinks(List<Member> from, List<Member> to) {
         for (Member sender : from) {
             for (Member receiver : to) {
-                link(sender, receiver).cut();
+                linkBetween(sender, receiver).cut();
             }
         }
     }
@@ -61,8 +61,8 @@ public final class Network implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (PeerProxy relay : relays.values()) {
-            relay.close();
+        for (PeerProxy proxy : proxies.values()) {
+            proxy.close();
         }
     }
 }

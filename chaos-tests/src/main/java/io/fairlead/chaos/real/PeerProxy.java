@@ -62,8 +62,8 @@ final class PeerProxy implements AutoCloseable {
         try (inbound) {
             Optional<Member> sender = network.findConnectingMember(inbound);
             if (sender.isPresent()) {
-                Link requestLink = network.link(sender.get(), member);
-                Link responseLink = network.link(member, sender.get());
+                Link requestLink = network.linkBetween(sender.get(), member);
+                Link responseLink = network.linkBetween(member, sender.get());
                 requestLink.awaitDelivery();
                 try (Socket outbound = new Socket(InetAddress.getLoopbackAddress(), member.peerPort())) {
                     startDaemonThread("from-" + member, () -> forwardBytes(outbound, inbound, responseLink));
@@ -78,7 +78,7 @@ final class PeerProxy implements AutoCloseable {
      */
     private static void forwardBytes(Socket from, Socket to, Link link) throws IOException, InterruptedException {
         to.setTcpNoDelay(true);
-        link.add(to);
+        link.addConnection(to);
         try (from;
                 to) {
             InputStream in = from.getInputStream();
@@ -92,7 +92,7 @@ final class PeerProxy implements AutoCloseable {
             }
             link.awaitDelivery();
         } finally {
-            link.remove(to);
+            link.removeConnection(to);
         }
     }
 

@@ -48,7 +48,7 @@ final class SocketOwner {
     }
 
     /** Returns whether the given process owns the socket. */
-    boolean isProcess(long pid) throws IOException {
+    boolean isOwnedByProcess(long pid) throws IOException {
         try (Stream<Path> descriptors =
                 Files.list(PROC.resolve(Long.toString(pid)).resolve("fd"))) {
             return descriptors.anyMatch(this::refersToSocket);

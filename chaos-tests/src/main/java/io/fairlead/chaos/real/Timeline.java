@@ -48,7 +48,7 @@ public final class Timeline {
         private Slice() {}
 
         /** Returns the number of calls in this slice that had the given outcome. */
-        public long count(Outcome outcome) {
+        public long countCalls(Outcome outcome) {
             return outcomes.getOrDefault(outcome, 0L);
         }
 
@@ -81,7 +81,7 @@ public final class Timeline {
     }
 
     /** Returns the nanoseconds elapsed since the start of the timeline. */
-    long now() {
+    long elapsedNanos() {
         return System.nanoTime() - start;
     }
 
@@ -107,11 +107,11 @@ public final class Timeline {
      * @throws IllegalStateException if the timeout expires first
      */
     synchronized void awaitSuccesses(long count, Duration timeout) throws InterruptedException {
-        long deadline = now() + timeout.toNanos();
-        while (count(Outcome.OK) < count) {
-            long left = deadline - now();
+        long deadline = elapsedNanos() + timeout.toNanos();
+        while (countCalls(Outcome.OK) < count) {
+            long left = deadline - elapsedNanos();
             if (left <= 0) {
-                throw new IllegalStateException("only " + count(Outcome.OK) + " calls succeeded within " + timeout
+                throw new IllegalStateException("only " + countCalls(Outcome.OK) + " calls succeeded within " + timeout
                         + ", before any fault was injected");
             }
             TimeUnit.NANOSECONDS.timedWait(this, left);
@@ -129,8 +129,8 @@ public final class Timeline {
     }
 
     /** Returns the total number of calls that had the given outcome. */
-    public synchronized long count(Outcome outcome) {
-        return total.count(outcome);
+    public synchronized long countCalls(Outcome outcome) {
+        return total.countCalls(outcome);
     }
 
     /** Returns a latency percentile of all successful calls, in microseconds. */
@@ -139,7 +139,7 @@ public final class Timeline {
     }
 
     /** Records whether a majority is available from the given time on. Times must not decrease. */
-    synchronized void recordMajority(long time, boolean hasMajority) {
+    synchronized void recordMajorityAvailability(long time, boolean hasMajority) {
         if (hasMajority != hasMajorityAt(time)) {
             majorityChanges.put(time, hasMajority);
         }

@@ -36,7 +36,7 @@ public record Tls(Path certificate, Path key) {
     }
 
     /** A context for clients that trusts this certificate. */
-    public SSLContext clientContext() {
+    public SSLContext clientSslContext() {
         try (InputStream in = Files.newInputStream(certificate)) {
             KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
             trusted.load(null, null);

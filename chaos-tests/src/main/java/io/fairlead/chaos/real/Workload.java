@@ -13,7 +13,7 @@ public interface Workload {
     default void configureMembers(Cluster cluster) {}
 
     /** Sets up the workload, for example by creating its initial data. Called on a new, healthy cluster. */
-    default void prepare(ClientSession session) throws Exception {}
+    default void setUp(ClientSession session) throws Exception {}
 
     /**
      * Runs one client, which makes calls while {@link ClientSession#awaitNextCall()} returns true. The session handles failed calls.
@@ -22,7 +22,7 @@ public interface Workload {
     void runClient(ClientSession session) throws Exception;
 
     /** Reads the final state, after all faults are healed and all clients have stopped. */
-    default void finish(ClientSession session) throws Exception {}
+    default void readFinalState(ClientSession session) throws Exception {}
 
     /** The number of clients that run {@link #runClient}, given the number that the user asked for. */
     default int clientCount(int requested) {
@@ -38,5 +38,5 @@ public interface Workload {
     Verdict checkHistory(HistoryRecorder recorder) throws IOException;
 
     /** Returns the name of the property that {@link #checkHistory} checks, for the report. */
-    String checkName();
+    String checkedPropertyName();
 }

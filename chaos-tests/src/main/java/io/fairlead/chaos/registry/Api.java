@@ -30,22 +30,22 @@ enum Api {
         }
     }
 
-    Identity identity(String service, int incarnation, String host, int port) {
+    Identity createInstanceIdentity(String service, int incarnation, String host, int port) {
         return new Identity(
                 service, this == NACOS ? host + "#" + port + "#DEFAULT" : service + "-" + incarnation, host, port);
     }
 
     /** After how many seconds without a heartbeat an instance is removed; 0 for never. */
-    int removalSeconds(int ttlSeconds) {
+    int removalTimeoutSeconds(int ttlSeconds) {
         return this == CONSUL ? 0 : this == NACOS ? ttlSeconds + NACOS_REMOVAL_DELAY_SECONDS : ttlSeconds;
     }
 
     /** After how many seconds without a heartbeat an instance is unhealthy; 0 for never. */
-    int unhealthySeconds(int ttlSeconds) {
+    int unhealthyTimeoutSeconds(int ttlSeconds) {
         return this == CONSUL || this == NACOS ? ttlSeconds : 0;
     }
 
-    Request register(Identity identity, int ttlSeconds) {
+    Request registrationRequest(Identity identity, int ttlSeconds) {
         return switch (this) {
             case NATIVE ->
                 new Request(
@@ -77,11 +77,11 @@ enum Api {
                         "POST",
                         NACOS_INSTANCE + identity.nacosQuery() + "&metadata={\"preserved.heart.beat.timeout\":\""
                                 + ttlSeconds * 1000 + "\",\"preserved.ip.delete.timeout\":\""
-                                + removalSeconds(ttlSeconds) * 1000 + "\"}");
+                                + removalTimeoutSeconds(ttlSeconds) * 1000 + "\"}");
         };
     }
 
-    Request heartbeat(Identity identity) {
+    Request heartbeatRequest(Identity identity) {
         return switch (this) {
             case NATIVE -> new Request("POST", identity.nativePath() + "/heartbeat");
             case EUREKA -> new Request("PUT", identity.eurekaPath());
@@ -94,7 +94,7 @@ enum Api {
         return response.isOk() && (this != NACOS || response.body().contains(NACOS_KNOWN));
     }
 
-    Request deregister(Identity identity) {
+    Request deregistrationRequest(Identity identity) {
         return switch (this) {
             case NATIVE -> new Request("DELETE", identity.nativePath());
             case EUREKA -> new Request("DELETE", identity.eurekaPath());

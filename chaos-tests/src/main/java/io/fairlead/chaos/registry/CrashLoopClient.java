@@ -21,7 +21,7 @@ final class CrashLoopClient {
 
     CrashLoopClient(ClientContext clients) {
         this.clients = clients;
-        random = clients.run().random(SERVICE);
+        random = clients.run().newRandomStream(SERVICE);
         api = random.chance(0.5) ? Api.NATIVE : Api.EUREKA;
         changesPort = random.chance(0.5);
         ttlSeconds = random.between(3, 6);
@@ -34,7 +34,8 @@ final class CrashLoopClient {
     private void register() {
         int number = ++started;
         long startedAt = clients.run().now();
-        Api.Identity identity = api.identity(SERVICE, number, HOST, FIRST_PORT + (changesPort ? number : 0));
+        Api.Identity identity =
+                api.createInstanceIdentity(SERVICE, number, HOST, FIRST_PORT + (changesPort ? number : 0));
         HeartbeatChecker checker = new HeartbeatChecker(
                 clients,
                 identity.id(),
@@ -42,9 +43,9 @@ final class CrashLoopClient {
                 0,
                 () -> isDetectableAsCrashLoop(number, startedAt) ? SERVICE : identity.id(),
                 new OperatorSettings(clients, identity));
-        clients.instanceTracker().add(identity.id(), checker);
+        clients.instanceTracker().addChecker(identity.id(), checker);
         checker.onRequestSent();
-        clients.calls().send(api.register(identity, ttlSeconds), response -> {
+        clients.calls().send(api.registrationRequest(identity, ttlSeconds), response -> {
             checker.onResponse(response, response.isOk(), false);
             start();
         });

@@ -61,14 +61,19 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
     void onResponse(Response response, boolean isAcknowledged, boolean promisesHealth) {
         inFlight--;
         // A server may still execute a request after its client has timed out.
-        long maxExecutionDelay =
-                response.isUnknown() ? run.cluster().config().requestTimeout().toNanos() : 0;
+        long maxExecutionDelay = response.isOutcomeUnknown()
+                ? run.cluster().config().requestTimeout().toNanos()
+                : 0;
         lastPossibleRenewal = Math.max(lastPossibleRenewal, run.now() + maxExecutionDelay);
         if (isAcknowledged) {
             acknowledgedSentAt = response.sentAt();
-            presentUntil = removalTimeout == 0 ? Long.MAX_VALUE : acknowledgedSentAt + run.minWithDrift(removalTimeout);
-            healthyUntil = promisesHealth ? acknowledgedSentAt + run.minWithDrift(unhealthyTimeout) : healthyUntil;
-            checkAlive(instanceTracker.committedRecord(id));
+            presentUntil = removalTimeout == 0
+                    ? Long.MAX_VALUE
+                    : acknowledgedSentAt + run.minDurationWithClockDrift(removalTimeout);
+            healthyUntil = promisesHealth
+                    ? acknowledgedSentAt + run.minDurationWithClockDrift(unhealthyTimeout)
+                    : healthyUntil;
+            checkNotExpiredEarly(instanceTracker.committedRecord(id));
         }
     }
 
@@ -83,11 +88,11 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
         if (before == null) {
             lastPossibleRenewal = Math.max(lastPossibleRenewal, run.now());
         }
-        checkAlive(after);
-        settings.check(after);
+        checkNotExpiredEarly(after);
+        settings.checkRecordHasExpectedSettings(after);
     }
 
-    private void checkAlive(@Nullable Instance record) {
+    private void checkNotExpiredEarly(@Nullable Instance record) {
         if (record == null && run.now() < presentUntil) {
             run.reportViolation(
                     Rule.R1, id + " is gone; its heartbeat of " + formatTime(acknowledgedSentAt) + " was acknowledged");
@@ -106,21 +111,21 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
         }
         long now = run.now();
         if (removalTimeout != 0 && now > presentUntil) {
-            instanceTracker.recordLoss(process.get());
+            instanceTracker.recordOverdueInstance(process.get());
         }
         if (inFlight > 0) {
             return;
         }
         if (unhealthyTimeout != 0
                 && !record.isHeartbeatOverdue()
-                && now > stability.deadline(lastPossibleRenewal, unhealthyTimeout)) {
+                && now > stability.failureDetectionDeadline(lastPossibleRenewal, unhealthyTimeout)) {
             reportMissedDeadline("is still healthy");
         }
-        long deadline = stability.deadline(lastPossibleRenewal, removalTimeout);
+        long deadline = stability.failureDetectionDeadline(lastPossibleRenewal, removalTimeout);
         if (removalTimeout != 0 && now > deadline) {
             if (!instanceTracker.maySelfPreserve()) {
                 reportMissedDeadline("is still registered");
-            } else if (now > deadline + run.maxWithDrift(InstanceTracker.MAX_SELF_PRESERVATION)) {
+            } else if (now > deadline + run.maxDurationWithClockDrift(InstanceTracker.MAX_SELF_PRESERVATION)) {
                 reportMissedDeadline("is held for longer than self-preservation may last");
             }
         }
@@ -134,7 +139,7 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
     }
 
     @Override
-    public boolean awaitsDetection() {
+    public boolean isAwaitingFailureDetection() {
         Instance record = instanceTracker.committedRecord(id);
         return record != null && (removalTimeout != 0 || !record.isHeartbeatOverdue());
     }

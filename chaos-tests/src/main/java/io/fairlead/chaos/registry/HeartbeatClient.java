@@ -25,7 +25,7 @@ final class HeartbeatClient {
     private long disconnectedUntil;
 
     private record Incarnation(
-            int number, Api.Identity identity, HeartbeatChecker checker, OperatorSettings settings) {}
+            int number, Api.Identity identity, HeartbeatChecker checker, OperatorSettings operatorSettings) {}
 
     /** Creates a client. {@code mortality} is the probability that it crashes instead of sending its next heartbeat. */
     HeartbeatClient(ClientContext clients, int number, double mortality) {
@@ -34,7 +34,7 @@ final class HeartbeatClient {
         run = clients.run();
         service = "service" + number;
         host = "10.0.0." + number;
-        random = run.random(service);
+        random = run.newRandomStream(service);
         api = random.pick(List.of(Api.values()));
         ttlSeconds = random.between(3, 9);
         isLate = random.chance(0.4);
@@ -42,16 +42,16 @@ final class HeartbeatClient {
     }
 
     private Incarnation newIncarnation(int number) {
-        Api.Identity identity = api.identity(service, number, host, FIRST_PORT + number);
+        Api.Identity identity = api.createInstanceIdentity(service, number, host, FIRST_PORT + number);
         OperatorSettings settings = new OperatorSettings(clients, identity);
         HeartbeatChecker checker = new HeartbeatChecker(
                 clients,
                 identity.id(),
-                api.removalSeconds(ttlSeconds),
-                api.unhealthySeconds(ttlSeconds),
+                api.removalTimeoutSeconds(ttlSeconds),
+                api.unhealthyTimeoutSeconds(ttlSeconds),
                 identity::id,
                 settings);
-        clients.instanceTracker().add(identity.id(), checker);
+        clients.instanceTracker().addChecker(identity.id(), checker);
         return new Incarnation(number, identity, checker, settings);
     }
 
@@ -59,12 +59,12 @@ final class HeartbeatClient {
         return service;
     }
 
-    OperatorSettings settings() {
-        return current.settings;
+    OperatorSettings operatorSettings() {
+        return current.operatorSettings;
     }
 
     void start() {
-        run.scheduleUnlessStopped(random.below(3 * SECONDS), () -> renew(true));
+        run.scheduleUnlessStopped(random.below(3 * SECONDS), () -> sendRegistrationOrHeartbeat(true));
     }
 
     /** Suspends the instance's requests until {@code time}, as if its network had failed. */
@@ -76,19 +76,22 @@ final class HeartbeatClient {
         if (run.now() < disconnectedUntil) {
             run.scheduleUnlessStopped(disconnectedUntil - run.now(), this::performNextAction);
         } else if (random.chance(mortality)) {
-            run.scheduleUnlessStopped(random.between(1, 20) * SECONDS, () -> renew(random.chance(0.5)));
+            run.scheduleUnlessStopped(
+                    random.between(1, 20) * SECONDS, () -> sendRegistrationOrHeartbeat(random.chance(0.5)));
         } else if (random.chance(DEREGISTERS)) {
             deregister();
         } else {
-            renew(random.chance(REREGISTERS));
+            sendRegistrationOrHeartbeat(random.chance(REREGISTERS));
         }
     }
 
-    private void renew(boolean registers) {
+    private void sendRegistrationOrHeartbeat(boolean registers) {
         // As in Consul, registering again restarts the time of a TTL check, but keeps its status.
         boolean promisesHealth = run.hasAtomicWrites() && !(registers && api == Api.CONSUL);
         current.checker.onRequestSent();
-        Request request = registers ? api.register(current.identity, ttlSeconds) : api.heartbeat(current.identity);
+        Request request = registers
+                ? api.registrationRequest(current.identity, ttlSeconds)
+                : api.heartbeatRequest(current.identity);
         clients.calls().send(request, response -> {
             boolean isAcknowledged = registers ? response.isOk() : api.acknowledgesHeartbeat(response);
             current.checker.onResponse(response, isAcknowledged, promisesHealth);
@@ -98,7 +101,8 @@ final class HeartbeatClient {
                         response.sentAt() + (long) (share * ttlSeconds * SECONDS) - run.now(), this::performNextAction);
             } else {
                 run.scheduleUnlessStopped(
-                        random.between(50, 500) * MILLIS, () -> renew(registers || !response.isUnknown()));
+                        random.between(50, 500) * MILLIS,
+                        () -> sendRegistrationOrHeartbeat(registers || !response.isOutcomeUnknown()));
             }
         });
     }
@@ -107,10 +111,10 @@ final class HeartbeatClient {
         Incarnation leaving = current;
         boolean wasAtomic = run.hasAtomicWrites();
         leaving.checker.onDeregistrationSent();
-        leaving.settings.onDeregistrationSent(api.deregistrationClearsSettings());
-        clients.calls().send(api.deregister(leaving.identity), response -> {
+        leaving.operatorSettings.onDeregistrationSent(api.deregistrationClearsSettings());
+        clients.calls().send(api.deregistrationRequest(leaving.identity), response -> {
             if (response.isOk() && wasAtomic) {
-                leaving.settings.onDeregistered();
+                leaving.operatorSettings.onDeregistered();
             } else {
                 // Continue under a new instance ID, because a delayed deregistration could still remove a new
                 // registration of the old ID. At feature level 1, that holds even after a successful response.

@@ -37,7 +37,7 @@ final class HttpCalls {
     HttpCalls(RunContext run, Servers servers) {
         this.run = run;
         this.servers = servers;
-        random = run.random("http");
+        random = run.newRandomStream("http");
     }
 
     /** Sends a request to a random running server. The callback is called once, asynchronously. */
@@ -49,8 +49,8 @@ final class HttpCalls {
     void send(@Nullable SimulatedServer server, Request request, Consumer<Response> callback) {
         Call call = new Call(request, callback);
         if (server != null) {
-            run.cluster().trace().add(server.id(), "receives request:", request);
-            run.schedule(randomLatency(), () -> server.eventLoop().execute(() -> call.handleAt(server)));
+            run.cluster().trace().recordEvent(server.id(), "receives request:", request);
+            run.schedule(randomLatency(), () -> server.eventLoop().execute(() -> call.executeOnServer(server)));
         }
     }
 
@@ -58,7 +58,7 @@ final class HttpCalls {
         return random.logUniform(MILLIS / 20, 3 * MILLIS);
     }
 
-    int pending() {
+    int pendingCount() {
         return pending;
     }
 
@@ -83,25 +83,26 @@ final class HttpCalls {
             this.callback = callback;
             pending++;
             timeout = run.schedule(TIMEOUT, () -> {
-                complete(new Response(0, "", sentAt));
+                deliverResponse(new Response(0, "", sentAt));
                 onCancelled.run();
             });
         }
 
-        void handleAt(SimulatedServer server) {
+        void executeOnServer(SimulatedServer server) {
             var unused = CompletableFuture.completedFuture(server.routes())
-                    .thenCompose(this::handle)
+                    .thenCompose(this::invokeRouteHandler)
                     .exceptionally(WebErrors::of)
                     .thenAccept(response -> {
                         if (server.isRunning()) {
                             String body = new String(response.content().plain(), UTF_8);
                             run.schedule(
-                                    randomLatency(), () -> complete(new Response(response.status(), body, sentAt)));
+                                    randomLatency(),
+                                    () -> deliverResponse(new Response(response.status(), body, sentAt)));
                         }
                     });
         }
 
-        private CompletionStage<WebResponse> handle(WebRoutes routes) {
+        private CompletionStage<WebResponse> invokeRouteHandler(WebRoutes routes) {
             String[] target = request.target().split("\\?", 2);
             WebRoutes.Match found = routes.find(request.method(), target[0]).orElseThrow();
             return found.route()
@@ -110,25 +111,25 @@ final class HttpCalls {
                             request.method(),
                             target[0],
                             found.parameters(),
-                            FieldList.ofQuery(target.length == 1 ? "" : target[1]),
+                            FieldList.parseQueryString(target.length == 1 ? "" : target[1]),
                             HEADERS,
                             HttpBody.of(request.body().replace('\'', '"')),
                             this));
         }
 
-        private void complete(Response response) {
+        private void deliverResponse(Response response) {
             if (hasEnded) {
                 return;
             }
             hasEnded = true;
             timeout.cancel();
             pending--;
-            responseCount += response.isUnknown() ? 0 : 1;
-            unknownOutcomeCount += response.isUnknown() ? 1 : 0;
+            responseCount += response.isOutcomeUnknown() ? 0 : 1;
+            unknownOutcomeCount += response.isOutcomeUnknown() ? 1 : 0;
             run.cluster()
                     .scheduler()
                     .addToHash(31L * response.status() + response.body().length());
-            run.cluster().trace().add(0, "response:", Map.entry(request, response));
+            run.cluster().trace().recordEvent(0, "response:", Map.entry(request, response));
             if (response.status() == 400
                     || UNEXPECTED_FAILURE.matcher(response.body()).find()) {
                 run.reportViolation(Rule.R0, request + " got " + response);
@@ -157,7 +158,7 @@ final class HttpCalls {
     }
 
     private record FieldList(List<Map.Entry<String, String>> all) implements RequestFields {
-        static FieldList ofQuery(String query) {
+        static FieldList parseQueryString(String query) {
             List<Map.Entry<String, String>> fields = new ArrayList<>();
             for (String field : query.isEmpty() ? new String[0] : query.split("&", -1)) {
                 String[] parts = field.split("=", 2);

@@ -53,19 +53,19 @@ final class InstanceTracker {
         void checkDeadlines();
 
         /** Whether the registry has yet to notice that the instance is dead or has recovered. */
-        boolean awaitsDetection();
+        boolean isAwaitingFailureDetection();
     }
 
     InstanceTracker(RunContext run) {
         this.run = run;
     }
 
-    void add(String id, Checker checker) {
+    void addChecker(String id, Checker checker) {
         checkers.put(id, checker);
     }
 
     void addProbedClient(String id, ProbedClient client) {
-        add(id, client);
+        addChecker(id, client);
         probed.put(id, client);
     }
 
@@ -95,7 +95,7 @@ final class InstanceTracker {
                     ? null
                     : InstanceJson.read(event.getKv().getValue().toByteArray());
             Instance before = after == null ? records.remove(id) : records.put(id, after);
-            run.cluster().trace().add(0, after == null ? "removed: " + id : "committed:", after);
+            run.cluster().trace().recordEvent(0, after == null ? "removed: " + id : "committed:", after);
             var term =
                     requireNonNull(termsUpToRevision.ceilingEntry(event.getKv().getModRevision()));
             requireNonNull(checkers.get(id)).onCommitted(before, after, term.getValue());
@@ -103,18 +103,18 @@ final class InstanceTracker {
     }
 
     /** Simulates a health probe by a member's process, and returns whether the probe succeeds. */
-    boolean probe(String id, String process) {
+    boolean simulateHealthProbe(String id, String process) {
         return requireNonNull(probed.get(id)).handleProbe(process);
     }
 
     /** Records that the leader may now consider an instance of this process overdue. */
-    void recordLoss(String process) {
+    void recordOverdueInstance(String process) {
         lossesByProcess.put(process, run.now());
     }
 
     /** Whether enough processes were lost lately to justify self-preservation. */
     boolean maySelfPreserve() {
-        long from = run.now() - run.maxWithDrift(LOSS_WINDOW) - REACTION;
+        long from = run.now() - run.maxDurationWithClockDrift(LOSS_WINDOW) - REACTION;
         return lossesByProcess.values().stream().filter(at -> at >= from).count() > TOLERATED_LOSSES;
     }
 
@@ -123,11 +123,13 @@ final class InstanceTracker {
     }
 
     int countAwaitingDetection() {
-        return (int) checkers.values().stream().filter(Checker::awaitsDetection).count();
+        return (int) checkers.values().stream()
+                .filter(Checker::isAwaitingFailureDetection)
+                .count();
     }
 
     /** The ids of the committed instances of a service, sorted. */
-    List<String> idsOf(String service) {
+    List<String> instanceIdsOfService(String service) {
         return records.values().stream()
                 .filter(instance -> instance.key().service().equals(service))
                 .map(Instance::id)

@@ -45,7 +45,7 @@ final class LockContenders {
     LockContenders(ClientContext clients) {
         this.clients = clients;
         run = clients.run();
-        random = run.random("locks");
+        random = run.newRandomStream("locks");
     }
 
     void start() {
@@ -59,7 +59,7 @@ final class LockContenders {
     }
 
     private void startContender() {
-        runAfterRandomDelay(() -> createSession(this::acquire));
+        runAfterRandomDelay(() -> createSession(this::tryAcquireLock));
     }
 
     private void createSession(Consumer<Session> then) {
@@ -82,13 +82,13 @@ final class LockContenders {
         session.lastPossibleRenewal = run.now();
     }
 
-    private boolean isAlive(Session session) {
-        return !session.hasTtl || run.now() < session.renewalSentAt + run.minWithDrift(LIFETIME);
+    private boolean isSessionWithinTtl(Session session) {
+        return !session.hasTtl || run.now() < session.renewalSentAt + run.minDurationWithClockDrift(LIFETIME);
     }
 
-    private void acquire(Session session) {
+    private void tryAcquireLock(Session session) {
         if (session.hasTtl && run.now() > session.renewalSentAt + TTL / 2) {
-            renew(session);
+            renewSessionThenAcquire(session);
             return;
         }
         Request acquire = new Request("PUT", LOCK + "?acquire=" + session.id);
@@ -104,20 +104,20 @@ final class LockContenders {
             } else if (response.json().asBoolean()) {
                 onLockAcquired(session);
             } else {
-                runAfterRandomDelay(() -> acquire(session));
+                runAfterRandomDelay(() -> tryAcquireLock(session));
             }
         });
     }
 
-    private void renew(Session session) {
+    private void renewSessionThenAcquire(Session session) {
         session.lastPossibleRenewal = Long.MAX_VALUE / 2;
         clients.calls().send(new Request("PUT", "/v1/session/renew/" + session.id), response -> {
             if (response.isOk()) {
                 recordRenewal(session, response);
-                acquire(session);
+                tryAcquireLock(session);
                 return;
             }
-            if (!response.isUnknown() && isAlive(session)) {
+            if (!response.isOutcomeUnknown() && isSessionWithinTtl(session)) {
                 run.reportViolation(Rule.R1, "session " + session.id + " has ended before its TTL");
             }
             destroySession(session, this::startContender);
@@ -131,8 +131,8 @@ final class LockContenders {
     }
 
     private void onLockAcquired(Session session) {
-        holders.removeIf(holder -> !isAlive(holder));
-        if (!holders.isEmpty() && isAlive(session)) {
+        holders.removeIf(holder -> !isSessionWithinTtl(holder));
+        if (!holders.isEmpty() && isSessionWithinTtl(session)) {
             run.reportViolation(Rule.R6, session.id + " has acquired the lock that " + holders.get(0).id + " holds");
         }
         holders.add(session);
@@ -153,7 +153,7 @@ final class LockContenders {
             holders.remove(session);
             clients.calls().send(new Request("PUT", LOCK + "?release=" + session.id), response -> {
                 if (response.isOk()) {
-                    runAfterRandomDelay(() -> acquire(session));
+                    runAfterRandomDelay(() -> tryAcquireLock(session));
                 } else {
                     destroySession(session, this::startContender);
                 }
@@ -163,11 +163,11 @@ final class LockContenders {
 
     private void transferLock(Session session, Session successor) {
         holders.remove(session);
-        Request transferLock = TransactionClient.transactionRequest(
+        Request request = TransactionClient.transactionRequest(
                 TransactionClient.operationJson("unlock", "lock", ",'Session':'" + session.id + "'"),
                 TransactionClient.operationJson("lock", "lock", ",'Session':'" + successor.id + "'"));
         runConcurrently(
-                () -> clients.calls().send(transferLock, response -> {
+                () -> clients.calls().send(request, response -> {
                     if (response.isOk()) {
                         onLockAcquired(successor);
                     } else {
@@ -185,7 +185,7 @@ final class LockContenders {
             }
             session.destroyedAt = run.now();
             checkWriteIsFenced(session);
-            checkHolder();
+            readAndCheckLockHolder();
             then.run();
         });
     }
@@ -203,31 +203,33 @@ final class LockContenders {
     }
 
     /** Reads the lock, and checks its holder against the responses that the clients have received. */
-    void checkHolder() {
+    void readAndCheckLockHolder() {
         clients.calls().send(new Request("GET", LOCK + "?consistent"), response -> {
-            if (response.isUnknown()) {
+            if (response.isOutcomeUnknown()) {
                 return;
             }
             String shown =
                     response.isOk() ? response.json().path(0).path("Session").asText() : "";
             Session session = sessions.get(shown);
-            if (session != null && response.sentAt() >= latestEndTime(session)) {
+            if (session != null && response.sentAt() >= latestSessionEndTime(session)) {
                 run.reportViolation(
                         Rule.R7,
                         "the lock is held by " + shown + ", which ended by "
-                                + RunContext.formatTime(latestEndTime(session)));
+                                + RunContext.formatTime(latestSessionEndTime(session)));
             }
             for (Session holder : holders) {
-                if (holder != session && isAlive(holder) && holder.heldSince < response.sentAt()) {
+                if (holder != session && isSessionWithinTtl(holder) && holder.heldSince < response.sentAt()) {
                     run.reportViolation(Rule.R6, holder.id + " has lost the lock to '" + shown + "'");
                 }
             }
         });
     }
 
-    private long latestEndTime(Session session) {
+    private long latestSessionEndTime(Session session) {
         return session.hasTtl
-                ? Math.min(session.destroyedAt, clients.stability().deadline(session.lastPossibleRenewal, LIFETIME))
+                ? Math.min(
+                        session.destroyedAt,
+                        clients.stability().failureDetectionDeadline(session.lastPossibleRenewal, LIFETIME))
                 : session.destroyedAt;
     }
 }

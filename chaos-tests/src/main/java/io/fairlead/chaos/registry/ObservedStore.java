@@ -55,7 +55,7 @@ final class ObservedStore extends ForwardingMachine<KvStateMachine, KvResult> {
 
     @Override
     public Snapshot snapshot() {
-        return snapshotReferences.wrapSnapshot(
+        return snapshotReferences.replaceSnapshotWithReference(
                 super.snapshot(), delegate().store().currentRevision());
     }
 
@@ -67,7 +67,7 @@ final class ObservedStore extends ForwardingMachine<KvStateMachine, KvResult> {
     }
 
     /** Sets an action that runs before the store closes. A server uses it to stop its services first. */
-    void beforeClose(Runnable action) {
+    void setBeforeCloseAction(Runnable action) {
         beforeClose = action;
     }
 

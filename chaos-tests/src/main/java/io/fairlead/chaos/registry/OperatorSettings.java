@@ -20,7 +20,7 @@ final class OperatorSettings {
         WEIGHT,
         METADATA;
 
-        boolean isSetIn(Instance record) {
+        boolean isSetInInstanceRecord(Instance record) {
             return switch (this) {
                 case STATUS -> record.override() == InstanceStatus.OUT_OF_SERVICE;
                 case DRAIN -> record.status() == InstanceStatus.DRAINING;
@@ -60,11 +60,11 @@ final class OperatorSettings {
         changing.add(setting);
         clients.calls().send(random.pick(wasSet ? requestsToUndo(setting) : requestsToSet(setting)), response -> {
             changing.remove(setting);
-            if (response.isUnknown()) {
+            if (response.isOutcomeUnknown()) {
                 abandoned.add(setting);
             } else if (!abandoned.contains(setting)) {
                 expected.put(setting, response.isOk() != wasSet);
-                check(clients.instanceTracker().committedRecord(identity.id()));
+                checkRecordHasExpectedSettings(clients.instanceTracker().committedRecord(identity.id()));
             }
         });
     }
@@ -113,12 +113,12 @@ final class OperatorSettings {
         }
     }
 
-    void check(@Nullable Instance record) {
+    void checkRecordHasExpectedSettings(@Nullable Instance record) {
         if (record == null || isDeregistering) {
             return;
         }
         expected.forEach((setting, isSet) -> {
-            if (setting.isSetIn(record) != isSet) {
+            if (setting.isSetInInstanceRecord(record) != isSet) {
                 String description = isSet ? " has lost its " : " still has its undone ";
                 clients.run().reportViolation(Rule.R5, identity.id() + description + setting);
             }

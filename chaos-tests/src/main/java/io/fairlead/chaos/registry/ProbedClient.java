@@ -52,8 +52,8 @@ final class ProbedClient implements InstanceTracker.Checker {
     ProbedClient(ClientContext clients, int number) {
         this.clients = clients;
         run = clients.run();
-        identity = Api.NATIVE.identity("probed" + number, 0, "10.0.2." + number, 80);
-        random = run.random(identity.id());
+        identity = Api.NATIVE.createInstanceIdentity("probed" + number, 0, "10.0.2." + number, 80);
+        random = run.newRandomStream(identity.id());
         failures = random.between(1, 2);
         leaveAfterSeconds = random.between(2, 4);
     }
@@ -113,7 +113,8 @@ final class ProbedClient implements InstanceTracker.Checker {
             registeredAt = run.now();
             probeHistories.clear();
         } else if (after == null) {
-            if (requiresProbeEvidence() && longestFailing < run.minWithDrift(leaveAfterSeconds * SECONDS)) {
+            if (requiresProbeEvidence()
+                    && longestFailing < run.minDurationWithClockDrift(leaveAfterSeconds * SECONDS)) {
                 reportViolation("was removed in term " + term + ", after one process saw it fail for "
                         + formatTime(longestFailing));
             }
@@ -151,14 +152,16 @@ final class ProbedClient implements InstanceTracker.Checker {
     public void checkDeadlines() {
         long perProbe = INTERVAL_SECONDS * SECONDS + TIMEOUT;
         long timeout = isHealthy ? perProbe : (failures + 1) * perProbe + leaveAfterSeconds * SECONDS;
-        if (awaitsDetection()
-                && run.now() > clients.stability().deadline(Math.max(changedAt, registeredAt), timeout + TAKEOVER)) {
+        if (isAwaitingFailureDetection()
+                && run.now()
+                        > clients.stability()
+                                .failureDetectionDeadline(Math.max(changedAt, registeredAt), timeout + TAKEOVER)) {
             reportViolation(isHealthy ? "is still unhealthy" : "is still registered");
         }
     }
 
     @Override
-    public boolean awaitsDetection() {
+    public boolean isAwaitingFailureDetection() {
         Instance record = clients.instanceTracker().committedRecord(identity.id());
         return record != null && !(isHealthy && record.healthy());
     }

@@ -57,7 +57,7 @@ public final class RegistrySimulation {
      *
      * @throws IllegalArgumentException if the limits name a fault that this simulation does not have
      */
-    public static Scenario scenario(long seed, Scenario.Limits limits) {
+    public static Scenario generateScenario(long seed, Scenario.Limits limits) {
         Scenario baseScenario = Scenario.of(seed, limits);
         Randomness random = Randomness.of(seed, "registry scenario");
         Set<FaultKind> kinds = chooseFaultKinds(baseScenario, random);
@@ -125,12 +125,14 @@ public final class RegistrySimulation {
         return config.build();
     }
 
-    /** Runs a {@linkplain #scenario scenario}; {@code echo} prints everything that happens. */
+    /** Runs a {@linkplain #generateScenario scenario}; {@code echo} prints everything that happens. */
     public static SimulationResult run(Scenario scenario, boolean echo) {
         try (Servers servers = new Servers(scenario.seed())) {
             return Simulation.run(
                     scenario,
-                    new Subject<>(servers::restart, cluster -> new RegistryWorkload(scenario, cluster, servers)),
+                    new Subject<>(
+                            servers::openStoreAndScheduleServer,
+                            cluster -> new RegistryWorkload(scenario, cluster, servers)),
                     echo);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create or delete the directory for the stores", e);

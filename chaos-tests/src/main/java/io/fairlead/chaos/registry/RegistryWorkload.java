@@ -36,14 +36,14 @@ final class RegistryWorkload implements Workload<KvResult> {
         this.servers = servers;
         duration = scenario.faultyTime();
         run = new RunContext(cluster, scenario.maxDrift());
-        random = run.random("registry workload");
+        random = run.newRandomStream("registry workload");
         clients = new ClientContext(
                 run,
                 new HttpCalls(run, servers),
                 new InstanceTracker(run),
                 new StabilityTracker(run, scenario.plan().faults()));
         locks = new LockContenders(clients);
-        servers.attach(run, clients.instanceTracker());
+        servers.attachToRun(run, clients.instanceTracker());
     }
 
     @Override
@@ -90,12 +90,12 @@ final class RegistryWorkload implements Workload<KvResult> {
     }
 
     private void changeOperatorSetting() {
-        random.pick(instances).settings().toggleRandomSetting(random);
+        random.pick(instances).operatorSettings().toggleRandomSetting(random);
         run.scheduleUnlessStopped(random.exponential(700.0 * MILLIS), this::changeOperatorSetting);
     }
 
     private void checkDeadlines() {
-        clients.stability().update();
+        clients.stability().updateStableSince();
         clients.instanceTracker().checkDeadlines();
         servers.runningServers().forEach(SimulatedServer::checkpointLeasesIfStopping);
         run.schedule(CHECK_INTERVAL, this::checkDeadlines);
@@ -108,12 +108,12 @@ final class RegistryWorkload implements Workload<KvResult> {
 
     @Override
     public int pending() {
-        return clients.calls().pending() + clients.instanceTracker().countAwaitingDetection();
+        return clients.calls().pendingCount() + clients.instanceTracker().countAwaitingDetection();
     }
 
     @Override
     public void writeOnce(SimMember<KvResult> member) {
-        locks.checkHolder();
+        locks.readAndCheckLockHolder();
         clients.calls().send(new Request("PUT", "/v1/kv/last"), any -> {});
     }
 
@@ -123,7 +123,7 @@ final class RegistryWorkload implements Workload<KvResult> {
             for (HeartbeatClient instance : instances) {
                 String service = instance.service();
                 clients.calls().send(server, new Request("GET", Api.SERVICES + service + "?consistent"), response -> {
-                    List<String> committed = clients.instanceTracker().idsOf(service);
+                    List<String> committed = clients.instanceTracker().instanceIdsOfService(service);
                     if (!response.isOk() || !listedInstanceIds(response).equals(committed)) {
                         run.reportViolation(
                                 Rule.R9, "member " + server.id() + " lists " + response + ", not " + committed);
@@ -137,7 +137,7 @@ final class RegistryWorkload implements Workload<KvResult> {
         return response.json()
                 .path("instances")
                 .valueStream()
-                .map(first -> first.path("id").asText())
+                .map(instance -> instance.path("id").asText())
                 .sorted()
                 .toList();
     }

@@ -16,7 +16,7 @@ record Response(int status, String body, long sentAt) {
     }
 
     /** Whether the request may or may not have taken effect, or may still do so. */
-    boolean isUnknown() {
+    boolean isOutcomeUnknown() {
         return status == 0 || status >= 500;
     }
 

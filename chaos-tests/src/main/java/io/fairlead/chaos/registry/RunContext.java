@@ -32,7 +32,7 @@ final class RunContext {
         return cluster.scheduler().now();
     }
 
-    Randomness random(String concern) {
+    Randomness newRandomStream(String concern) {
         return Randomness.of(cluster.seed(), concern);
     }
 
@@ -70,12 +70,12 @@ final class RunContext {
      * Returns the shortest virtual time that a member can measure as {@code duration}, given clock drift and rounding
      * to milliseconds.
      */
-    long minWithDrift(long duration) {
+    long minDurationWithClockDrift(long duration) {
         return (long) (duration / (1 + maxDrift)) - 2 * MILLIS;
     }
 
     /** Returns the longest virtual time that a member can measure as {@code duration}, given clock drift. */
-    long maxWithDrift(long duration) {
+    long maxDurationWithClockDrift(long duration) {
         return (long) (duration / (1 - maxDrift));
     }
 

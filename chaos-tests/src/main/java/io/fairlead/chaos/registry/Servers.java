@@ -33,16 +33,17 @@ final class Servers implements AutoCloseable {
     }
 
     /** Sets the run's context and instance tracker. Must be called before the first member starts. */
-    void attach(RunContext context, InstanceTracker observer) {
+    void attachToRun(RunContext context, InstanceTracker observer) {
         run = context;
         instanceTracker = observer;
     }
 
     /** Opens the state machine of a starting member, and schedules its server to start once the Raft group is open. */
-    ObservedStore restart(long id) {
+    ObservedStore openStoreAndScheduleServer(long id) {
         RunContext context = requireNonNull(run);
         InstanceTracker observer = requireNonNull(instanceTracker);
-        ObservedStore store = new ObservedStore(files.restart(id, loss), files.snapshotReferences(), observer);
+        ObservedStore store =
+                new ObservedStore(files.reopenStoreAfterCrash(id, loss), files.snapshotReferences(), observer);
         SimMember<KvResult> member = context.cluster().member(id);
         context.schedule(0, () -> {
             if (member.machine() == store && !store.isClosed()) {

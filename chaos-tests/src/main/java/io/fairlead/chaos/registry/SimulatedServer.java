@@ -69,9 +69,9 @@ final class SimulatedServer {
         this.member = member;
         this.store = store;
         this.instanceTracker = instanceTracker;
-        random = run.random("server " + member.id() + "/" + member.processRun());
+        random = run.newRandomStream("server " + member.id() + "/" + member.processRun());
         eventLoop = startWorker("http");
-        store.beforeClose(() -> workers.forEach(Worker::close));
+        store.setBeforeCloseAction(() -> workers.forEach(Worker::close));
         store.delegate().watches().start(this::startWorker);
 
         RaftGroup<KvResult> group = requireNonNull(member.group());
@@ -107,7 +107,7 @@ final class SimulatedServer {
                 MIN_TTL_SECONDS,
                 rules,
                 selfPreservation,
-                (instance, check) -> probe(instance),
+                (instance, check) -> simulateHealthProbe(instance),
                 TaskStatistics.ofProbes());
         addRoutes(services.registry(), services.worker(), tokens, clock);
     }
@@ -130,8 +130,8 @@ final class SimulatedServer {
         return worker;
     }
 
-    private CompletionStage<ProbeResult> probe(Instance instance) {
-        boolean succeeds = instanceTracker.probe(instance.id(), member.id() + "/" + member.processRun());
+    private CompletionStage<ProbeResult> simulateHealthProbe(Instance instance) {
+        boolean succeeds = instanceTracker.simulateHealthProbe(instance.id(), member.id() + "/" + member.processRun());
         CompletableFuture<ProbeResult> result = new CompletableFuture<>();
         eventLoop.schedule(
                 random.logUniform(RunContext.MILLIS, ProbedClient.TIMEOUT),

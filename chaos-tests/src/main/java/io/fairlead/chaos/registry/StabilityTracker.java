@@ -29,7 +29,7 @@ final class StabilityTracker {
     }
 
     /** Samples the leader and the active faults. Must be called several times per election timeout. */
-    void update() {
+    void updateStableSince() {
         long now = run.now();
         long currentTerm = run.cluster()
                 .leader()
@@ -70,8 +70,11 @@ final class StabilityTracker {
      * Returns the time by which a timeout that began at {@code start} must have taken effect. A new leader may restart
      * the timeout.
      */
-    long deadline(long start, long timeout) {
+    long failureDetectionDeadline(long start, long timeout) {
         long grace = run.cluster().config().electionTimeout().toNanos() * 9 / 8;
-        return Math.max(start + run.maxWithDrift(timeout), stableSince + run.maxWithDrift(timeout + grace)) + SLACK;
+        return Math.max(
+                        start + run.maxDurationWithClockDrift(timeout),
+                        stableSince + run.maxDurationWithClockDrift(timeout + grace))
+                + SLACK;
     }
 }

@@ -16,7 +16,7 @@ final class TransactionClient {
     TransactionClient(ClientContext clients) {
         this.clients = clients;
         run = clients.run();
-        random = run.random("transactions");
+        random = run.newRandomStream("transactions");
     }
 
     static Request transactionRequest(String... steps) {
@@ -49,12 +49,12 @@ final class TransactionClient {
                         }
                     }));
         }
-        run.scheduleUnlessStopped(SECONDS, () -> checkOneKeyWritten(round));
+        run.scheduleUnlessStopped(SECONDS, () -> checkAtMostOneKeyWritten(round));
         run.scheduleUnlessStopped(random.exponential(2.0 * SECONDS), this::sendConflictingPair);
     }
 
     /** Checks that at most one of two mutually exclusive transactions has written, whatever their responses were. */
-    private void checkOneKeyWritten(int round) {
+    private void checkAtMostOneKeyWritten(int round) {
         clients.calls().send(new Request("GET", "/v1/kv/race/" + round + "/?keys&consistent"), response -> {
             if (response.isOk() && response.json().size() > 1) {
                 run.reportViolation(Rule.R8, "both exclusive transactions have written: " + response);
@@ -72,21 +72,21 @@ final class TransactionClient {
         clients.calls().send(request, written -> {
             if (!written.isOk()) {
                 register++; // Switch to a new key, because the failed write may still take effect.
-                writeLater();
+                scheduleNextWrite();
                 return;
             }
             clients.calls().send(new Request("GET", "/v1/kv/" + key + "?consistent"), read -> {
-                if (!read.isUnknown()
+                if (!read.isOutcomeUnknown()
                         && !(read.isOk() && read.json().path(0).path("Flags").asInt() == value)) {
                     run.reportViolation(
                             Rule.R8, "a write is lost: " + key + " was set to " + value + ", and reads " + read);
                 }
-                writeLater();
+                scheduleNextWrite();
             });
         });
     }
 
-    private void writeLater() {
+    private void scheduleNextWrite() {
         run.scheduleUnlessStopped(random.logUniform(20 * MILLIS, 4 * SECONDS), this::writeAndReadBack);
     }
 }

@@ -180,15 +180,15 @@ public final class ExperimentPage {
         Timeline timeline = report.timeline();
         long maxCalls = 1;
         for (Slice slice : slices) {
-            maxCalls = Math.max(maxCalls, slice.count(Outcome.OK) + slice.count(Outcome.UNKNOWN));
+            maxCalls = Math.max(maxCalls, slice.countCalls(Outcome.OK) + slice.countCalls(Outcome.UNKNOWN));
         }
         appendFormatted("<text x=\"0\" y=\"%d\">calls</text>%n", top);
         appendFormatted(
                 "<text x=\"%d\" y=\"%d\">%,.0f /s</text>%n",
                 LEFT - 60, top + 10, maxCalls * 1e9 / timeline.sliceDuration().toNanos());
         for (int i = 0; i < slices.size(); i++) {
-            double ok = (double) PLOT * slices.get(i).count(Outcome.OK) / maxCalls;
-            double unknown = (double) PLOT * slices.get(i).count(Outcome.UNKNOWN) / maxCalls;
+            double ok = (double) PLOT * slices.get(i).countCalls(Outcome.OK) / maxCalls;
+            double unknown = (double) PLOT * slices.get(i).countCalls(Outcome.UNKNOWN) / maxCalls;
             drawBar("ok", i, top + PLOT - ok, ok);
             drawBar("unknown", i, top + PLOT - ok - unknown, unknown);
         }

@@ -27,7 +27,8 @@ public final class ExperimentSummary {
         summary.appendFaults();
         report.measurements().forEach(figure -> summary.appendLine("measured", "%s", figure));
         report.skipped().forEach((nemesis, reason) -> summary.appendLine("skipped", "%s: %s", nemesis, reason));
-        report.verdicts().forEach((check, verdict) -> summary.appendLine("check", "%s: %s", check, describe(verdict)));
+        report.verdicts()
+                .forEach((check, verdict) -> summary.appendLine("check", "%s: %s", check, describeVerdict(verdict)));
         return summary.text.toString();
     }
 
@@ -36,9 +37,9 @@ public final class ExperimentSummary {
         appendLine(
                 "calls",
                 "%,d succeeded, %,d rejected, %,d with unknown outcome",
-                timeline.count(Outcome.OK),
-                timeline.count(Outcome.FAILED),
-                timeline.count(Outcome.UNKNOWN));
+                timeline.countCalls(Outcome.OK),
+                timeline.countCalls(Outcome.FAILED),
+                timeline.countCalls(Outcome.UNKNOWN));
         appendLine(
                 "latency",
                 "median %.1f ms, p99 %.1f ms, max %,.0f ms",
@@ -83,7 +84,7 @@ public final class ExperimentSummary {
                 millis[millis.length - 1]);
     }
 
-    private static String describe(Verdict verdict) {
+    private static String describeVerdict(Verdict verdict) {
         if (verdict instanceof Verdict.NotLinearizable violation) {
             return "FAILED: " + violation.explanation();
         }

@@ -40,13 +40,13 @@ final class CheckedSessionMachine extends ForwardingMachine<SessionMachine<Long>
         super.applyAll(commands, results);
         long index = commands.get(commands.size() - 1).index();
         if (index % CHECK_INTERVAL == 0) {
-            checker.checkState(member, index, serializeState());
+            checker.recordAndCompareState(member, index, serializeState());
         }
     }
 
     @Override
     public void restore(InputStream snapshot, long lastIncludedIndex) throws IOException {
         super.restore(snapshot, lastIncludedIndex);
-        checker.checkState(member, lastIncludedIndex, serializeState());
+        checker.recordAndCompareState(member, lastIncludedIndex, serializeState());
     }
 }

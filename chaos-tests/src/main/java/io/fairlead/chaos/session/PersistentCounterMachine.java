@@ -37,12 +37,12 @@ final class PersistentCounterMachine extends CounterMachine implements KeepsSess
         super(member, checker);
         this.files = files;
         this.random = random;
-        this.rows = copy(files.rows);
+        this.rows = copySessionRows(files.rows);
         this.index = files.index;
         setState(files.count, files.digest);
     }
 
-    private static Map<Long, Map<Long, byte[]>> copy(Map<Long, Map<Long, byte[]>> rows) {
+    private static Map<Long, Map<Long, byte[]>> copySessionRows(Map<Long, Map<Long, byte[]>> rows) {
         Map<Long, Map<Long, byte[]>> copy = new TreeMap<>();
         rows.forEach((session, row) -> copy.put(session, new TreeMap<>(row)));
         return copy;
@@ -72,7 +72,7 @@ final class PersistentCounterMachine extends CounterMachine implements KeepsSess
     }
 
     private void flush() {
-        files.rows = copy(rows);
+        files.rows = copySessionRows(rows);
         files.count = count();
         files.digest = digest();
         files.index = index;
@@ -91,7 +91,7 @@ final class PersistentCounterMachine extends CounterMachine implements KeepsSess
     @Override
     public Snapshot snapshot() {
         Snapshot frozen = super.snapshot();
-        Map<Long, Map<Long, byte[]>> frozenRows = copy(rows);
+        Map<Long, Map<Long, byte[]>> frozenRows = copySessionRows(rows);
         return out -> {
             frozen.writeTo(out);
             DataOutputStream data = new DataOutputStream(out);

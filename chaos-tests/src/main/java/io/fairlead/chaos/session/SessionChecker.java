@@ -72,7 +72,7 @@ final class SessionChecker {
     }
 
     /** Checks that all members have the same state after applying the log up to {@code index}. */
-    void checkState(long member, long index, byte[] state) {
+    void recordAndCompareState(long member, long index, byte[] state) {
         int digest = Arrays.hashCode(state);
         Integer other = states.putIfAbsent(index, digest);
         if (other != null && other != digest) {

@@ -80,7 +80,7 @@ final class SessionClient {
     }
 
     void scheduleNextRequest() {
-        long mean = clients.load().meanThinkTime();
+        long mean = clients.loadSettings().meanThinkTime();
         scheduleAction(
                 random.exponential((double) (clients.isRunning() ? mean : Math.min(mean, MAX_PAUSE_AFTER_STOP))));
     }
@@ -90,7 +90,7 @@ final class SessionClient {
      * liveness check times out.
      */
     void wakeIfPending() {
-        if (clients.load().meanThinkTime() > MAX_PAUSE_AFTER_STOP && pendingCommandCount() > 0) {
+        if (clients.loadSettings().meanThinkTime() > MAX_PAUSE_AFTER_STOP && pendingCommandCount() > 0) {
             scheduleNextRequest();
         }
     }
@@ -104,7 +104,7 @@ final class SessionClient {
         if (current != null && !current.endpoint().isOpen()) {
             connection = null; // The member has crashed and lost the connection's state.
         } else if (current != null) {
-            saveProgress(current);
+            saveFirstUnansweredSequence(current);
         }
         if (!clients.isRunning()) {
             finishPendingCommands();
@@ -122,7 +122,7 @@ final class SessionClient {
     /**
      * Saves the first unanswered sequence number, which is needed to resume the session, and discards earlier commands.
      */
-    private void saveProgress(Connection current) {
+    private void saveFirstUnansweredSequence(Connection current) {
         firstUnanswered = current.session().firstUnanswered();
         commands.headMap(firstUnanswered).clear();
     }
@@ -140,19 +140,19 @@ final class SessionClient {
     private void performRandomAction(Connection current) {
         double choice = random.unit() / clients.sessionChurnFactor();
         if ((choice -= CLOSE_PROBABILITY) < 0) {
-            close(current);
+            closeSession(current);
         } else if ((choice -= ABANDON_PROBABILITY) < 0) {
-            detach(current);
+            detachSession(current);
             discardSession();
         } else if ((choice -= SLEEP_PROBABILITY) < 0) {
-            detach(current);
+            detachSession(current);
             scheduleAction((long) (clients.config().timeout().toNanos() * LONGEST_SLEEP_TIMEOUTS * random.unit()));
             return;
         } else if ((choice -= MOVE_PROBABILITY) < 0) {
-            detach(current);
+            detachSession(current);
             resumeSession();
         } else if (commands.size() < clients.config().maxUnanswered()) {
-            proposeNew(current);
+            proposeNewCommand(current);
         }
         scheduleNextRequest();
     }
@@ -167,7 +167,9 @@ final class SessionClient {
                     }
                 };
                 endpoint.group().openSession().whenComplete(opened);
-                clients.cluster().scheduler().scheduleAfter(clients.load().patience(), LABEL, () -> opening = false);
+                clients.cluster()
+                        .scheduler()
+                        .scheduleAfter(clients.loadSettings().patience(), LABEL, () -> opening = false);
             });
         }
     }
@@ -188,7 +190,7 @@ final class SessionClient {
             Connection resumed = new Connection(endpoint, endpoint.group().resumeSession(session, firstUnanswered));
             connection = resumed;
             for (long sequence : List.copyOf(commands.keySet())) {
-                Command command = nextAttempt(Objects.requireNonNull(commands.get(sequence)));
+                Command command = commandToResend(Objects.requireNonNull(commands.get(sequence)));
                 commands.put(sequence, command);
                 propose(resumed, command);
             }
@@ -199,18 +201,18 @@ final class SessionClient {
      * Returns the command to send after reconnecting. A rejected command is replaced with a new one, while a command
      * that may have taken effect is retried unchanged.
      */
-    private Command nextAttempt(Command command) {
+    private Command commandToResend(Command command) {
         return command.isRejected ? new Command(clients.newSerial(), true) : command;
     }
 
-    private void close(Connection current) {
-        clients.cluster().trace().add(current.endpoint().member().id(), "is asked to close", current.session());
+    private void closeSession(Connection current) {
+        clients.cluster().trace().recordEvent(current.endpoint().member().id(), "is asked to close", current.session());
         BiConsumer<@Nullable Void, @Nullable Throwable> closed = (none, failure) -> {};
         current.session().close().whenComplete(closed);
         discardSession();
     }
 
-    private void detach(Connection current) {
+    private void detachSession(Connection current) {
         connection = null;
         current.session().detach();
     }
@@ -221,7 +223,7 @@ final class SessionClient {
         commands = new TreeMap<>();
     }
 
-    private void proposeNew(Connection current) {
+    private void proposeNewCommand(Connection current) {
         long next = commands.isEmpty() ? firstUnanswered : commands.lastKey() + 1;
         Command command = new Command(clients.newSerial(), false);
         commands.put(next, command);
@@ -242,7 +244,7 @@ final class SessionClient {
         long member = current.endpoint().member().id();
         if (result != null) {
             clients.checker().checkResult(member, command.serial, result);
-            clients.countResult();
+            clients.countAcknowledged();
             command.isCompleted = true;
             return;
         }
@@ -252,7 +254,9 @@ final class SessionClient {
                     .reportViolation("X3", "reported outcomes are correct", member, "a command ended with " + cause);
             return;
         }
-        clients.cluster().trace().add(member, "rejects #" + command.serial + " of " + current.session() + ":", reason);
+        clients.cluster()
+                .trace()
+                .recordEvent(member, "rejects #" + command.serial + " of " + current.session() + ":", reason);
         if (reason instanceof GroupStoppedException) {
             return; // The command will be retried on another member.
         }
@@ -273,10 +277,10 @@ final class SessionClient {
             clients.checker().recordRejection(member, command.serial);
             clients.countRejection();
         } else {
-            clients.countUnknown();
+            clients.countUnknownOutcome();
         }
         if (reason instanceof SessionExpiredException) {
-            clients.countExpired();
+            clients.countExpiredSession();
             discardSession();
         }
     }

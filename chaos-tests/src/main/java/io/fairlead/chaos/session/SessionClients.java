@@ -77,7 +77,7 @@ public final class SessionClients implements Workload<Answer<Long>> {
      *
      * @param mayLoseDisks whether the run injects data loss; if so, the state machines are not persistent
      */
-    public static Subject<Answer<Long>> subject(long seed, MapClients.Load load, boolean mayLoseDisks) {
+    public static Subject<Answer<Long>> createSimulationSubject(long seed, MapClients.Load load, boolean mayLoseDisks) {
         SessionChecker checker = new SessionChecker();
         Map<Long, PersistentCounterMachine.PersistedState> files = new HashMap<>();
         boolean onDisk = !mayLoseDisks && Randomness.of(seed, "tally").chance(ON_DISK);
@@ -120,7 +120,7 @@ public final class SessionClients implements Workload<Answer<Long>> {
         return cluster;
     }
 
-    MapClients.Load load() {
+    MapClients.Load loadSettings() {
         return load;
     }
 
@@ -141,7 +141,7 @@ public final class SessionClients implements Workload<Answer<Long>> {
         return nextSerial++;
     }
 
-    void countResult() {
+    void countAcknowledged() {
         acknowledged++;
     }
 
@@ -149,11 +149,11 @@ public final class SessionClients implements Workload<Answer<Long>> {
         rejected++;
     }
 
-    void countUnknown() {
+    void countUnknownOutcome() {
         unknown++;
     }
 
-    void countExpired() {
+    void countExpiredSession() {
         expired++;
     }
 

@@ -19,6 +19,7 @@ public final class SessionSimulation {
     public static SimulationResult run(Scenario scenario, boolean echo) {
         boolean mayLoseDisks =
                 scenario.plan().kinds().stream().anyMatch(kind -> kind.id().startsWith("loss"));
-        return Simulation.run(scenario, SessionClients.subject(scenario.seed(), scenario.load(), mayLoseDisks), echo);
+        return Simulation.run(
+                scenario, SessionClients.createSimulationSubject(scenario.seed(), scenario.load(), mayLoseDisks), echo);
     }
 }

@@ -39,7 +39,7 @@ public final class LinkFaults {
     int connection;
 
     /** Resets the connection, which drops all messages in flight. */
-    public void reset() {
+    public void resetConnection() {
         connection++;
     }
 

@@ -116,7 +116,7 @@ public final class Scheduler {
     }
 
     /** Returns a hash of the times and labels of all executed events, and of the values passed to {@link #addToHash}. */
-    public long hash() {
+    public long eventHistoryHash() {
         return hash;
     }
 
@@ -126,7 +126,7 @@ public final class Scheduler {
     }
 
     /** Registers an observer that is called after every event. */
-    public void afterEachEvent(Runnable observer) {
+    public void addEventObserver(Runnable observer) {
         observers.add(observer);
     }
 
@@ -147,7 +147,7 @@ public final class Scheduler {
         event.tieBreak = ties.next();
         event.sequence = sequence++;
         if (event.time < sortedUntil) {
-            push(event);
+            pushToHeap(event);
         } else {
             addToWheel(event);
         }
@@ -170,7 +170,7 @@ public final class Scheduler {
     public boolean runNextEvent(long limit) {
         Event event = immediate.pollFirst();
         while (event == null && (size > 0 || refillHeap(limit)) && heap[0].time <= limit) {
-            event = poll();
+            event = pollEarliestEvent();
             if (event.cancelled) {
                 event = null;
             }
@@ -203,14 +203,14 @@ public final class Scheduler {
         if (event.time >= sortedUntil + ((long) (SLOTS - 1) << SLOT_BITS)) {
             overflow.add(event);
         } else {
-            int slot = slotOf(event.time);
+            int slot = timingWheelSlot(event.time);
             event.nextInSlot = wheel[slot];
             wheel[slot] = event;
             wheelSize++;
         }
     }
 
-    private static int slotOf(long time) {
+    private static int timingWheelSlot(long time) {
         return (int) (time >>> SLOT_BITS) & (SLOTS - 1);
     }
 
@@ -220,16 +220,16 @@ public final class Scheduler {
      */
     private boolean refillHeap(long limit) {
         while (sortedUntil <= limit && wheelSize + overflow.size() > 0) {
-            int slot = slotOf(sortedUntil);
+            int slot = timingWheelSlot(sortedUntil);
             sortedUntil += 1L << SLOT_BITS;
             Event first = wheel[slot];
             wheel[slot] = null;
             for (Event event = first; event != null; event = event.nextInSlot) {
-                push(event);
+                pushToHeap(event);
                 wheelSize--;
             }
             while (!overflow.isEmpty() && overflow.element().time < sortedUntil) {
-                push(overflow.remove());
+                pushToHeap(overflow.remove());
             }
             if (size > 0) {
                 return true;
@@ -238,7 +238,7 @@ public final class Scheduler {
         return false;
     }
 
-    private void push(Event event) {
+    private void pushToHeap(Event event) {
         if (size == heap.length) {
             heap = Arrays.copyOf(heap, size * 2);
         }
@@ -254,7 +254,7 @@ public final class Scheduler {
         heap[hole] = event;
     }
 
-    private Event poll() {
+    private Event pollEarliestEvent() {
         Event first = heap[0];
         Event last = heap[--size];
         Arrays.fill(heap, size, size + 1, null);

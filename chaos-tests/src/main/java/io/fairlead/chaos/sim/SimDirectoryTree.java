@@ -96,11 +96,11 @@ final class SimDirectoryTree {
     }
 
     private void recordChange(Change change) {
-        apply(change, names);
+        applyChange(change, names);
         pending.add(change);
     }
 
-    private static void apply(Change change, Map<String, SimFile> target) {
+    private static void applyChange(Change change, Map<String, SimFile> target) {
         if (change.former() != null) {
             target.remove(change.former());
         }
@@ -115,7 +115,7 @@ final class SimDirectoryTree {
         List<Change> later = new ArrayList<>();
         for (Change change : pending) {
             if (change.directory().equals(directory)) {
-                apply(change, durableNames);
+                applyChange(change, durableNames);
             } else {
                 later.add(change);
             }
@@ -129,7 +129,7 @@ final class SimDirectoryTree {
      */
     void crash(Randomness random) {
         int kept = (int) random.below(pending.size() + 1L);
-        pending.subList(0, kept).forEach(change -> apply(change, durableNames));
+        pending.subList(0, kept).forEach(change -> applyChange(change, durableNames));
         pending.clear();
         names.clear();
         names.putAll(durableNames);

@@ -97,7 +97,7 @@ public final class SimDisk {
      * Simulates a process exit without a power loss. All written data stays readable, including data of a failed sync
      * that will never become durable.
      */
-    public void processExit() {
+    public void simulateProcessExit() {
         mount = null;
     }
 
@@ -121,9 +121,9 @@ public final class SimDisk {
     }
 
     /** Returns the length of a file without its trailing zeros. */
-    public long writtenBytes(String path) {
+    public long lengthWithoutTrailingZeros(String path) {
         SimFile file = tree.file(path);
-        return file == null ? 0 : file.writtenBytes();
+        return file == null ? 0 : file.lengthWithoutTrailingZeros();
     }
 
     /** Makes the given number of following writes go to random offsets of their files. */
@@ -132,7 +132,7 @@ public final class SimDisk {
     }
 
     /** Returns the number of open handles for each file path. Deleted files are counted under {@link #DELETED}. */
-    public Map<String, Integer> openFiles() {
+    public Map<String, Integer> openHandleCounts() {
         TreeMap<String, Integer> open = new TreeMap<>();
         if (mount != null) {
             IdentityHashMap<SimFile, Integer> nameless = new IdentityHashMap<>(mount.openFiles);
@@ -152,7 +152,7 @@ public final class SimDisk {
     }
 
     /** Returns the size of each file, by path. */
-    public Map<String, Long> files() {
+    public Map<String, Long> fileSizesByPath() {
         Map<String, Long> sizes = new TreeMap<>();
         tree.files().forEach((path, file) -> sizes.put(path, file.size()));
         return sizes;

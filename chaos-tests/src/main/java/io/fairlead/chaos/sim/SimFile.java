@@ -40,7 +40,7 @@ final class SimFile {
         byte[] bytes = new byte[0];
         int size;
 
-        void apply(Change change) {
+        void applyChange(Change change) {
             if (change.isTruncation) {
                 truncate(change.position);
             } else {
@@ -119,7 +119,7 @@ final class SimFile {
     void write(ByteBuffer source, long position) {
         int length = source.remaining();
         byte[] bytes = null;
-        if (isZero(source)) {
+        if (isAllZeros(source)) {
             source.position(source.limit());
         } else {
             bytes = new byte[length];
@@ -128,7 +128,7 @@ final class SimFile {
         recordChange(new Change(position, length, bytes, false));
     }
 
-    private static boolean isZero(ByteBuffer source) {
+    private static boolean isAllZeros(ByteBuffer source) {
         ByteBuffer zeros = ByteBuffer.wrap(ZEROS);
         for (int at = source.position(); at < source.limit(); at += ZEROS.length) {
             int length = Math.min(ZEROS.length, source.limit() - at);
@@ -145,12 +145,12 @@ final class SimFile {
     }
 
     private void recordChange(Change change) {
-        written.apply(change);
+        written.applyChange(change);
         pending.add(change);
     }
 
     void sync() {
-        pending.forEach(durable::apply);
+        pending.forEach(durable::applyChange);
         pending.clear();
     }
 
@@ -162,7 +162,7 @@ final class SimFile {
     }
 
     /** Returns the length of the file without its trailing zeros. */
-    int writtenBytes() {
+    int lengthWithoutTrailingZeros() {
         int end = Math.min(written.size, written.bytes.length);
         while (end > 0 && written.bytes[end - 1] == 0) {
             end--;
@@ -182,16 +182,16 @@ final class SimFile {
     void crash(Randomness random) {
         long mode = pending.isEmpty() ? 0 : random.below(4);
         if (mode == 1) {
-            pending.forEach(durable::apply);
+            pending.forEach(durable::applyChange);
         } else if (mode == 2) {
             for (Change change : pending) {
                 if (random.chance(0.5)) {
-                    durable.apply(change);
+                    durable.applyChange(change);
                 }
             }
         } else if (mode == 3) {
             int intactCount = (int) random.below(pending.size());
-            pending.subList(0, intactCount).forEach(durable::apply);
+            pending.subList(0, intactCount).forEach(durable::applyChange);
             applyTornWrite(pending.get(intactCount), random);
         }
         pending.clear();

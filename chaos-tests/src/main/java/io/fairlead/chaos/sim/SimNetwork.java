@@ -51,7 +51,7 @@ public final class SimNetwork {
     }
 
     /** Returns the counters of sent, delivered and dropped messages. */
-    public NetworkCounts counts() {
+    public NetworkCounts messageCounts() {
         return counts;
     }
 
@@ -66,7 +66,7 @@ public final class SimNetwork {
     /**
      * Withholds the messages that match a predicate from now on. They can be delivered later with {@link #deliverNow}.
      */
-    public void intercept(Predicate<RaftMessage> predicate) {
+    public void withholdMessagesMatching(Predicate<RaftMessage> predicate) {
         interceptor = predicate;
     }
 
@@ -76,24 +76,24 @@ public final class SimNetwork {
                 (int) message.to(),
                 groupId,
                 message,
-                link(message.from(), message.to()),
+                linkFaults(message.from(), message.to()),
                 scheduler.now(),
                 "gets delayed");
     }
 
     /** Returns the mutable fault settings of the link from one member to another. */
-    public LinkFaults link(long from, long to) {
+    public LinkFaults linkFaults(long from, long to) {
         return links[(int) from][(int) to];
     }
 
     /** Creates the transport of one process run. It reaches only members with the same cluster ID. */
-    public SimTransport transport(long clusterId, long member, SimWorkers workers) {
+    public SimTransport createTransport(long clusterId, long member, SimWorkers workers) {
         return new SimTransport(this, clusterId, member, workers);
     }
 
     /** Resets a connection, which drops its in-flight messages. The sender is notified after a random delay. */
     public void resetConnection(long from, long to) {
-        link(from, to).reset();
+        linkFaults(from, to).resetConnection();
         notifyUnreachable(from, to);
     }
 
@@ -133,7 +133,7 @@ public final class SimNetwork {
         boolean known = receivers[to] != null && isInCluster(cluster, to);
         if (link.blocked || !known) {
             counts.unreachable++;
-            trace.add(from, known ? "blocked by partition:" : "receiver unavailable:", message);
+            trace.recordEvent(from, known ? "blocked by partition:" : "receiver unavailable:", message);
             if (random.chance(0.3)) {
                 notifyUnreachable(from, to);
             }
@@ -143,7 +143,7 @@ public final class SimNetwork {
         boolean full = link.capacity > 0 && link.inFlight >= link.capacity && random.chance(0.8);
         if (kindDropped || full || interceptor.test(message) || random.chance(link.loss)) {
             counts.lost++;
-            trace.add(from, "lost", message);
+            trace.recordEvent(from, "lost", message);
             return;
         }
         long base = tasks.now();
@@ -223,11 +223,11 @@ public final class SimNetwork {
         }
         counts.delivered++;
         trace.recordArrival(to, sentAt, description, message);
-        receiver.onMessage(groupId, copyOf(message));
+        receiver.onMessage(groupId, copyMessageBuffers(message));
     }
 
     /** Copies the buffers of a message that the sender owns or the receiver may modify, as a real network would. */
-    private static RaftMessage copyOf(RaftMessage message) {
+    private static RaftMessage copyMessageBuffers(RaftMessage message) {
         if (message instanceof ForwardProposals forward) {
             List<Entry> copies = new ArrayList<>();
             for (Entry proposal : forward.proposals()) {

@@ -40,20 +40,20 @@ public final class SimTasks {
     }
 
     /** Returns the member whose consensus loop has run since the last call; 0 if none has. */
-    public long takeSteppedMember() {
+    public long takeLastSteppedMemberId() {
         long member = steppedMember;
         steppedMember = 0;
         return member;
     }
 
     /** Runs a task, and returns the additional virtual time that it consumed. */
-    long run(SimWorker worker, Runnable task) {
+    long runTaskAndMeasureTime(SimWorker worker, Runnable task) {
         SimWorker outer = currentWorker;
         long outerUsed = used;
         currentWorker = worker;
         used = 0;
         if (worker.isConsensusLoop()) {
-            steppedMember = worker.member();
+            steppedMember = worker.memberId();
         }
         try {
             task.run();

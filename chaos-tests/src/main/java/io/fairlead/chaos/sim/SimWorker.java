@@ -69,7 +69,7 @@ final class SimWorker implements Worker {
         return loop;
     }
 
-    long member() {
+    long memberId() {
         return workers.member;
     }
 
@@ -140,7 +140,7 @@ final class SimWorker implements Worker {
 
     private void run(Runnable task) {
         try {
-            busyUntil = Math.max(busyUntil, workers.scheduler.now()) + workers.tasks.run(this, task);
+            busyUntil = Math.max(busyUntil, workers.scheduler.now()) + workers.tasks.runTaskAndMeasureTime(this, task);
         } catch (SimulatedCrash crash) {
             workers.kill();
         } catch (RuntimeException | Error error) {

@@ -95,21 +95,21 @@ public final class Trace {
     /**
      * Records an event of a member, or of the simulator if {@code actor} is 0. {@code detail} must not change later.
      */
-    public void add(long actor, String description, @Nullable Object detail) {
-        add(actor, State.SAME, NEVER, description, detail);
+    public void recordEvent(long actor, String description, @Nullable Object detail) {
+        recordEvent(actor, State.SAME, NEVER, description, detail);
     }
 
     /** Records that a member has changed its state. */
     public void recordStateChange(long actor, State state, String description, @Nullable Object detail) {
-        add(actor, state, NEVER, description, detail);
+        recordEvent(actor, state, NEVER, description, detail);
     }
 
     /** Records the arrival of a message at a member. */
     public void recordArrival(long actor, long sentAt, String description, Object message) {
-        add(actor, State.SAME, sentAt, description, message);
+        recordEvent(actor, State.SAME, sentAt, description, message);
     }
 
-    private void add(long actor, State state, long sentAt, String description, @Nullable Object detail) {
+    private void recordEvent(long actor, State state, long sentAt, String description, @Nullable Object detail) {
         int slot = (int) (count++ % times.length);
         times[slot] = scheduler.now();
         sent[slot] = sentAt;

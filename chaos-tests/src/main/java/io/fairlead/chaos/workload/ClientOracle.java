@@ -44,7 +44,7 @@ final class ClientOracle extends Invariant implements Invariant.CommandObserver 
         }
         Effect known = effects.get(serial);
         if (known == null && command.index() > replayed) {
-            replay(MapCommand.decode(command.payload()), command.index());
+            applyToModel(MapCommand.decode(command.payload()), command.index());
         } else if (known == null || known.index() != command.index()) {
             throw violation("command " + serial + " is applied at " + command.index() + ", but its recorded effect is "
                     + known);
@@ -55,7 +55,7 @@ final class ClientOracle extends Invariant implements Invariant.CommandObserver 
      * Applies a command to the model when the first member applies it. Members apply in log order, so these calls are
      * in log order too.
      */
-    private void replay(MapCommand command, long index) {
+    private void applyToModel(MapCommand command, long index) {
         replayed = index;
         KvModel.Input input = command.input();
         boolean succeeded =
@@ -66,16 +66,16 @@ final class ClientOracle extends Invariant implements Invariant.CommandObserver 
             written.put(input.value(), new MapMachine.Result(index, input.value()));
         }
         effects.put(
-                command.serial(), new Effect(index, succeeded, writeIndexOf(content.getOrDefault(input.key(), 0L))));
+                command.serial(), new Effect(index, succeeded, logIndexOfValue(content.getOrDefault(input.key(), 0L))));
     }
 
     /** Returns the effect of a command, or null if no member has applied it. */
-    @Nullable Effect effectOf(long serial) {
+    @Nullable Effect effectOfCommand(long serial) {
         return effects.get(serial);
     }
 
     /** The index at which a value was written; 0 if it never was. */
-    long writeIndexOf(long value) {
+    long logIndexOfValue(long value) {
         MapMachine.Result result = written.get(value);
         return result == null ? 0 : result.index();
     }
@@ -90,7 +90,7 @@ final class ClientOracle extends Invariant implements Invariant.CommandObserver 
     }
 
     /** Checks the result of an acknowledged write against the log. */
-    void checkWrite(long serial, KvModel.Input input, MapMachine.Result result) {
+    void checkAndRecordWrite(long serial, KvModel.Input input, MapMachine.Result result) {
         Effect effect = effects.get(serial);
         if (effect == null || effect.index() != result.index() || effect.succeeded() != (result.value() == 1)) {
             throw violation("command " + serial + " was answered " + result + ", but the log has " + effect);
@@ -112,7 +112,7 @@ final class ClientOracle extends Invariant implements Invariant.CommandObserver 
      *     any client had seen for the key. For a stale read, it is the highest that this client has seen
      *     (read-your-writes, monotonic reads).
      */
-    void checkRead(long key, MapMachine.Result result, long atLeast, long member) {
+    void checkAndRecordRead(long key, MapMachine.Result result, long atLeast, long member) {
         if (result.index() < atLeast) {
             throw violation("member " + member + " served a read of key " + key + " from index " + result.index()
                     + ", when its client had to see " + atLeast);

@@ -117,16 +117,18 @@ public final class MapClients implements Workload<MapMachine.Result> {
      * converged and never will apply it. An applied write without a response ends when a later write in the log is
      * acknowledged.
      */
-    public List<Operation<KvModel.Input, KvModel.Output>> operations() {
+    public List<Operation<KvModel.Input, KvModel.Output>> historyInLogOrder() {
         List<AppliedCall> inLogOrder = new ArrayList<>();
         List<OrderedOperation> placed = new ArrayList<>();
         for (Call call : calls) {
-            ClientOracle.Effect effect = oracle.effectOf(call.serial);
+            ClientOracle.Effect effect = oracle.effectOfCommand(call.serial);
             if (effect != null) {
                 inLogOrder.add(new AppliedCall(call, effect));
             } else if (call.output != null) {
                 placed.add(new OrderedOperation(
-                        oracle.writeIndexOf(call.output.value()), true, call.operation(call.output, call.endedAt)));
+                        oracle.logIndexOfValue(call.output.value()),
+                        true,
+                        call.toHistoryOperation(call.output, call.endedAt)));
             }
         }
         inLogOrder.sort((a, b) -> Long.compare(b.effect.index(), a.effect.index()));
@@ -139,7 +141,8 @@ public final class MapClients implements Workload<MapMachine.Result> {
             }
             KvModel.Output output = effect.succeeded() ? KvModel.Output.DONE : KvModel.Output.NOT_DONE;
             long end = call.output != null ? call.endedAt : Math.max(call.invokedAt, nextResponseTime);
-            placed.add(new OrderedOperation(effect.written(), !effect.succeeded(), call.operation(output, end)));
+            placed.add(
+                    new OrderedOperation(effect.written(), !effect.succeeded(), call.toHistoryOperation(output, end)));
         }
         placed.sort(null);
         return placed.stream().map(OrderedOperation::operation).toList();
@@ -179,7 +182,7 @@ public final class MapClients implements Workload<MapMachine.Result> {
         for (SimMember<MapMachine.Result> member : cluster.members().values()) {
             if (member.isUp()) {
                 for (long key = 0; key < load.keys(); key++) {
-                    new Client(nextProcess++).call(member, KvModel.Input.get(key));
+                    new Client(nextProcess++).sendRequest(member, KvModel.Input.get(key));
                 }
             }
         }
@@ -187,7 +190,7 @@ public final class MapClients implements Workload<MapMachine.Result> {
 
     @Override
     public void writeOnce(SimMember<MapMachine.Result> member) {
-        new Client(nextProcess++).call(member, newWrite());
+        new Client(nextProcess++).sendRequest(member, newRandomPut());
     }
 
     @Override
@@ -199,7 +202,7 @@ public final class MapClients implements Workload<MapMachine.Result> {
 
     @Override
     public void checkAtEnd() {
-        Verdict verdict = new LinearizabilityChecker<>(new KvModel()).checkInOrder(operations());
+        Verdict verdict = new LinearizabilityChecker<>(new KvModel()).checkInOrder(historyInLogOrder());
         if (verdict instanceof Verdict.NotLinearizable violation) {
             throw new AssertionError("H1 linearizable: " + violation.explanation());
         }
@@ -208,7 +211,7 @@ public final class MapClients implements Workload<MapMachine.Result> {
         }
     }
 
-    private KvModel.Input newWrite() {
+    private KvModel.Input newRandomPut() {
         long key = random.below(load.keys());
         return KvModel.Input.put(key, nextSerial * 1000 + key);
     }
@@ -250,13 +253,13 @@ public final class MapClients implements Workload<MapMachine.Result> {
                 return;
             }
             SimMember<MapMachine.Result> member = random.pick(up);
-            KvModel.Input input = nextInput();
+            KvModel.Input input = nextRandomRequest();
             boolean allowsStale = input.kind() == KvModel.Kind.GET && random.chance(STALE_READ_FRACTION);
             if (input.kind() == KvModel.Kind.GET && !allowsStale) {
                 member = findStaleLeader(up).orElse(member);
             }
             queries.maybeSendQuery(member);
-            call(member, input, allowsStale);
+            sendRequest(member, input, allowsStale);
         }
 
         /**
@@ -270,7 +273,7 @@ public final class MapClients implements Workload<MapMachine.Result> {
                     .findFirst();
         }
 
-        private KvModel.Input nextInput() {
+        private KvModel.Input nextRandomRequest() {
             double kind = random.unit();
             if (kind < load.readShare()) {
                 lastKey = random.below(load.keys());
@@ -279,21 +282,21 @@ public final class MapClients implements Workload<MapMachine.Result> {
             if (kind < load.readShare() + load.casShare() && lastSeen != 0) {
                 return KvModel.Input.cas(lastKey, lastSeen, nextSerial * 1000 + lastKey);
             }
-            return newWrite();
+            return newRandomPut();
         }
 
-        void call(SimMember<MapMachine.Result> member, KvModel.Input input) {
-            call(member, input, false);
+        void sendRequest(SimMember<MapMachine.Result> member, KvModel.Input input) {
+            sendRequest(member, input, false);
         }
 
-        private void call(SimMember<MapMachine.Result> member, KvModel.Input input, boolean allowsStale) {
+        private void sendRequest(SimMember<MapMachine.Result> member, KvModel.Input input, boolean allowsStale) {
             RaftGroup<MapMachine.Result> group = member.group();
             if (group == null) {
                 scheduleNextRequest();
                 return;
             }
             Call call = new Call(this, member, input, allowsStale);
-            cluster.trace().add(member.id(), "receives request:", call);
+            cluster.trace().recordEvent(member.id(), "receives request:", call);
             call.send(group);
         }
     }
@@ -373,10 +376,10 @@ public final class MapClients implements Workload<MapMachine.Result> {
         private void onSuccess(MapMachine.Result result) {
             if (input.kind() == KvModel.Kind.GET) {
                 long atLeast = allowsStale ? client.highestSeenIndex(input.key()) : floor;
-                runCheck(() -> oracle.checkRead(input.key(), result, atLeast, member.id()));
+                runAndReportViolation(() -> oracle.checkAndRecordRead(input.key(), result, atLeast, member.id()));
                 client.lastSeen = result.value();
             } else {
-                runCheck(() -> oracle.checkWrite(serial, input, result));
+                runAndReportViolation(() -> oracle.checkAndRecordWrite(serial, input, result));
             }
             boolean changedNothing = input.kind() == KvModel.Kind.CAS && result.value() == 0;
             client.recordSeenIndex(input.key(), changedNothing ? 0 : result.index());
@@ -391,7 +394,7 @@ public final class MapClients implements Workload<MapMachine.Result> {
             }
         }
 
-        private void runCheck(Runnable check) {
+        private void runAndReportViolation(Runnable check) {
             try {
                 check.run();
             } catch (AssertionError violation) {
@@ -406,10 +409,10 @@ public final class MapClients implements Workload<MapMachine.Result> {
                 return;
             }
             markCompleted();
-            cluster.trace().add(member.id(), "rejects " + this + ":", known);
+            cluster.trace().recordEvent(member.id(), "rejects " + this + ":", known);
             if (known.effect() == RaftException.Effect.NONE) {
                 rejected++;
-                runCheck(() -> oracle.recordRejection(serial));
+                runAndReportViolation(() -> oracle.recordRejection(serial));
                 client.scheduleNextRequest();
             } else {
                 continueWithNewProcessId();
@@ -433,7 +436,7 @@ public final class MapClients implements Workload<MapMachine.Result> {
             client.scheduleNextRequest();
         }
 
-        Operation<KvModel.Input, KvModel.Output> operation(KvModel.Output known, long end) {
+        Operation<KvModel.Input, KvModel.Output> toHistoryOperation(KvModel.Output known, long end) {
             return new Operation<>(process, input, known, Operation.Outcome.OK, invokedAt, end);
         }
 

@@ -60,7 +60,7 @@ final class PersistentMapFactory {
         if (cluster != null) {
             SimMember<?> owner = cluster.member(member);
             Integer lost = stateLossCounts.put(member, owner.stateLossCount());
-            if (owner.disk().files().isEmpty() || owner.stateLossCount() > (lost == null ? 0 : lost)) {
+            if (owner.disk().fileSizesByPath().isEmpty() || owner.stateLossCount() > (lost == null ? 0 : lost)) {
                 files.remove(member);
             }
         }

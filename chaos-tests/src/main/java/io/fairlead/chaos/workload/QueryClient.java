@@ -59,24 +59,25 @@ final class QueryClient {
             return;
         }
         if (random.chance(0.3)) {
-            expectResult(member, group.explain(), findings -> findings.stream().noneMatch(String::isBlank));
-            expectResult(
+            checkResultWhenComplete(
+                    member, group.explain(), findings -> findings.stream().noneMatch(String::isBlank));
+            checkResultWhenComplete(
                     member,
                     group.followers(),
                     followers -> followers.stream()
                             .noneMatch(element -> element.member() == member.id() || element.silentNanos() < 0));
         } else if (random.chance(0.3) && member.machine() instanceof MapMachine map) {
             long applied = map.appliedIndex();
-            expectResult(member, group.readBarrier(Consistency.LOCAL), index -> index >= applied);
+            checkResultWhenComplete(member, group.readBarrier(Consistency.LOCAL), index -> index >= applied);
         } else {
             long number = ++lastNumber;
             cluster.members().values().forEach(this::registerLeaderHandler);
             ByteBuffer request = ByteBuffer.allocate(Long.BYTES + (int) random.below(MAX_BYTES))
                     .putLong(0, number);
-            expectResult(
+            checkResultWhenComplete(
                     member,
                     group.askLeader(request),
-                    response -> shouldSucceed(number) && response.getLong(0) == ~number);
+                    response -> shouldLeaderRequestSucceed(number) && response.getLong(0) == ~number);
         }
     }
 
@@ -88,13 +89,13 @@ final class QueryClient {
         }
     }
 
-    private static boolean shouldSucceed(long number) {
+    private static boolean shouldLeaderRequestSucceed(long number) {
         return number % 8 > 3;
     }
 
     private static CompletionStage<ByteBuffer> handleLeaderRequest(ByteBuffer request) {
         long number = request.getLong(0);
-        if (shouldSucceed(number)) {
+        if (shouldLeaderRequestSucceed(number)) {
             return CompletableFuture.completedFuture(
                     ByteBuffer.allocate(Long.BYTES).putLong(0, ~number));
         }
@@ -108,7 +109,7 @@ final class QueryClient {
         };
     }
 
-    private <T> void expectResult(SimMember<?> member, CompletionStage<T> response, Predicate<T> isValid) {
+    private <T> void checkResultWhenComplete(SimMember<?> member, CompletionStage<T> response, Predicate<T> isValid) {
         int processRun = member.processRun();
         CompletableFuture<Boolean> checked = response.handle(
                         (result, failure) -> checkResult(member, processRun, result, failure, isValid))

@@ -26,64 +26,64 @@ class LinearizabilityCheckerTest {
 
         @Test
         void read_of_the_preceding_write_is_linearizable() {
-            put(1, 7, 0, 1);
-            get(2, 7, 2, 3);
+            addPutToHistory(1, 7, 0, 1);
+            addGetToHistory(2, 7, 2, 3);
 
             assertLinearizable();
         }
 
         @Test
         void read_concurrent_with_a_write_may_return_either_value() {
-            put(1, 7, 0, 10);
-            get(2, 0, 1, 3);
-            get(2, 7, 4, 5);
+            addPutToHistory(1, 7, 0, 10);
+            addGetToHistory(2, 0, 1, 3);
+            addGetToHistory(2, 7, 4, 5);
 
             assertLinearizable();
         }
 
         @Test
         void write_with_unknown_outcome_may_take_effect_late() {
-            putWithUnknownOutcome(1, 7, 0);
-            get(2, 0, 5, 6);
-            get(2, 7, 7, 8);
+            addPutWithUnknownOutcome(1, 7, 0);
+            addGetToHistory(2, 0, 5, 6);
+            addGetToHistory(2, 7, 7, 8);
 
             assertLinearizable();
         }
 
         @Test
         void write_with_unknown_outcome_may_never_take_effect() {
-            putWithUnknownOutcome(1, 7, 0);
-            get(2, 0, 5, 6);
-            get(2, 0, 7, 8);
+            addPutWithUnknownOutcome(1, 7, 0);
+            addGetToHistory(2, 0, 5, 6);
+            addGetToHistory(2, 0, 7, 8);
 
             assertLinearizable();
         }
 
         @Test
         void operations_that_share_one_instant_count_as_concurrent() {
-            put(1, 7, 0, 5);
-            get(2, 0, 5, 6);
+            addPutToHistory(1, 7, 0, 5);
+            addGetToHistory(2, 0, 5, 6);
 
             assertLinearizable();
         }
 
         @Test
         void two_identical_writes_with_unknown_outcome_may_both_take_effect() {
-            putWithUnknownOutcome(1, 7, 0);
-            putWithUnknownOutcome(2, 7, 0);
-            get(3, 7, 1, 2);
-            put(3, 8, 3, 4);
-            get(3, 7, 5, 6);
+            addPutWithUnknownOutcome(1, 7, 0);
+            addPutWithUnknownOutcome(2, 7, 0);
+            addGetToHistory(3, 7, 1, 2);
+            addPutToHistory(3, 8, 3, 4);
+            addGetToHistory(3, 7, 5, 6);
 
             assertLinearizable();
         }
 
         @Test
         void failed_compare_and_set_with_wrong_expected_value_is_linearizable() {
-            put(1, 7, 0, 1);
-            cas(2, 8, 9, false, 2, 3);
-            cas(2, 7, 9, true, 4, 5);
-            get(1, 9, 6, 7);
+            addPutToHistory(1, 7, 0, 1);
+            addCasToHistory(2, 8, 9, false, 2, 3);
+            addCasToHistory(2, 7, 9, true, 4, 5);
+            addGetToHistory(1, 9, 6, 7);
 
             assertLinearizable();
         }
@@ -93,68 +93,68 @@ class LinearizabilityCheckerTest {
     class NonLinearizableHistories {
         @Test
         void stale_read_is_not_linearizable() {
-            put(1, 7, 0, 1);
-            get(2, 0, 2, 3);
+            addPutToHistory(1, 7, 0, 1);
+            addGetToHistory(2, 0, 2, 3);
 
             assertNotLinearizable();
         }
 
         @Test
         void read_of_a_never_written_value_is_not_linearizable() {
-            get(2, 99, 2, 3);
+            addGetToHistory(2, 99, 2, 3);
 
             assertNotLinearizable();
         }
 
         @Test
         void read_older_than_an_earlier_read_is_not_linearizable() {
-            put(1, 7, 0, 100);
-            get(2, 7, 1, 2);
-            get(3, 0, 3, 4);
+            addPutToHistory(1, 7, 0, 100);
+            addGetToHistory(2, 7, 1, 2);
+            addGetToHistory(3, 0, 3, 4);
 
             assertNotLinearizable();
         }
 
         @Test
         void observed_write_that_disappears_again_is_not_linearizable() {
-            putWithUnknownOutcome(1, 7, 0);
-            get(2, 0, 1, 2);
-            get(2, 7, 3, 4);
-            get(2, 0, 5, 6);
+            addPutWithUnknownOutcome(1, 7, 0);
+            addGetToHistory(2, 0, 1, 2);
+            addGetToHistory(2, 7, 3, 4);
+            addGetToHistory(2, 0, 5, 6);
 
             assertNotLinearizable();
         }
 
         @Test
         void read_of_a_write_before_its_invocation_is_not_linearizable() {
-            get(2, 7, 1, 2);
-            putWithUnknownOutcome(1, 7, 5);
+            addGetToHistory(2, 7, 1, 2);
+            addPutWithUnknownOutcome(1, 7, 5);
 
             assertNotLinearizable();
         }
 
         @Test
         void success_of_two_conflicting_compare_and_sets_is_not_linearizable() {
-            put(1, 1, 0, 1);
-            cas(2, 1, 2, true, 2, 9);
-            cas(3, 1, 3, true, 2, 9);
+            addPutToHistory(1, 1, 0, 1);
+            addCasToHistory(2, 1, 2, true, 2, 9);
+            addCasToHistory(3, 1, 3, true, 2, 9);
 
             assertNotLinearizable();
         }
 
         @Test
         void lost_acknowledged_write_is_not_linearizable() {
-            put(1, 1, 0, 1);
-            put(1, 2, 2, 3);
-            get(1, 1, 4, 5);
+            addPutToHistory(1, 1, 0, 1);
+            addPutToHistory(1, 2, 2, 3);
+            addGetToHistory(1, 1, 4, 5);
 
             assertNotLinearizable();
         }
 
         @Test
         void verdict_names_the_operation_that_breaks_linearizability() {
-            put(1, 7, 0, 1);
-            get(2, 0, 2, 3);
+            addPutToHistory(1, 7, 0, 1);
+            addGetToHistory(2, 0, 2, 3);
 
             assertThat(checker.check(history))
                     .isInstanceOfSatisfying(
@@ -166,10 +166,10 @@ class LinearizabilityCheckerTest {
     @Test
     void search_that_exceeds_its_step_limit_returns_unknown() {
         for (int i = 1; i <= 30; i++) {
-            put(i, i, 0, 1000);
+            addPutToHistory(i, i, 0, 1000);
         }
-        put(31, 1, 0, 1000); // Writing a value twice forces the checker to search.
-        get(99, 999, 1001, 1002);
+        addPutToHistory(31, 1, 0, 1000); // Writing a value twice forces the checker to search.
+        addGetToHistory(99, 999, 1001, 1002);
 
         assertThat(new LinearizabilityChecker<>(new KvModel(), 10_000).check(history))
                 .isInstanceOf(Verdict.Unknown.class);
@@ -178,9 +178,9 @@ class LinearizabilityCheckerTest {
     @Test
     void valid_suggested_order_is_accepted_without_a_search() {
         for (int i = 1; i <= 60; i++) {
-            put(i, i, 0, 1000);
+            addPutToHistory(i, i, 0, 1000);
         }
-        get(99, 60, 1001, 1002);
+        addGetToHistory(99, 60, 1001, 1002);
 
         assertThat(new LinearizabilityChecker<>(new KvModel(), 10)
                         .checkInOrder(history)
@@ -193,7 +193,7 @@ class LinearizabilityCheckerTest {
         int illegal = 0;
         for (long seed = 0; seed < 20_000; seed++) {
             history.clear();
-            randomHistory(Randomness.of(seed, "history"));
+            addRandomOperationsToHistory(Randomness.of(seed, "history"));
 
             boolean expected = isLinearizableByBruteForce(new ArrayList<>(history), 0L);
             illegal += expected ? 0 : 1;
@@ -267,16 +267,16 @@ class LinearizabilityCheckerTest {
         return read;
     }
 
-    private void randomHistory(Randomness random) {
+    private void addRandomOperationsToHistory(Randomness random) {
         int calls = random.between(1, 6);
         for (int i = 0; i < calls; i++) {
             long from = random.below(12);
             long to = from + random.below(6);
             switch (random.between(0, 4)) {
-                case 0 -> put(i, random.between(1, 3), from, to);
-                case 1 -> putWithUnknownOutcome(i, random.between(1, 3), from);
-                case 2 -> cas(i, random.below(3), random.between(1, 3), random.chance(0.5), from, to);
-                default -> get(i, random.below(4), from, to);
+                case 0 -> addPutToHistory(i, random.between(1, 3), from, to);
+                case 1 -> addPutWithUnknownOutcome(i, random.between(1, 3), from);
+                case 2 -> addCasToHistory(i, random.below(3), random.between(1, 3), random.chance(0.5), from, to);
+                default -> addGetToHistory(i, random.below(4), from, to);
             }
         }
     }
@@ -307,20 +307,20 @@ class LinearizabilityCheckerTest {
         return false;
     }
 
-    private void put(long process, long value, long from, long to) {
+    private void addPutToHistory(long process, long value, long from, long to) {
         history.add(new Operation<>(process, Input.put(0, value), Output.DONE, Outcome.OK, from, to));
     }
 
-    private void putWithUnknownOutcome(long process, long value, long from) {
+    private void addPutWithUnknownOutcome(long process, long value, long from) {
         history.add(new Operation<>(process, Input.put(0, value), null, Outcome.UNKNOWN, from, Long.MAX_VALUE));
     }
 
-    private void cas(long process, long expected, long value, boolean done, long from, long to) {
+    private void addCasToHistory(long process, long expected, long value, boolean done, long from, long to) {
         history.add(new Operation<>(
                 process, Input.cas(0, expected, value), new Output(done ? 1 : 0), Outcome.OK, from, to));
     }
 
-    private void get(long process, long seen, long from, long to) {
+    private void addGetToHistory(long process, long seen, long from, long to) {
         history.add(new Operation<>(process, Input.get(0), new Output(seen), Outcome.OK, from, to));
     }
 

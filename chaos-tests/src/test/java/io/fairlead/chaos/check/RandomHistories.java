@@ -23,7 +23,7 @@ public final class RandomHistories {
      *
      * @param unknownFraction the fraction of operations with an unknown outcome; half of them take effect
      */
-    public static <S, I, O> List<Operation<I, O>> of(
+    public static <S, I, O> List<Operation<I, O>> generateLinearizableHistory(
             Randomness random,
             int clients,
             int calls,

@@ -51,7 +51,7 @@ class RegistersTest {
             }
             Result expected = new PartitionSearch<>(
                             RandomHistories.withoutOptimizations(MODEL), withoutUnknownReads(history), input -> input)
-                    .run(MAX_STEPS);
+                    .searchWithinBudget(MAX_STEPS);
 
             assertThat(new LinearizabilityChecker<>(MODEL).check(history).isLinearizable())
                     .as(() -> "calls: " + history)
@@ -137,25 +137,27 @@ class RegistersTest {
 
             Result expected = new PartitionSearch<>(
                             RandomHistories.withoutOptimizations(MODEL), history, input -> input)
-                    .run(MAX_STEPS);
+                    .searchWithinBudget(MAX_STEPS);
 
-            assertThat(check.run(MAX_STEPS)).as(() -> "calls: " + history).isEqualTo(expected);
+            assertThat(check.checkWithinBudget(MAX_STEPS))
+                    .as(() -> "calls: " + history)
+                    .isEqualTo(expected);
             counts.illegal += expected == Result.ILLEGAL ? 1 : 0;
-            counts.searched += check.steps() > 0 ? 1 : 0;
+            counts.searched += check.searchStepCount() > 0 ? 1 : 0;
         }
         return counts;
     }
 
     private static List<Operation<Input, Output>> generateHistory(Randomness random, Load load) {
         AtomicLong written = new AtomicLong();
-        List<Operation<Input, Output>> history = RandomHistories.of(
+        List<Operation<Input, Output>> history = RandomHistories.generateLinearizableHistory(
                 random,
                 load.clients(),
                 load.calls(),
                 load.unknownFraction(),
                 0L,
                 state -> randomInput(random, load, state, written),
-                RegistersTest::applyInput);
+                RegistersTest::applyToRegister);
         if (random.chance(load.corruptionProbability())) {
             RandomHistories.corruptOneResult(random, history, call -> corruptedOutput(random, call, written.get()));
         }
@@ -170,7 +172,7 @@ class RegistersTest {
         return random.chance(0.5) ? Input.put(0, written.incrementAndGet()) : Input.get(0);
     }
 
-    private static Effect<Long, Output> applyInput(Long state, Input input) {
+    private static Effect<Long, Output> applyToRegister(Long state, Input input) {
         Output response = switch (input.kind()) {
             case GET -> new Output(state);
             case PUT -> Output.DONE;

@@ -87,7 +87,7 @@ public final class CompactionSimulation {
         DiskFaults victim = cluster.member(random.between(1, 3)).diskFaults();
         for (int written = 0; written < (persistent ? DURABLE_CHECK + 100 : 300); written += 100) {
             victim.crashAtDirectoryChange = written == 0 ? 0 : random.unit() * 0.3;
-            write(script.awaitLeader(), 100);
+            proposeCommands(script.awaitLeader(), 100);
         }
         victim.clearFaults();
     }
@@ -96,11 +96,11 @@ public final class CompactionSimulation {
         script.awaitConvergence();
         SimMember<Long> old = script.awaitLeader();
         script.setIsolated(old, true);
-        write(old, random.between(300, 700));
+        proposeCommands(old, random.between(300, 700));
         old.crash("its clients must not retry");
         SimMember<Long> next = script.awaitLeader();
         for (int batch = 0; batch < 4; batch++) {
-            write(next, random.between(50, 100));
+            proposeCommands(next, random.between(50, 100));
         }
         var unused = groupOf(script.awaitLeader()).takeSnapshot();
         script.advanceTime(500 * MILLIS);
@@ -110,7 +110,7 @@ public final class CompactionSimulation {
         script.advanceTime(500 * MILLIS);
     }
 
-    private void write(SimMember<Long> member, int count) {
+    private void proposeCommands(SimMember<Long> member, int count) {
         RaftGroup<Long> group = member.group();
         for (int i = 0; group != null && i < count; i++) {
             var unused = group.propose(ByteBuffer.allocate(Long.BYTES));

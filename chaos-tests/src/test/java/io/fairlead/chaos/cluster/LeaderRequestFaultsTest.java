@@ -59,7 +59,7 @@ class LeaderRequestFaultsTest {
         });
         cluster.startAll();
         for (long id = 1; id <= 3; id++) {
-            group(cluster, id).answerAsLeader(request -> CompletableFuture.completedFuture(responseTo(request)));
+            raftGroupOf(cluster, id).answerAsLeader(request -> CompletableFuture.completedFuture(responseTo(request)));
         }
 
         for (int number = 0; number < REQUESTS; number++) {
@@ -70,8 +70,9 @@ class LeaderRequestFaultsTest {
                 forEachLink(cluster, link -> link.blocked = false);
             }
             ByteBuffer request = ByteBuffer.allocate(Integer.BYTES).putInt(0, number);
-            responses.add(
-                    group(cluster, random.between(1L, 3L)).askLeader(request).toCompletableFuture());
+            responses.add(raftGroupOf(cluster, random.between(1L, 3L))
+                    .askLeader(request)
+                    .toCompletableFuture());
             advanceTime(cluster, MILLIS);
         }
         advanceTime(cluster, REQUEST_TIMEOUT + REQUEST_TIMEOUT / 8);
@@ -95,7 +96,7 @@ class LeaderRequestFaultsTest {
         return ByteBuffer.allocate(Integer.BYTES).putInt(0, ~request.getInt());
     }
 
-    private static RaftGroup<?> group(SimCluster<?> cluster, long id) {
+    private static RaftGroup<?> raftGroupOf(SimCluster<?> cluster, long id) {
         return Objects.requireNonNull(cluster.member(id).group());
     }
 
@@ -107,8 +108,8 @@ class LeaderRequestFaultsTest {
 
     private static void forEachLinkOf(SimCluster<?> cluster, long id, Consumer<LinkFaults> change) {
         for (long other = 1; other <= 3; other++) {
-            change.accept(cluster.network().link(id, other));
-            change.accept(cluster.network().link(other, id));
+            change.accept(cluster.network().linkFaults(id, other));
+            change.accept(cluster.network().linkFaults(other, id));
         }
     }
 

@@ -37,7 +37,7 @@ class QuiescentGroupsTest {
         cluster.addSecondaryGroups(SECONDARY_GROUPS);
         cluster.startAll();
         advanceTime(20 * ELECTION_TIMEOUT);
-        assertThat(servers()).hasSize(3 * (SECONDARY_GROUPS + 1)).allMatch(RaftServer::isQuiesced);
+        assertThat(runningRaftServers()).hasSize(3 * (SECONDARY_GROUPS + 1)).allMatch(RaftServer::isQuiesced);
     }
 
     private void advanceTime(long nanos) {
@@ -46,7 +46,7 @@ class QuiescentGroupsTest {
                 .isTrue();
     }
 
-    private List<RaftServer> servers() {
+    private List<RaftServer> runningRaftServers() {
         List<RaftServer> servers = new ArrayList<>();
         for (SimMember<?> member : cluster.members().values()) {
             Stream.concat(
@@ -66,10 +66,10 @@ class QuiescentGroupsTest {
     @Test
     void idle_nodes_send_only_one_heartbeat_per_peer_and_interval() {
         startAndAwaitQuiescence();
-        long before = cluster.network().counts().sentCount();
+        long before = cluster.network().messageCounts().sentCount();
         advanceTime(20 * HEARTBEAT_INTERVAL);
 
-        assertThat(cluster.network().counts().sentCount() - before).isBetween(6 * 19L, 6 * 21L);
+        assertThat(cluster.network().messageCounts().sentCount() - before).isBetween(6 * 19L, 6 * 21L);
     }
 
     @Test
@@ -78,27 +78,27 @@ class QuiescentGroupsTest {
         cluster.member(1).crash("for this test");
         advanceTime(3 * ELECTION_TIMEOUT);
 
-        assertThat(servers()).hasSize(2 * (SECONDARY_GROUPS + 1)).allMatch(server -> server.leader() > 1);
+        assertThat(runningRaftServers()).hasSize(2 * (SECONDARY_GROUPS + 1)).allMatch(server -> server.leader() > 1);
         cluster.member(1).start();
         advanceTime(20 * ELECTION_TIMEOUT);
         assertThat(cluster.haveSecondaryGroupsConverged()).isTrue();
-        assertThat(servers()).hasSize(3 * (SECONDARY_GROUPS + 1)).allMatch(RaftServer::isQuiesced);
+        assertThat(runningRaftServers()).hasSize(3 * (SECONDARY_GROUPS + 1)).allMatch(RaftServer::isQuiesced);
     }
 
     @Test
     void delayed_duplicate_heartbeats_do_not_prevent_failover() {
         startAndAwaitQuiescence();
         for (long to = 1; to <= 3; to++) {
-            LinkFaults link = cluster.network().link(1, to);
+            LinkFaults link = cluster.network().linkFaults(1, to);
             link.duplicate = 1;
             link.duplicateSpread = 60 * ELECTION_TIMEOUT;
         }
         advanceTime(60 * ELECTION_TIMEOUT);
-        assertThat(servers()).allMatch(RaftServer::isQuiesced);
+        assertThat(runningRaftServers()).allMatch(RaftServer::isQuiesced);
         cluster.member(1).crash("for this test");
         advanceTime(3 * ELECTION_TIMEOUT);
 
-        assertThat(servers()).hasSize(2 * (SECONDARY_GROUPS + 1)).allMatch(server -> server.leader() > 1);
+        assertThat(runningRaftServers()).hasSize(2 * (SECONDARY_GROUPS + 1)).allMatch(server -> server.leader() > 1);
     }
 
     /** The restart is too fast for missed heartbeats to reveal it, so peers must detect the new process run. */
@@ -109,7 +109,7 @@ class QuiescentGroupsTest {
         cluster.member(1).start();
         advanceTime(4 * ELECTION_TIMEOUT);
 
-        assertThat(servers()).allMatch(server -> server.leader() != 0);
+        assertThat(runningRaftServers()).allMatch(server -> server.leader() != 0);
         advanceTime(20 * ELECTION_TIMEOUT);
         assertThat(cluster.haveSecondaryGroupsConverged()).isTrue();
     }

@@ -80,7 +80,7 @@ public final class RareSequenceSimulation {
         script = new ScriptedCluster(
                 cluster, id -> requireNonNull(machines.get(id)).appliedCommands());
         cluster.invariants().add(new NoRepairMode());
-        write(script.awaitLeader(), random.between(1, 5), 100);
+        proposeCommandsWithPauses(script.awaitLeader(), random.between(1, 5), 100);
         script.advanceTime(600 * MILLIS); // The leadership may move to a member with a higher priority.
         script.awaitConvergence();
         leader = script.awaitLeader();
@@ -93,14 +93,14 @@ public final class RareSequenceSimulation {
         RareSequenceSimulation simulation = new RareSequenceSimulation(seed);
         SEQUENCES.get(Math.floorMod(seed, COUNT)).accept(simulation);
         simulation.clearFaults();
-        simulation.write(simulation.script.awaitLeader(), 2, 100);
+        simulation.proposeCommandsWithPauses(simulation.script.awaitLeader(), 2, 100);
         simulation.script.advanceTime(500 * MILLIS);
         simulation.script.awaitConvergence();
     }
 
     private void deliverVotesInLaterTerm() {
         long term = serverOf(leader).term() + 1;
-        network.intercept(message -> message instanceof RequestVote request
+        network.withholdMessagesMatching(message -> message instanceof RequestVote request
                 ? request.term() > term
                 : message instanceof RequestVoteReply && withheld.add(message));
         leader.crash("an election is needed");
@@ -114,10 +114,10 @@ public final class RareSequenceSimulation {
 
     private void deliverAcknowledgmentsInLaterTerm() {
         long term = serverOf(leader).term();
-        network.intercept(message -> message instanceof AppendEntries request
+        network.withholdMessagesMatching(message -> message instanceof AppendEntries request
                 ? request.to() == follower.id() && request.term() > term
                 : message instanceof AppendEntriesReply && message.from() == follower.id() && withheld.add(message));
-        write(leader, random.between(1, 5), 100);
+        proposeCommandsWithPauses(leader, random.between(1, 5), 100);
         transferLeadershipTo(third);
         transferLeadershipTo(leader);
         withheld.forEach(this::deliver);
@@ -126,23 +126,23 @@ public final class RareSequenceSimulation {
 
     private void partitionJointConfiguration() {
         // All members get the joint configuration, but it is never committed.
-        network.intercept(message -> {
+        network.withholdMessagesMatching(message -> {
             RaftServer sender = serverOf(cluster.member(message.from()));
             boolean crosses = (message.from() <= 3) != (message.to() <= 3) && !(message instanceof AppendEntries);
             return sender.configuration().isJoint() && (crosses || message instanceof AppendEntriesReply);
         });
-        changeMembership(members(4, 6), List.of());
+        changeMembership(membersInIdRange(4, 6), List.of());
         script.advanceTime(1000 * MILLIS);
     }
 
     private void isolateLearner() {
-        changeMembership(members(1, 3), members(4, 4));
-        network.intercept(message -> message.to() == 4);
+        changeMembership(membersInIdRange(1, 3), membersInIdRange(4, 4));
+        network.withholdMessagesMatching(message -> message.to() == 4);
         script.advanceTime(700 * MILLIS);
     }
 
     private void restartOnlyVoter() {
-        changeMembership(members(follower.id(), follower.id()), List.of());
+        changeMembership(membersInIdRange(follower.id(), follower.id()), List.of());
         follower.crash("it must elect itself");
         follower.diskFaults().meanExtraLatency = 20 * MILLIS;
         script.advanceTime(500 * MILLIS);
@@ -157,11 +157,11 @@ public final class RareSequenceSimulation {
         long syncTime = cluster.scheduler().now() + 1000 * MILLIS;
         leader.diskFaults().stallUntil(syncTime);
         follower.diskFaults().stallUntil(syncTime);
-        network.intercept(message -> message.to() == third.id());
-        write(leader, 1, 100);
+        network.withholdMessagesMatching(message -> message.to() == third.id());
+        proposeCommandsWithPauses(leader, 1, 100);
         leader.crash("only the follower must have the entry");
         leader.diskFaults().clearFaults();
-        network.intercept(message -> {
+        network.withholdMessagesMatching(message -> {
             if (message instanceof AppendEntries && message.to() == follower.id()) {
                 withheld.add(message);
             } else if (message instanceof AppendEntriesReply reply && reply.term() == term) {
@@ -173,13 +173,13 @@ public final class RareSequenceSimulation {
     }
 
     private void offerRedundantSnapshot() {
-        network.intercept(message -> message.from() == follower.id());
-        write(leader, random.between(3, 6), LARGE);
+        network.withholdMessagesMatching(message -> message.from() == follower.id());
+        proposeCommandsWithPauses(leader, random.between(3, 6), LARGE);
         takeSnapshots();
         network.resetConnection(leader.id(), follower.id());
         script.advanceTime(50 * MILLIS);
         Map<Long, Boolean> isNeeded = new HashMap<>();
-        network.intercept(message -> {
+        network.withholdMessagesMatching(message -> {
             if (message instanceof InstallSnapshot offer) {
                 var last = offer.snapshot().lastIncluded();
                 isNeeded.putIfAbsent(offer.snapshot().id(), serverOf(follower).termAt(last.index()) != last.term());
@@ -193,10 +193,10 @@ public final class RareSequenceSimulation {
     }
 
     private void installSnapshotWithPendingProposals() {
-        network.intercept(message -> message.to() == follower.id());
-        write(follower, 2, 100);
+        network.withholdMessagesMatching(message -> message.to() == follower.id());
+        proposeCommandsWithPauses(follower, 2, 100);
         transferLeadershipTo(third);
-        write(script.awaitLeader(), random.between(3, 6), LARGE);
+        proposeCommandsWithPauses(script.awaitLeader(), random.between(3, 6), LARGE);
         takeSnapshots();
         if (random.chance(0.5)) {
             cluster.invariants().addSnapshotObserver((member, snapshot) -> {
@@ -207,11 +207,12 @@ public final class RareSequenceSimulation {
                 }
             });
         }
-        network.intercept(message -> message instanceof SnapshotChunk chunk && random.chance(0.5) && corrupt(chunk));
+        network.withholdMessagesMatching(message ->
+                message instanceof SnapshotChunk chunk && random.chance(0.5) && deliverCorruptedChunk(chunk));
         script.advanceTime(500 * MILLIS);
     }
 
-    private boolean corrupt(SnapshotChunk chunk) {
+    private boolean deliverCorruptedChunk(SnapshotChunk chunk) {
         byte[] data = new byte[chunk.data().remaining()];
         chunk.data().duplicate().get(data);
         if (data.length == 0) {
@@ -246,8 +247,8 @@ public final class RareSequenceSimulation {
      * hard state is not written to newer segments.
      */
     private void compactHardStateSegments() {
-        network.intercept(message -> message instanceof AppendEntriesReply);
-        write(leader, random.between(3, 5), LARGE);
+        network.withholdMessagesMatching(message -> message instanceof AppendEntriesReply);
+        proposeCommandsWithPauses(leader, random.between(3, 5), LARGE);
         clearFaults();
         script.advanceTime(100 * MILLIS);
         takeSnapshots();
@@ -255,13 +256,13 @@ public final class RareSequenceSimulation {
     }
 
     private void redeliverProposalAfterRestart() {
-        network.intercept(message -> {
+        network.withholdMessagesMatching(message -> {
             if (message instanceof ForwardProposals && withheld.isEmpty()) {
                 withheld.add(message);
             }
             return message.to() == follower.id() && !(message instanceof ForwardProposalsReply);
         });
-        write(follower, 1, 100);
+        proposeCommandsWithPauses(follower, 1, 100);
         leader.crash("it must forget the proposal");
         script.advanceTime(10 * MILLIS);
         withheld.forEach(this::deliver);
@@ -269,7 +270,7 @@ public final class RareSequenceSimulation {
     }
 
     private void clearFaults() {
-        network.intercept(message -> false);
+        network.withholdMessagesMatching(message -> false);
         cluster.members().values().forEach(member -> member.diskFaults().clearFaults());
     }
 
@@ -287,7 +288,7 @@ public final class RareSequenceSimulation {
         script.advanceTime(400 * MILLIS);
     }
 
-    private static List<Member> members(long first, long last) {
+    private static List<Member> membersInIdRange(long first, long last) {
         return LongStream.rangeClosed(first, last)
                 .mapToObj(SimCluster::memberOf)
                 .toList();
@@ -302,7 +303,7 @@ public final class RareSequenceSimulation {
     }
 
     /** Proposes commands with pauses between them, so that each is a separate log write. */
-    private void write(SimMember<Long> member, int count, int bytes) {
+    private void proposeCommandsWithPauses(SimMember<Long> member, int count, int bytes) {
         for (int i = 0; i < count; i++) {
             propose(member, bytes);
             script.advanceTime(10 * MILLIS);

@@ -22,13 +22,13 @@ record ScriptedCluster(SimCluster<Long> cluster, LongFunction<Object> states) {
 
     void setIsolated(SimMember<Long> member, boolean isolated) {
         for (long other : cluster.members().keySet()) {
-            cluster.network().link(member.id(), other).blocked = isolated;
-            cluster.network().link(other, member.id()).blocked = isolated;
+            cluster.network().linkFaults(member.id(), other).blocked = isolated;
+            cluster.network().linkFaults(other, member.id()).blocked = isolated;
         }
     }
 
     SimMember<Long> awaitLeader() {
-        await(
+        simulateUntil(
                 "L1 a leader is elected",
                 () -> cluster.leader()
                         .map(SimMember::server)
@@ -38,7 +38,7 @@ record ScriptedCluster(SimCluster<Long> cluster, LongFunction<Object> states) {
     }
 
     void awaitConvergence() {
-        await("L3 all members converge", this::haveMembersConverged);
+        simulateUntil("L3 all members converge", this::haveMembersConverged);
     }
 
     private boolean haveMembersConverged() {
@@ -54,7 +54,7 @@ record ScriptedCluster(SimCluster<Long> cluster, LongFunction<Object> states) {
                 });
     }
 
-    private void await(String rule, BooleanSupplier condition) {
+    private void simulateUntil(String rule, BooleanSupplier condition) {
         for (int steps = 0; !condition.getAsBoolean(); steps++) {
             if (steps == 2_000) {
                 throw new AssertionError(rule + ": " + cluster.status());

@@ -48,26 +48,26 @@ class SnapshotOnBusyDiskTest {
         cluster.startAll();
         advanceTime(2_000 * MILLIS);
         SimMember<Long> leader = leader();
-        long term = server(leader).term();
+        long term = raftServerOf(leader).term();
         cluster.members().values().forEach(member -> member.diskQueue().limitBandwidth(BYTES_PER_SECOND));
         for (int i = 0; i < WRITES; i++) {
-            write(leader);
+            proposeAndRecordLatency(leader);
             advanceTime(WRITE_EVERY_NANOS);
         }
         advanceTime(2_000 * MILLIS);
 
         assertThat(cluster.members().values())
-                .allSatisfy(member -> assertThat(member.disk().files())
+                .allSatisfy(member -> assertThat(member.disk().fileSizesByPath())
                         .as("snapshots of member " + member.id())
                         .anySatisfy((file, bytes) -> assertThat(bytes).isGreaterThan(SNAPSHOT_BYTES)));
-        assertThat(server(leader).term())
+        assertThat(raftServerOf(leader).term())
                 .as("term, which an election would increase")
                 .isEqualTo(term);
         assertThat(latencies).as("nanoseconds until a write was answered").hasSize(WRITES);
         assertThat(Collections.max(latencies)).isLessThan(BOUND_NANOS);
     }
 
-    private void write(SimMember<Long> leader) {
+    private void proposeAndRecordLatency(SimMember<Long> leader) {
         RaftGroup<Long> group = Objects.requireNonNull(leader.group());
         long startedAt = cluster.scheduler().now();
         group.propose(ByteBuffer.allocate(Long.BYTES))
@@ -87,7 +87,7 @@ class SnapshotOnBusyDiskTest {
                 .orElseThrow();
     }
 
-    private static RaftServer server(SimMember<?> member) {
+    private static RaftServer raftServerOf(SimMember<?> member) {
         return Objects.requireNonNull(member.server());
     }
 

@@ -46,14 +46,14 @@ class CoverageCollectorTest {
                 CoverageCollector.of(new Agent(executed), Example.class, List.of("io/fairlead/chaos/coverage"));
         for (long value : new long[] {1, 2, 0, 3}) {
             assertThat(example.applyAsLong(value)).isPositive();
-            coverage.endRun();
+            coverage.recordRunCoverage();
         }
 
         CoverageTable table = new CoverageTable(coverage);
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
         table.print(out);
-        table.printLines(out, Path.of("src/test/java"), 1);
+        table.printUncoveredLines(out, Path.of("src/test/java"), 1);
         assertThat(printed.toString(StandardCharsets.UTF_8))
                 .contains("in 1 of 4")
                 .containsPattern("never +return -value;")

@@ -40,8 +40,8 @@ class ClusterSeedTest {
         try (CounterNodes nodes = new CounterNodes(directory, 3)) {
             seedDirectories(nodes, 1, 2, 3);
 
-            nodes.start(CLUSTER, 1, nodes.membership(1, 2, 3));
-            nodes.start(CLUSTER, 3, nodes.membership(1, 2, 3));
+            nodes.startMember(CLUSTER, 1, nodes.membershipOfVoters(1, 2, 3));
+            nodes.startMember(CLUSTER, 3, nodes.membershipOfVoters(1, 2, 3));
 
             assertThat(nodes.addToCounter(1, 0, 1)).isEqualTo(42);
             assertThat(nodes.addToCounter(3, 0, 1)).isEqualTo(43);
@@ -53,8 +53,8 @@ class ClusterSeedTest {
     void member_that_joins_later_receives_the_initial_state() throws Exception {
         try (CounterNodes nodes = new CounterNodes(directory, 2)) {
             seedDirectories(nodes, 1);
-            nodes.start(CLUSTER, 1, nodes.membership(1));
-            nodes.start(CLUSTER, 2, Membership.of());
+            nodes.startMember(CLUSTER, 1, nodes.membershipOfVoters(1));
+            nodes.startMember(CLUSTER, 2, Membership.of());
 
             // With a learner, member 1 remains the only voter, so a process pause cannot cost it the leadership.
             nodes.changeMembership(1, 0, new Membership(List.of(nodes.member(1)), List.of(nodes.member(2))));

@@ -55,7 +55,7 @@ final class CounterNodes implements AutoCloseable {
         return members.get((int) id - 1);
     }
 
-    Membership membership(long... ids) {
+    Membership membershipOfVoters(long... ids) {
         List<Member> voters = new ArrayList<>();
         for (long id : ids) {
             voters.add(member(id));
@@ -67,7 +67,7 @@ final class CounterNodes implements AutoCloseable {
         return directory.resolve("n" + id);
     }
 
-    void start(long clusterId, long id, Membership initial) {
+    void startMember(long clusterId, long id, Membership initial) {
         RaftNode node = RaftNode.builder()
                 .clusterId(clusterId)
                 .memberId(id)
@@ -94,29 +94,29 @@ final class CounterNodes implements AutoCloseable {
         node.start();
     }
 
-    void stop(long id) {
+    void stopMember(long id) {
         Objects.requireNonNull(running.remove(id)).node().close();
     }
 
-    RaftGroup<Long> group(long id, int group) {
+    RaftGroup<Long> raftGroupOf(long id, int group) {
         return Objects.requireNonNull(running.get(id)).groups().get(group);
     }
 
     /** Adds to a group's counter through the given member, and returns the new value. */
     long addToCounter(long id, int group, int amount) throws Exception {
         ByteBuffer command = ByteBuffer.allocate(COMMAND_BYTES).putLong(0, amount);
-        return awaitResult(group(id, group).propose(command));
+        return awaitResult(raftGroupOf(id, group).propose(command));
     }
 
     /** Waits for a linearizable read barrier, which shows that the member can reach a quorum. */
     void awaitReadBarrier(long id, int group) throws Exception {
-        awaitResult(group(id, group).readBarrier(Consistency.LINEARIZABLE));
+        awaitResult(raftGroupOf(id, group).readBarrier(Consistency.LINEARIZABLE));
     }
 
     /** Waits until the only voter is leader, and then changes the group's membership. */
     void changeMembership(long leader, int group, Membership membership) throws Exception {
         awaitReadBarrier(leader, group);
-        awaitResult(group(leader, group).changeMembership(membership, -1));
+        awaitResult(raftGroupOf(leader, group).changeMembership(membership, -1));
     }
 
     private static <T> T awaitResult(CompletionStage<T> stage) throws Exception {

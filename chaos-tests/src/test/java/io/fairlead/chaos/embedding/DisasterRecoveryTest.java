@@ -37,7 +37,7 @@ class DisasterRecoveryTest {
     private CounterNodes createStoppedCluster() throws Exception {
         CounterNodes nodes = new CounterNodes(directory, 5);
         for (long id = 1; id <= 3; id++) {
-            nodes.start(OLD_CLUSTER, id, nodes.membership(1, 2, 3));
+            nodes.startMember(OLD_CLUSTER, id, nodes.membershipOfVoters(1, 2, 3));
         }
         for (int i = 1; i <= WRITES; i++) {
             nodes.addToCounter(1 + i % 3, i % 2, 1);
@@ -49,12 +49,12 @@ class DisasterRecoveryTest {
             }
         }
         for (long id = 1; id <= 3; id++) {
-            nodes.stop(id);
+            nodes.stopMember(id);
         }
         return nodes;
     }
 
-    private long recover(CounterNodes nodes, long survivor, Survivor... others) throws IOException {
+    private long forceNewClusterFromSurvivor(CounterNodes nodes, long survivor, Survivor... others) throws IOException {
         try (DisasterRecovery recovery = DisasterRecovery.open(nodes.directoryOf(survivor))) {
             Set<Long> lost = Stream.of(1L, 2L, 3L)
                     .filter(id -> id != survivor && Stream.of(others).noneMatch(other -> other.memberId() == id))
@@ -70,32 +70,32 @@ class DisasterRecoveryTest {
     @Test
     void recovered_cluster_is_not_disrupted_by_returning_old_members() throws Exception {
         try (CounterNodes nodes = createStoppedCluster()) {
-            long cluster = recover(nodes, 3);
-            nodes.start(cluster, 3, Membership.of());
+            long cluster = forceNewClusterFromSurvivor(nodes, 3);
+            nodes.startMember(cluster, 3, Membership.of());
             for (int group = 0; group < CounterNodes.GROUPS; group++) {
                 assertThat(nodes.addToCounter(3, group, 1)).isEqualTo(WRITES + 1);
-                assertThat(nodes.group(3, group).configuration().voters()).containsExactly(3L);
-                assertThat(nodes.group(3, group).status().standing()).isEqualTo(Standing.WHOLE);
+                assertThat(nodes.raftGroupOf(3, group).configuration().voters()).containsExactly(3L);
+                assertThat(nodes.raftGroupOf(3, group).status().standing()).isEqualTo(Standing.WHOLE);
             }
 
-            nodes.start(OLD_CLUSTER, 1, nodes.membership(1, 2, 3));
-            nodes.start(OLD_CLUSTER, 2, nodes.membership(1, 2, 3));
+            nodes.startMember(OLD_CLUSTER, 1, nodes.membershipOfVoters(1, 2, 3));
+            nodes.startMember(OLD_CLUSTER, 2, nodes.membershipOfVoters(1, 2, 3));
             assertThat(nodes.addToCounter(1, 0, 1000))
                     .as("the old members still form a cluster")
                     .isEqualTo(WRITES + 1000);
-            nodes.start(cluster, 4, Membership.of());
-            nodes.start(cluster, 5, Membership.of());
+            nodes.startMember(cluster, 4, Membership.of());
+            nodes.startMember(cluster, 5, Membership.of());
             for (int group = 0; group < CounterNodes.GROUPS; group++) {
-                nodes.changeMembership(3, group, nodes.membership(3, 4, 5));
+                nodes.changeMembership(3, group, nodes.membershipOfVoters(3, 4, 5));
             }
             for (int i = 2; i <= 50; i++) {
                 assertThat(nodes.addToCounter(3 + i % 3, 0, 1)).isEqualTo(WRITES + i);
                 nodes.addToCounter(1 + i % 2, 0, 1000);
             }
-            assertThat(nodes.group(3, 0).configuration().voters()).containsExactly(3L, 4L, 5L);
-            assertThat(nodes.group(1, 0).configuration().voters()).containsExactly(1L, 2L, 3L);
+            assertThat(nodes.raftGroupOf(3, 0).configuration().voters()).containsExactly(3L, 4L, 5L);
+            assertThat(nodes.raftGroupOf(1, 0).configuration().voters()).containsExactly(1L, 2L, 3L);
 
-            nodes.stop(3);
+            nodes.stopMember(3);
             nodes.awaitReadBarrier(4, 0);
             assertThat(nodes.addToCounter(5, 0, 1))
                     .as("the new members have all writes")
@@ -106,26 +106,26 @@ class DisasterRecoveryTest {
     @Test
     void old_member_can_rejoin_only_with_an_empty_directory() throws Exception {
         try (CounterNodes nodes = createStoppedCluster()) {
-            long cluster = recover(nodes, 3);
-            nodes.start(cluster, 3, Membership.of());
-            assertThatThrownBy(() -> nodes.start(cluster, 2, nodes.membership(1, 2, 3)))
+            long cluster = forceNewClusterFromSurvivor(nodes, 3);
+            nodes.startMember(cluster, 3, Membership.of());
+            assertThatThrownBy(() -> nodes.startMember(cluster, 2, nodes.membershipOfVoters(1, 2, 3)))
                     .isInstanceOf(UncheckedIOException.class)
                     .hasMessageContaining("belongs to member 2 of cluster 7")
                     .hasMessageContaining("was recovered from a disaster as cluster " + Long.toHexString(cluster))
                     .hasMessageContaining("add the member again with an empty one");
 
-            delete(nodes.directoryOf(1));
-            delete(nodes.directoryOf(2));
-            nodes.start(cluster, 1, Membership.of());
-            nodes.start(cluster, 2, Membership.of());
+            deleteRecursively(nodes.directoryOf(1));
+            deleteRecursively(nodes.directoryOf(2));
+            nodes.startMember(cluster, 1, Membership.of());
+            nodes.startMember(cluster, 2, Membership.of());
             for (int group = 0; group < CounterNodes.GROUPS; group++) {
-                nodes.changeMembership(3, group, nodes.membership(1, 2, 3));
+                nodes.changeMembership(3, group, nodes.membershipOfVoters(1, 2, 3));
                 assertThat(nodes.addToCounter(1, group, 1)).isEqualTo(WRITES + 1);
             }
             Awaitility.await("both members are repaired")
                     .until(() -> Stream.of(1L, 2L)
-                            .allMatch(id -> nodes.group(id, 0).status().standing() == Standing.WHOLE));
-            nodes.stop(3);
+                            .allMatch(id -> nodes.raftGroupOf(id, 0).status().standing() == Standing.WHOLE));
+            nodes.stopMember(3);
             assertThat(nodes.addToCounter(2, 0, 1)).isEqualTo(WRITES + 2);
         }
     }
@@ -133,8 +133,8 @@ class DisasterRecoveryTest {
     @Test
     void starting_the_survivor_with_the_old_cluster_id_is_rejected() throws Exception {
         try (CounterNodes nodes = createStoppedCluster()) {
-            long cluster = recover(nodes, 3);
-            assertThatThrownBy(() -> nodes.start(OLD_CLUSTER, 3, nodes.membership(1, 2, 3)))
+            long cluster = forceNewClusterFromSurvivor(nodes, 3);
+            assertThatThrownBy(() -> nodes.startMember(OLD_CLUSTER, 3, nodes.membershipOfVoters(1, 2, 3)))
                     .isInstanceOf(UncheckedIOException.class)
                     .hasMessageContaining("the cluster is " + Long.toHexString(cluster) + " now");
             assertThat(DisasterRecovery.recoveredCluster(nodes.directoryOf(3))).hasValue(cluster);
@@ -145,21 +145,21 @@ class DisasterRecoveryTest {
     @Test
     void recovered_cluster_can_be_recovered_again() throws Exception {
         try (CounterNodes nodes = createStoppedCluster()) {
-            long first = recover(nodes, 3);
-            nodes.start(first, 3, Membership.of());
-            nodes.start(first, 4, Membership.of());
+            long first = forceNewClusterFromSurvivor(nodes, 3);
+            nodes.startMember(first, 3, Membership.of());
+            nodes.startMember(first, 4, Membership.of());
             for (int group = 0; group < CounterNodes.GROUPS; group++) {
-                nodes.changeMembership(3, group, nodes.membership(3, 4));
+                nodes.changeMembership(3, group, nodes.membershipOfVoters(3, 4));
                 nodes.addToCounter(4, group, 1);
             }
-            nodes.stop(4);
-            nodes.stop(3);
+            nodes.stopMember(4);
+            nodes.stopMember(3);
             long second;
             try (DisasterRecovery recovery = DisasterRecovery.open(nodes.directoryOf(4))) {
                 RecoveryPlan plan = new RecoveryPlan(recovery.survivor(), List.of(), Set.of(3L), Set.of());
                 second = recovery.forceNewCluster(plan, () -> 99);
             }
-            nodes.start(second, 4, Membership.of());
+            nodes.startMember(second, 4, Membership.of());
             assertThat(nodes.addToCounter(4, 0, 1)).isEqualTo(WRITES + 2);
             assertThat(nodes.addToCounter(4, 1, 1)).isEqualTo(WRITES + 2);
         }
@@ -169,11 +169,11 @@ class DisasterRecoveryTest {
     void recovery_from_the_less_up_to_date_survivor_is_rejected_without_changes() throws Exception {
         try (CounterNodes nodes = createStoppedCluster()) {
             for (long id = 1; id <= 2; id++) {
-                nodes.start(OLD_CLUSTER, id, nodes.membership(1, 2, 3));
+                nodes.startMember(OLD_CLUSTER, id, nodes.membershipOfVoters(1, 2, 3));
             }
             nodes.addToCounter(1, 0, 1);
-            nodes.stop(1);
-            nodes.stop(2);
+            nodes.stopMember(1);
+            nodes.stopMember(2);
             Survivor better = Survivor.parse(Survivor.in(nodes.directoryOf(2)).format());
             Survivor worse = Survivor.in(nodes.directoryOf(3));
             try (DisasterRecovery recovery = DisasterRecovery.open(nodes.directoryOf(3))) {
@@ -186,11 +186,11 @@ class DisasterRecoveryTest {
                         .hasMessageContaining("another process");
             }
             assertThat(Survivor.in(nodes.directoryOf(3))).isEqualTo(worse);
-            nodes.start(OLD_CLUSTER, 3, nodes.membership(1, 2, 3));
+            nodes.startMember(OLD_CLUSTER, 3, nodes.membershipOfVoters(1, 2, 3));
         }
     }
 
-    private static void delete(Path tree) throws IOException {
+    private static void deleteRecursively(Path tree) throws IOException {
         try (Stream<Path> files = Files.walk(tree)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);

@@ -107,16 +107,19 @@ class EmbeddedCounterTest {
     }
 
     @AfterEach
-    void stop() {
+    void closeNodes() {
         nodes.forEach(RaftNode::close);
     }
 
-    private static ByteBuffer command(int number) {
+    private static ByteBuffer encodeAddCommand(int number) {
         return ByteBuffer.allocate(Long.BYTES).putLong(0, SyncTrackingDisk.MARK | number);
     }
 
     private long addToCounter(int member, int number) throws Exception {
-        return groups.get(member).propose(command(number)).toCompletableFuture().get(60, TimeUnit.SECONDS);
+        return groups.get(member)
+                .propose(encodeAddCommand(number))
+                .toCompletableFuture()
+                .get(60, TimeUnit.SECONDS);
     }
 
     @Test

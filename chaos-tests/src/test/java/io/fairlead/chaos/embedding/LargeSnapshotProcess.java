@@ -54,18 +54,19 @@ final class LargeSnapshotProcess {
 
     /** Takes three arguments: the data directory, {@code on-disk} or {@code streaming}, and the number of blocks. */
     public static void main(String[] args) throws Exception {
-        new LargeSnapshotProcess(Path.of(args[0]), args[1].equals("on-disk")).run(Long.parseLong(args[2]));
+        new LargeSnapshotProcess(Path.of(args[0]), args[1].equals("on-disk"))
+                .transferSnapshotAndRestart(Long.parseLong(args[2]));
     }
 
-    private void run(long blocks) throws Exception {
-        try (RunningNode first = start(1, Membership.of(members.get(0)))) {
+    private void transferSnapshotAndRestart(long blocks) throws Exception {
+        try (RunningNode first = startNode(1, Membership.of(members.get(0)))) {
             for (int i = 0; i < COMMANDS; i++) {
                 awaitResult(
                         first.group.propose(ByteBuffer.allocate(COMMAND_BYTES).putLong(0, blocks / COMMANDS)));
             }
             awaitResult(first.group.takeSnapshot());
             Awaitility.await().atMost(TIMEOUT).until(() -> first.group.status().firstIndex() > 1);
-            try (RunningNode second = start(2, Membership.of())) {
+            try (RunningNode second = startNode(2, Membership.of())) {
                 awaitResult(first.group.changeMembership(
                         new Membership(List.of(members.get(0)), List.of(members.get(1))), -1));
                 Awaitility.await().atMost(TIMEOUT).until(() -> second.state.blocks == blocks);
@@ -74,14 +75,14 @@ final class LargeSnapshotProcess {
                         .atMost(TIMEOUT)
                         .until(() -> second.group.status().firstIndex() > 1);
             }
-            try (RunningNode again = start(2, Membership.of())) {
+            try (RunningNode again = startNode(2, Membership.of())) {
                 Awaitility.await().atMost(TIMEOUT).until(() -> again.state.blocks == blocks);
                 System.out.println("restarted " + again.state.blocks);
             }
         }
     }
 
-    private RunningNode start(long id, Membership initial) throws IOException {
+    private RunningNode startNode(long id, Membership initial) throws IOException {
         Path home = directory.resolve("n" + id);
         String address = members.get((int) id - 1).address();
         RaftNode node = RaftNode.builder()

@@ -52,7 +52,7 @@ class RecoveryCrashTest {
     void createSurvivorDirectory() throws Exception {
         try (CounterNodes nodes = new CounterNodes(directory, 3)) {
             for (long id = 1; id <= 3; id++) {
-                nodes.start(OLD_CLUSTER, id, nodes.membership(1, 2, 3));
+                nodes.startMember(OLD_CLUSTER, id, nodes.membershipOfVoters(1, 2, 3));
             }
             for (int i = 0; i < 60; i++) {
                 nodes.addToCounter(3, i % 2, 1);
@@ -69,7 +69,7 @@ class RecoveryCrashTest {
         assertThat(before.groups()).hasSize(CounterNodes.GROUPS);
     }
 
-    private void restoreDisk(long seed) {
+    private void resetDiskToSurvivorImage(long seed) {
         disk = new SimDisk(Randomness.of(seed, "disk"));
         Disk files = disk.mount((operation, path, bytes) -> {});
         try {
@@ -89,7 +89,7 @@ class RecoveryCrashTest {
     }
 
     /** Mounts the disk so that its n-th modifying operation crashes or fails. */
-    private Disk mount(long n, boolean crash) {
+    private Disk mountWithFaultAtOperation(long n, boolean crash) {
         operations = 0;
         return disk.mount((operation, path, bytes) -> {
             if (operation != SimDisk.Operation.READ && ++operations == n) {
@@ -101,7 +101,7 @@ class RecoveryCrashTest {
         });
     }
 
-    private static void recover(Disk files) throws IOException {
+    private static void forceNewCluster(Disk files) throws IOException {
         try (DisasterRecovery recovery = DisasterRecovery.open(files)) {
             RecoveryPlan plan = new RecoveryPlan(recovery.survivor(), List.of(), Set.of(1L, 2L), Set.of());
             recovery.forceNewCluster(plan, () -> NEW_CLUSTER);
@@ -123,8 +123,8 @@ class RecoveryCrashTest {
 
     @Test
     void crash_at_any_point_of_recovery_leaves_the_old_or_the_new_state() throws IOException {
-        restoreDisk(1);
-        recover(mount(Long.MAX_VALUE, true));
+        resetDiskToSurvivorImage(1);
+        forceNewCluster(mountWithFaultAtOperation(Long.MAX_VALUE, true));
         long all = operations;
         assertThat(all).isGreaterThan(30);
         disk.crash();
@@ -132,7 +132,7 @@ class RecoveryCrashTest {
         int old = 0;
         for (long n = 1; n <= all; n++) {
             for (int outcome = 0; outcome < OUTCOMES; outcome++) {
-                old += crashAt(n, n * 1000 + outcome) ? 1 : 0;
+                old += crashRecoveryAndAssertAtomic(n, n * 1000 + outcome) ? 1 : 0;
             }
         }
         assertThat(old).as("crashes before the point of no return").isBetween(1, (int) all * OUTCOMES - 1);
@@ -142,18 +142,20 @@ class RecoveryCrashTest {
      * Crashes the recovery at operation {@code n}, and then the next start at each of its operations. Returns whether
      * the old state remained.
      */
-    private boolean crashAt(long n, long seed) throws IOException {
+    private boolean crashRecoveryAndAssertAtomic(long n, long seed) throws IOException {
         for (long again = 1; ; again++) {
-            restoreDisk(seed);
-            Disk first = mount(n, true);
-            assertThat(runUntilCrash(() -> recover(first))).isTrue();
+            resetDiskToSurvivorImage(seed);
+            Disk first = mountWithFaultAtOperation(n, true);
+            assertThat(runUntilCrash(() -> forceNewCluster(first))).isTrue();
             disk.crash();
-            Disk second = mount(again, true);
+            Disk second = mountWithFaultAtOperation(again, true);
             boolean crashed = runUntilCrash(() -> DisasterRecovery.open(second).close());
             disk.crash();
-            DisasterRecovery.open(mount(Long.MAX_VALUE, true)).close();
+            DisasterRecovery.open(mountWithFaultAtOperation(Long.MAX_VALUE, true))
+                    .close();
             disk.crash();
-            boolean isOld = Survivor.in(mount(Long.MAX_VALUE, true)).equals(before);
+            boolean isOld =
+                    Survivor.in(mountWithFaultAtOperation(Long.MAX_VALUE, true)).equals(before);
             if (!isOld) {
                 assertRecovered();
             }
@@ -165,23 +167,26 @@ class RecoveryCrashTest {
 
     @Test
     void io_error_at_any_point_of_recovery_leaves_the_old_or_the_new_state() throws IOException {
-        restoreDisk(1);
-        recover(mount(Long.MAX_VALUE, false));
+        resetDiskToSurvivorImage(1);
+        forceNewCluster(mountWithFaultAtOperation(Long.MAX_VALUE, false));
         long all = operations;
         for (long n = 1; n <= all; n++) {
-            restoreDisk(n);
-            Disk failing = mount(n, false);
+            resetDiskToSurvivorImage(n);
+            Disk failing = mountWithFaultAtOperation(n, false);
             try {
-                recover(failing);
+                forceNewCluster(failing);
                 assertRecovered(); // Recovery may ignore only errors from the lock or from closing a file.
             } catch (IOException e) {
                 assertThat(e).hasMessageContaining("failed");
             }
-            disk.processExit();
-            DisasterRecovery.open(mount(Long.MAX_VALUE, false)).close();
-            boolean isOld = Survivor.in(mount(Long.MAX_VALUE, false)).equals(before);
+            disk.simulateProcessExit();
+            DisasterRecovery.open(mountWithFaultAtOperation(Long.MAX_VALUE, false))
+                    .close();
+            boolean isOld = Survivor.in(mountWithFaultAtOperation(Long.MAX_VALUE, false))
+                    .equals(before);
             disk.crash();
-            assertThat(Survivor.in(mount(Long.MAX_VALUE, false)).equals(before))
+            assertThat(Survivor.in(mountWithFaultAtOperation(Long.MAX_VALUE, false))
+                            .equals(before))
                     .as("a power loss preserves the state seen after a process restart")
                     .isEqualTo(isOld);
             if (!isOld) {
@@ -194,7 +199,7 @@ class RecoveryCrashTest {
      * Asserts that every group has its old log plus one configuration entry, which makes the survivor the only voter.
      */
     private void assertRecovered() throws IOException {
-        Survivor now = Survivor.in(mount(Long.MAX_VALUE, true));
+        Survivor now = Survivor.in(mountWithFaultAtOperation(Long.MAX_VALUE, true));
         assertThat(now.clusterId()).isEqualTo(NEW_CLUSTER);
         for (GroupState oldState : before.groups()) {
             GroupState newState = now.group(oldState.groupId()).orElseThrow();

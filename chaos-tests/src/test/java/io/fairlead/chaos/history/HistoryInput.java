@@ -12,7 +12,7 @@ public final class HistoryInput {
     private HistoryInput() {}
 
     /** Returns one decoder for each history format. */
-    public static List<Decoder> decoders() {
+    public static List<Decoder> fuzzDecoders() {
         return List.of(
                 historyDecoder(HistoryModel.MAP, """
                         {"type":"invoke","process":0,"f":"cas","key":"x","expected":null,"value":[1]}
@@ -67,7 +67,7 @@ public final class HistoryInput {
     }
 
     private static Decoder historyDecoder(HistoryModel model, String sample) {
-        return Decoder.ofText(
+        return Decoder.withTextSamples(
                 "history: " + model,
                 IllegalArgumentException.class,
                 input -> {

@@ -84,7 +84,7 @@ class RevisionStoreModelTest {
 
     private static List<Operation<Input, Response>> randomHistory(
             Randomness random, int clients, int calls, double unknownOutcomeRate) {
-        return RandomHistories.of(
+        return RandomHistories.generateLinearizableHistory(
                 random,
                 clients,
                 calls,

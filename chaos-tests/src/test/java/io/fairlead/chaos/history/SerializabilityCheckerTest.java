@@ -110,7 +110,7 @@ class SerializabilityCheckerTest {
     private static List<Operation<Transaction, Transaction>> randomHistory(
             Randomness random, int clients, int calls, double unknownOutcomeRate) {
         AtomicInteger value = new AtomicInteger();
-        return RandomHistories.of(
+        return RandomHistories.generateLinearizableHistory(
                 random,
                 clients,
                 calls,

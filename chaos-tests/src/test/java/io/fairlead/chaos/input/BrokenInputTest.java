@@ -22,9 +22,9 @@ class BrokenInputTest {
     void mutated_input_is_decoded_or_rejected_cleanly(Decoder decoder) {
         Long only = Long.getLong("seed");
         for (long seed = only == null ? 0 : only; seed < (only == null ? INPUTS : only + 1); seed++) {
-            byte[] input = new InputMutator(decoder.samples(), new Random(seed)).next();
+            byte[] input = new InputMutator(decoder.samples(), new Random(seed)).nextMutatedInput();
             try {
-                DecoderChecker.run(decoder, input);
+                DecoderChecker.assertDecoderHandlesInput(decoder, input);
             } catch (AssertionError e) {
                 throw new AssertionError("seed " + seed + ": " + e.getMessage(), e.getCause());
             }
@@ -36,10 +36,10 @@ class BrokenInputTest {
     @MethodSource("decoders")
     void unmodified_samples_are_decoded_successfully(Decoder decoder) throws Exception {
         for (byte[] sample : decoder.samples()) {
-            byte[] written = decoder.decodeFunction().read(sample.clone());
+            byte[] written = decoder.decodeFunction().decode(sample.clone());
 
             if (written != null) {
-                assertThat(decoder.decodeFunction().read(written.clone())).isEqualTo(written);
+                assertThat(decoder.decodeFunction().decode(written.clone())).isEqualTo(written);
             }
         }
     }

@@ -25,18 +25,18 @@ public record Decoder(
          *
          * @param input the bytes to decode, which this method may modify
          */
-        byte @Nullable [] read(byte[] input) throws Exception;
+        byte @Nullable [] decode(byte[] input) throws Exception;
     }
 
     /** Decodes one input from a file. */
     @FunctionalInterface
     public interface FileDecodeFunction {
         /** Decodes a temporary file, which is deleted afterwards. */
-        void read(Path file) throws Exception;
+        void decode(Path file) throws Exception;
     }
 
     /** Creates a fuzz target whose samples are text. */
-    public static Decoder ofText(
+    public static Decoder withTextSamples(
             String name, Class<? extends Exception> rejectionType, DecodeFunction decodeFunction, String... samples) {
         return new Decoder(
                 name,
@@ -48,12 +48,12 @@ public record Decoder(
     }
 
     /** Adapts a file decoder by writing each input to a temporary file. */
-    public static DecodeFunction viaTempFile(FileDecodeFunction decodeFunction) {
+    public static DecodeFunction decodeViaTempFile(FileDecodeFunction decodeFunction) {
         return input -> {
             Path file = Files.createTempFile("input", "");
             try {
                 Files.write(file, input);
-                decodeFunction.read(file);
+                decodeFunction.decode(file);
                 return null;
             } finally {
                 Files.delete(file);

@@ -31,23 +31,24 @@ final class DecoderChecker {
     }
 
     /** Runs a decoder on an input, and throws an {@link AssertionError} if it misbehaves. */
-    static void run(Decoder decoder, byte[] input) {
+    static void assertDecoderHandlesInput(Decoder decoder, byte[] input) {
         DecoderChecker checker = new DecoderChecker(decoder, input);
-        String excess = checker.measureExcessUsage();
+        String excess = checker.decodeAndDescribeExceededLimit();
         if (excess != null
-                && checker.measureExcessUsage() != null) { // Measure twice, because the first run may load classes.
-            throw checker.failure(excess, null);
+                && checker.decodeAndDescribeExceededLimit()
+                        != null) { // Measure twice, because the first run may load classes.
+            throw checker.newAssertionError(excess, null);
         }
-        byte[] written = checker.read(input);
-        if (written != null && written.length > 0 && !Arrays.equals(written, checker.read(written))) {
-            throw checker.failure("fails the round trip of " + describeBytes(written), null);
+        byte[] written = checker.decodeOrNullIfRejected(input);
+        if (written != null && written.length > 0 && !Arrays.equals(written, checker.decodeOrNullIfRejected(written))) {
+            throw checker.newAssertionError("fails the round trip of " + describeBytes(written), null);
         }
     }
 
-    private @Nullable String measureExcessUsage() {
+    private @Nullable String decodeAndDescribeExceededLimit() {
         long allocated = THREADS.getCurrentThreadAllocatedBytes();
         long nanos = THREADS.getCurrentThreadCpuTime();
-        var unused = read(input);
+        var unused = decodeOrNullIfRejected(input);
         nanos = THREADS.getCurrentThreadCpuTime() - nanos;
         allocated = THREADS.getCurrentThreadAllocatedBytes() - allocated;
         if (nanos > MAX_NANOS + MAX_NANOS_PER_BYTE * input.length) {
@@ -58,19 +59,19 @@ final class DecoderChecker {
                 : null;
     }
 
-    private byte @Nullable [] read(byte[] bytes) {
+    private byte @Nullable [] decodeOrNullIfRejected(byte[] bytes) {
         try {
-            return decoder.decodeFunction().read(bytes.clone());
+            return decoder.decodeFunction().decode(bytes.clone());
         } catch (Throwable e) {
             // Every protocol translates an exceeded limit into an error of its own.
             if (decoder.rejectionType().isInstance(e) || e instanceof LimitExceededException) {
                 return null;
             }
-            throw failure("fails", e);
+            throw newAssertionError("fails", e);
         }
     }
 
-    private AssertionError failure(String description, @Nullable Throwable cause) {
+    private AssertionError newAssertionError(String description, @Nullable Throwable cause) {
         return new AssertionError(decoder.name() + " " + description + " with " + describeBytes(input), cause);
     }
 

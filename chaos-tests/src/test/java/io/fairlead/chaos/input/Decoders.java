@@ -60,13 +60,13 @@ final class Decoders {
                     ServerInput::decoders,
                     TlsInput::decoders,
                     AuthInput::decoders,
-                    HistoryInput::decoders)
-            .flatMap(all -> of(all).stream())
+                    HistoryInput::fuzzDecoders)
+            .flatMap(all -> loadDecoders(all).stream())
             .toList();
 
     private Decoders() {}
 
-    private static List<Decoder> of(Callable<List<Decoder>> all) {
+    private static List<Decoder> loadDecoders(Callable<List<Decoder>> all) {
         try {
             return all.call();
         } catch (Exception e) {

@@ -44,7 +44,7 @@ public final class Fuzzing {
     public static void fuzzerTestOneInput(byte[] input) {
         if (input.length > 0) {
             Decoder decoder = DECODERS.get((input[0] & 0xFF) % DECODERS.size());
-            DecoderChecker.run(decoder, Arrays.copyOfRange(input, 1, input.length));
+            DecoderChecker.assertDecoderHandlesInput(decoder, Arrays.copyOfRange(input, 1, input.length));
         }
     }
 }

@@ -42,7 +42,7 @@ public final class InputMutator {
     }
 
     /** Returns the next mutated input. Some inputs are nearly valid, and so reach deep into the decoder. */
-    public byte[] next() {
+    public byte[] nextMutatedInput() {
         byte[] input = pickSample();
         for (int i = random.nextInt(4); i >= 0; i--) {
             input = mutate(input);
@@ -67,7 +67,7 @@ public final class InputMutator {
             case 1 -> concat(input, 0, from, input, to, input.length);
             case 2 -> withBoundaryValue(input, from);
             case 3 -> repeatRange(input, from, to);
-            case 4 -> nestRange(input, from, to);
+            case 4 -> repeatBytesAroundRange(input, from, to);
             case 5 -> wrapInProtobufFields(input);
             case 6 -> {
                 byte[] other = pickSample();
@@ -90,7 +90,7 @@ public final class InputMutator {
         int width = 1 << random.nextInt(4);
         boolean isBigEndian = random.nextBoolean();
         if (random.nextInt(3) == 0) {
-            byte[] varint = varint(number);
+            byte[] varint = encodeVarint(number);
             return concat(concat(input, 0, at, varint, 0, varint.length), input, Math.min(at + 1, input.length));
         }
         for (int i = 0; i < width && at + i < input.length; i++) {
@@ -114,7 +114,7 @@ public final class InputMutator {
      * Repeats the bytes on both sides of a range, which produces deep nesting if they are opening and closing
      * delimiters.
      */
-    private byte[] nestRange(byte[] input, int from, int to) {
+    private byte[] repeatBytesAroundRange(byte[] input, int from, int to) {
         int end = Math.min(input.length, to + random.nextInt(8));
         int begin = from - random.nextInt(Math.min(from, 8) + 1);
         int times = randomRepeatCount(end - to + from - begin);
@@ -136,7 +136,7 @@ public final class InputMutator {
         byte[] message = input;
         byte tag = (byte) (((1 + random.nextInt(15)) << 3) | 2);
         for (int times = random.nextInt(random.nextBoolean() ? 3 : 300); times > 0; times--) {
-            byte[] length = varint(message.length);
+            byte[] length = encodeVarint(message.length);
             byte[] prefix = concat(new byte[] {tag}, length, 0);
             message = concat(prefix, message, 0);
         }
@@ -148,7 +148,7 @@ public final class InputMutator {
         return random.nextInt(Math.min(most, random.nextBoolean() ? 10 : MAX_BYTES) + 1);
     }
 
-    private static byte[] varint(long number) {
+    private static byte[] encodeVarint(long number) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         long rest = number;
         for (; (rest & ~0x7FL) != 0; rest >>>= 7) {

@@ -62,16 +62,17 @@ class RaftSimulationExtensionTest {
                 .command(random -> Bank.transfer(random.below(5), random.below(5), random.between(1, 60)));
     }
 
-    private static void run(Simulated<Bank, Boolean> simulated) {
+    private static void simulateFiveSeeds(Simulated<Bank, Boolean> simulated) {
         for (long seed = 0; seed < 5; seed++) {
             // Shrinking must finish, or the report would depend on the machine's speed.
-            RaftSimulationExtension.run(simulated, Scenario.of(seed, RESTARTS), false, TimeUnit.DAYS.toNanos(1));
+            RaftSimulationExtension.runAndShrinkOnFailure(
+                    simulated, Scenario.of(seed, RESTARTS), false, TimeUnit.DAYS.toNanos(1));
         }
     }
 
     @Test
     void rule_violation_after_snapshot_restore_is_reported() {
-        assertThatThrownBy(() -> run(defineSimulation(LossyRestoreBank::new)
+        assertThatThrownBy(() -> simulateFiveSeeds(defineSimulation(LossyRestoreBank::new)
                         .always("total is constant", bank -> bank.total() == 500)))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("K1 total is constant")
@@ -82,7 +83,7 @@ class RaftSimulationExtensionTest {
     @Test
     void nondeterministic_state_machine_is_reported() {
         AtomicLong sharedCounter = new AtomicLong();
-        assertThatThrownBy(() -> run(defineSimulation(() -> new NondeterministicBank(sharedCounter))
+        assertThatThrownBy(() -> simulateFiveSeeds(defineSimulation(() -> new NondeterministicBank(sharedCounter))
                         .sameState(Bank::accounts)))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("K2 equal logs make equal states")
@@ -91,7 +92,8 @@ class RaftSimulationExtensionTest {
 
     @Test
     void divergence_after_restore_is_attributed_to_the_snapshot_code() {
-        assertThatThrownBy(() -> run(defineSimulation(LossyRestoreBank::new).sameState(Bank::accounts)))
+        assertThatThrownBy(() -> simulateFiveSeeds(
+                        defineSimulation(LossyRestoreBank::new).sameState(Bank::accounts)))
                 .hasMessageContaining("K2 equal logs make equal states")
                 .hasMessageContaining("check snapshot, restore");
     }
@@ -106,7 +108,7 @@ class RaftSimulationExtensionTest {
                 };
             }
         };
-        assertThatThrownBy(() -> run(defineSimulation(unwritable)))
+        assertThatThrownBy(() -> simulateFiveSeeds(defineSimulation(unwritable)))
                 .hasMessageContaining("K5 snapshots can be written")
                 .hasMessageContaining("NotSerializableException: Account");
     }
@@ -125,19 +127,20 @@ class RaftSimulationExtensionTest {
     void invalid_command_result_is_reported() {
         Simulated<Bank, Boolean> simulated = defineSimulation(AlwaysSucceedingBank::new)
                 .answers((command, done) -> !done || command.getLong(16) <= 50);
-        assertThatThrownBy(() -> run(simulated)).hasMessageContaining("K4 results are valid");
+        assertThatThrownBy(() -> simulateFiveSeeds(simulated)).hasMessageContaining("K4 results are valid");
     }
 
     @Test
     void final_rules_are_checked_at_the_end_of_the_run() {
-        assertThatThrownBy(() -> run(defineSimulation(Bank::new).finallyHolds("always false", bank -> false)))
+        assertThatThrownBy(() ->
+                        simulateFiveSeeds(defineSimulation(Bank::new).finallyHolds("always false", bank -> false)))
                 .hasMessageContaining("K3 always false");
     }
 
     @Test
     void simulation_without_commands_is_rejected() {
         Simulated<Bank, Boolean> incomplete = new Simulated<Bank, Boolean>().machine(Bank::new);
-        assertThatThrownBy(() -> run(incomplete))
+        assertThatThrownBy(() -> simulateFiveSeeds(incomplete))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("command(...)");
         assertThat(incomplete.rules()).isEmpty();

@@ -28,18 +28,18 @@ final class DiskFaultInjector {
     }
 
     /** Mounts the disk for a process run without faults. */
-    Disk mount() {
-        return mount(Long.MAX_VALUE, Event.CRASH);
+    Disk mountWithoutFaults() {
+        return mountWithFaultAtOperation(Long.MAX_VALUE, Event.CRASH);
     }
 
     /** Mounts the disk so that a fault replaces its n-th modifying operation, counted from 1. */
-    Disk mount(long n, Event fault) {
+    Disk mountWithFaultAtOperation(long n, Event fault) {
         left = n;
         event = fault;
-        return disk.mount(this::beforeOperation);
+        return disk.mount(this::countOperationAndMaybeFail);
     }
 
-    private void beforeOperation(SimDisk.Operation operation, String path, int bytes) throws IOException {
+    private void countOperationAndMaybeFail(SimDisk.Operation operation, String path, int bytes) throws IOException {
         if (operation == SimDisk.Operation.READ) {
             return;
         }
@@ -70,7 +70,7 @@ final class DiskFaultInjector {
     }
 
     /** Generates random steps that append to, truncate, reset, compact and reopen a log with small segments. */
-    static List<LogDriver.Step> randomSteps(long seed, int length) {
+    static List<LogDriver.Step> randomLogOperations(long seed, int length) {
         Randomness random = Randomness.of(seed, "script");
         LogDriver.Kind[] kinds = LogDriver.Kind.values();
         List<LogDriver.Step> steps = new ArrayList<>();

@@ -46,17 +46,17 @@ class LogCorruptionTest {
         Disk disk = DiskImages.createDisk(DIRECTORY, Map.of());
         SegmentedLog log = SegmentedLog.open(disk, DIRECTORY, SETTINGS);
         for (int i = 1; i <= 12; i++) {
-            append(log, new Write(null, 0, List.of(entry(1, i, 40)), null));
+            appendSyncAndRecord(log, new Write(null, 0, List.of(newEntry(1, i, 40)), null));
         }
         log.compact(9);
-        append(log, new Write(null, 0, List.of(), new HardState(2, 3, 5)));
-        append(log, new Write(null, 11, List.of(entry(2, 11, 30), entry(2, 12, 10)), null));
-        append(log, new Write(new EntryId(3, 20), 0, List.of(), new HardState(3, 0, 20)));
+        appendSyncAndRecord(log, new Write(null, 0, List.of(), new HardState(2, 3, 5)));
+        appendSyncAndRecord(log, new Write(null, 11, List.of(newEntry(2, 11, 30), newEntry(2, 12, 10)), null));
+        appendSyncAndRecord(log, new Write(new EntryId(3, 20), 0, List.of(), new HardState(3, 0, 20)));
         for (int i = 21; i <= 28; i++) {
-            append(log, new Write(null, 0, List.of(entry(3, i, 50)), null));
+            appendSyncAndRecord(log, new Write(null, 0, List.of(newEntry(3, i, 50)), null));
         }
-        append(log, new Write(null, 0, List.of(), new HardState(4, 1, 27)));
-        append(log, new Write(null, 0, List.of(entry(4, 29, 5)), null));
+        appendSyncAndRecord(log, new Write(null, 0, List.of(), new HardState(4, 1, 27)));
+        appendSyncAndRecord(log, new Write(null, 0, List.of(newEntry(4, 29, 5)), null));
         if (close) {
             log.close();
         }
@@ -65,13 +65,13 @@ class LogCorruptionTest {
         assertThat(files).hasSizeGreaterThan(3);
     }
 
-    private void append(SegmentedLog log, Write write) throws IOException {
+    private void appendSyncAndRecord(SegmentedLog log, Write write) throws IOException {
         log.append(write);
         log.sync();
-        history.add(history.get(history.size() - 1).afterWrite(write));
+        history.add(history.get(history.size() - 1).withWriteApplied(write));
     }
 
-    private static Entry entry(long term, long index, int bytes) {
+    private static Entry newEntry(long term, long index, int bytes) {
         return Entry.proposal(EntryKind.COMMAND, 1, index, ByteBuffer.allocate(bytes))
                 .stamp(term, index);
     }
@@ -86,7 +86,10 @@ class LogCorruptionTest {
             for (int bit = 0; bit < original.length * 8; bit++) {
                 byte[] changed = original.clone();
                 changed[bit / 8] ^= (byte) (1 << (bit % 8));
-                found += openAndVerify(file.getKey(), changed, closed, "bit " + bit + " of " + file.getKey()) ? 1 : 0;
+                found +=
+                        openCorruptedLogAndVerify(file.getKey(), changed, closed, "bit " + bit + " of " + file.getKey())
+                                ? 1
+                                : 0;
             }
         }
         assertThat(found).isGreaterThan(1000);
@@ -100,7 +103,7 @@ class LogCorruptionTest {
         for (Map.Entry<String, byte[]> file : files.entrySet()) {
             byte[] original = file.getValue();
             for (int size = 0; size < original.length; size++) {
-                boolean found = openAndVerify(
+                boolean found = openCorruptedLogAndVerify(
                         file.getKey(), Arrays.copyOf(original, size), closed, file.getKey() + " cut to " + size);
                 assertThat(found || !file.getKey().equals(newest))
                         .as("the newest file cut to %d", size)
@@ -141,9 +144,9 @@ class LogCorruptionTest {
         LogSettings settings = new LogSettings(8192, 1 << 20, 1, 1, 2, 7);
         Disk disk = DiskImages.createDisk(DIRECTORY, Map.of());
         SegmentedLog log = SegmentedLog.open(disk, DIRECTORY, settings);
-        append(log, new Write(null, 0, List.of(entry(1, 1, 40)), new HardState(1, 1, 0)));
+        appendSyncAndRecord(log, new Write(null, 0, List.of(newEntry(1, 1, 40)), new HardState(1, 1, 0)));
         Map<String, byte[]> before = DiskImages.readFiles(disk, DIRECTORY);
-        log.append(new Write(null, 0, List.of(entry(1, 2, 900), entry(1, 3, 900)), null));
+        log.append(new Write(null, 0, List.of(newEntry(1, 2, 900), newEntry(1, 3, 900)), null));
         Map<String, byte[]> after = DiskImages.readFiles(disk, DIRECTORY);
         String name = before.keySet().iterator().next();
         byte[] old = requireNonNull(before.get(name));
@@ -173,7 +176,8 @@ class LogCorruptionTest {
     }
 
     /** Opens the log with one modified file and checks the recovered state. Returns whether corruption was reported. */
-    private boolean openAndVerify(String file, byte[] changed, boolean closed, String description) throws IOException {
+    private boolean openCorruptedLogAndVerify(String file, byte[] changed, boolean closed, String description)
+            throws IOException {
         Map<String, byte[]> image = new TreeMap<>(files);
         image.put(file, changed);
         Disk disk = DiskImages.createDisk(DIRECTORY, image);
@@ -190,15 +194,15 @@ class LogCorruptionTest {
                     .as(description)
                     .isEqualTo(found.last().index() + 1);
             assertThat(corruption.openEnded()
-                            || corruption.lastIndex() >= newest.last().index()
+                            || corruption.lastIndex() >= newest.lastEntryId().index()
                             || omitsOnlyUnclosedTail(closed, corruption))
                     .as("%s: %s", description, corruption)
                     .isTrue();
             assertThat(corruption.hardStateInDoubt() || found.hardState().equals(newest.hardState()))
                     .as("%s: %s with %s", description, corruption, found.hardState())
                     .isTrue();
-            assertThat(history).as(description).anyMatch(content -> isPrefix(found.last(), content));
-            checkUnchanged(disk, image, description);
+            assertThat(history).as(description).anyMatch(content -> isPrefixOfLogContent(found.last(), content));
+            assertFilesUnchanged(disk, image, description);
             return true;
         }
     }
@@ -210,10 +214,11 @@ class LogCorruptionTest {
     private boolean omitsOnlyUnclosedTail(boolean closed, Damage corruption) {
         return !closed
                 && corruption.lastIndex()
-                        >= history.get(history.size() - 2).last().index();
+                        >= history.get(history.size() - 2).lastEntryId().index();
     }
 
-    private static void checkUnchanged(Disk disk, Map<String, byte[]> image, String description) throws IOException {
+    private static void assertFilesUnchanged(Disk disk, Map<String, byte[]> image, String description)
+            throws IOException {
         Map<String, byte[]> now = DiskImages.readFiles(disk, DIRECTORY);
         assertThat(now.keySet()).as(description).isEqualTo(image.keySet());
         now.forEach((name, bytes) -> assertThat(Arrays.equals(bytes, image.get(name)))
@@ -221,20 +226,20 @@ class LogCorruptionTest {
                 .isTrue());
     }
 
-    private static boolean isPrefix(EntryId last, Content content) {
+    private static boolean isPrefixOfLogContent(EntryId last, Content content) {
         return last.index() <= content.beforeFirst().index()
-                || (last.index() <= content.last().index()
-                        && content.entry(last.index()).term() == last.term());
+                || (last.index() <= content.lastEntryId().index()
+                        && content.entryAt(last.index()).term() == last.term());
     }
 
     private static boolean hasSameContent(Content content, LogStore log) throws IOException {
         Recovered found = log.recovered();
-        if (!found.last().equals(content.last()) || !found.hardState().equals(content.hardState())) {
+        if (!found.last().equals(content.lastEntryId()) || !found.hardState().equals(content.hardState())) {
             return false;
         }
-        List<Entry> all = LogModel.read(log, content.beforeFirst().index() + 1);
+        List<Entry> all = LogModel.readAllEntriesFrom(log, content.beforeFirst().index() + 1);
         for (Entry entry : all) {
-            if (!entry.encoded().equals(content.entry(entry.index()).encoded())) {
+            if (!entry.encoded().equals(content.entryAt(entry.index()).encoded())) {
                 return false;
             }
         }

@@ -25,12 +25,12 @@ class LogCrashTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void crash_at_any_disk_operation_preserves_synced_data(long seed) throws IOException {
-        List<Step> steps = DiskFaultInjector.randomSteps(seed, STEPS);
+        List<Step> steps = DiskFaultInjector.randomLogOperations(seed, STEPS);
         long operations = countDiskOperations(steps);
         assertThat(operations).isGreaterThan(100);
         for (long n = 1; n <= operations; n++) {
             for (int outcome = 0; outcome < OUTCOMES; outcome++) {
-                crashAt(n, seed * 1000 + outcome, steps);
+                crashAndVerifyRecovery(n, seed * 1000 + outcome, steps);
             }
         }
     }
@@ -38,22 +38,22 @@ class LogCrashTest {
     /**
      * Crashes at operation {@code n}, then at each operation of the following recovery, and checks the log each time.
      */
-    private static void crashAt(long n, long seed, List<Step> steps) throws IOException {
+    private static void crashAndVerifyRecovery(long n, long seed, List<Step> steps) throws IOException {
         long again = 1;
         boolean crashed = true;
         while (crashed) {
             DiskFaultInjector faults = new DiskFaultInjector(seed);
-            LogDriver driver = new LogDriver(faults.mount());
+            LogDriver driver = new LogDriver(faults.mountWithoutFaults());
             assertThat(runUntilCrash(driver, faults, n, steps)).isTrue();
             faults.disk.crash();
             crashed = openUntilCrash(driver, faults, again);
             if (crashed) {
                 faults.disk.crash();
-                driver.open(faults.mount());
+                driver.openAndVerifyAgainstModel(faults.mountWithoutFaults());
             }
             faults.disk.crash();
-            driver.open(faults.mount());
-            driver.run(List.of(new Step(Kind.APPEND, 3), new Step(Kind.SYNC, 1), new Step(Kind.REOPEN, 1)));
+            driver.openAndVerifyAgainstModel(faults.mountWithoutFaults());
+            driver.executeOnLog(List.of(new Step(Kind.APPEND, 3), new Step(Kind.SYNC, 1), new Step(Kind.REOPEN, 1)));
             again++;
         }
     }
@@ -61,8 +61,8 @@ class LogCrashTest {
     private static boolean runUntilCrash(LogDriver driver, DiskFaultInjector faults, long n, List<Step> steps)
             throws IOException {
         try {
-            driver.open(faults.mount(n, Event.CRASH));
-            driver.run(steps);
+            driver.openAndVerifyAgainstModel(faults.mountWithFaultAtOperation(n, Event.CRASH));
+            driver.executeOnLog(steps);
             return false;
         } catch (SimulatedCrash e) {
             return true;
@@ -71,7 +71,7 @@ class LogCrashTest {
 
     private static boolean openUntilCrash(LogDriver driver, DiskFaultInjector faults, long n) throws IOException {
         try {
-            driver.open(faults.mount(n, Event.CRASH));
+            driver.openAndVerifyAgainstModel(faults.mountWithFaultAtOperation(n, Event.CRASH));
             return false;
         } catch (SimulatedCrash e) {
             return true;
@@ -81,17 +81,17 @@ class LogCrashTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void data_recovered_after_an_io_error_survives_a_later_power_loss(long seed) throws IOException {
-        List<Step> steps = DiskFaultInjector.randomSteps(seed, STEPS);
+        List<Step> steps = DiskFaultInjector.randomLogOperations(seed, STEPS);
         long operations = countDiskOperations(steps);
         for (long n = 1; n <= operations; n++) {
             DiskFaultInjector faults = new DiskFaultInjector(seed * 1000 + n);
-            LogDriver driver = new LogDriver(faults.mount());
+            LogDriver driver = new LogDriver(faults.mountWithoutFaults());
             if (runUntilError(driver, faults, n, steps)) {
-                faults.disk.processExit();
+                faults.disk.simulateProcessExit();
             }
-            driver.open(faults.mount());
+            driver.openAndVerifyAgainstModel(faults.mountWithoutFaults());
             faults.disk.crash();
-            driver.open(faults.mount());
+            driver.openAndVerifyAgainstModel(faults.mountWithoutFaults());
         }
     }
 
@@ -102,11 +102,11 @@ class LogCrashTest {
     private static boolean runUntilError(LogDriver driver, DiskFaultInjector faults, long n, List<Step> steps) {
         Step currentStep = new Step(Kind.REOPEN, 0);
         try {
-            driver.open(faults.mount(n, Event.ERROR));
+            driver.openAndVerifyAgainstModel(faults.mountWithFaultAtOperation(n, Event.ERROR));
             for (Step step : steps) {
                 currentStep = step;
                 try {
-                    driver.run(step);
+                    driver.executeOnLog(step);
                 } catch (IOException e) {
                     if (!EnumSet.of(Kind.PREPARE, Kind.COMPACT, Kind.SNAPSHOT).contains(step.kind())) {
                         throw e;
@@ -124,9 +124,9 @@ class LogCrashTest {
 
     private static long countDiskOperations(List<Step> steps) throws IOException {
         DiskFaultInjector faults = new DiskFaultInjector(0);
-        LogDriver driver = new LogDriver(faults.mount());
-        driver.open(faults.mount());
-        driver.run(steps);
+        LogDriver driver = new LogDriver(faults.mountWithoutFaults());
+        driver.openAndVerifyAgainstModel(faults.mountWithoutFaults());
+        driver.executeOnLog(steps);
         return faults.operationCount();
     }
 }

@@ -58,15 +58,15 @@ final class LogDriver {
     }
 
     /** Opens the log and snapshots on a disk, and checks them against the model. */
-    void open(Disk mountedDisk) throws IOException {
+    void openAndVerifyAgainstModel(Disk mountedDisk) throws IOException {
         disk = mountedDisk;
         SnapshotStore openedSnapshots = new FileStores().openSnapshots(disk, SNAPSHOTS);
         snapshots = openedSnapshots;
         checkSnapshots(openedSnapshots);
         LogStore opened = new FileStores().openLog(disk, DIRECTORY, SETTINGS);
         log = opened;
-        model.check(opened);
-        term = Math.max(term, model.latestContent().last().term());
+        model.verifyAndAdoptRecoveredLog(opened);
+        term = Math.max(term, model.latestContent().lastEntryId().term());
     }
 
     private void checkSnapshots(SnapshotStore store) throws IOException {
@@ -105,34 +105,34 @@ final class LogDriver {
         }
     }
 
-    void run(List<Step> steps) throws IOException {
+    void executeOnLog(List<Step> steps) throws IOException {
         for (Step step : steps) {
-            run(step);
+            executeOnLog(step);
         }
     }
 
-    void run(Step step) throws IOException {
+    void executeOnLog(Step step) throws IOException {
         switch (step.kind) {
             case APPEND -> append(0, 1 + step.amount % 4, step.amount * 7 % 300);
             case APPEND_MUCH -> append(0, 3, 500 + step.amount);
             case SYNC -> sync();
-            case VOTE -> vote(step.amount);
+            case VOTE -> writeVoteInNewTerm(step.amount);
             case TRUNCATE -> truncate(step.amount);
-            case RESET -> reset(step.amount);
+            case RESET -> resetLogToSnapshot(step.amount);
             case COMPACT -> compact(step.amount);
             case PREPARE -> log().prepareNextSegment();
-            case SNAPSHOT -> snapshot(step.amount);
+            case SNAPSHOT -> publishSnapshot(step.amount);
             case REOPEN -> reopen();
         }
     }
 
-    private void write(Write write) throws IOException {
+    private void appendToLogAndModel(Write write) throws IOException {
         model.recordWrite(write);
         log().append(write);
     }
 
     private void append(long truncateFrom, int count, int bytes) throws IOException {
-        long next = truncateFrom == 0 ? model.latestContent().last().index() + 1 : truncateFrom;
+        long next = truncateFrom == 0 ? model.latestContent().lastEntryId().index() + 1 : truncateFrom;
         List<Entry> entries = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             byte[] payload = new byte[bytes];
@@ -140,7 +140,7 @@ final class LogDriver {
             entries.add(Entry.proposal(EntryKind.COMMAND, 1, written, ByteBuffer.wrap(payload))
                     .stamp(term, next + i));
         }
-        write(new Write(null, truncateFrom, entries, null));
+        appendToLogAndModel(new Write(null, truncateFrom, entries, null));
     }
 
     private void sync() throws IOException {
@@ -148,31 +148,31 @@ final class LogDriver {
         model.recordSync();
     }
 
-    private void vote(int amount) throws IOException {
+    private void writeVoteInNewTerm(int amount) throws IOException {
         term++;
-        write(new Write(null, 0, List.of(), new HardState(term, 1 + amount % 5, 0)));
+        appendToLogAndModel(new Write(null, 0, List.of(), new HardState(term, 1 + amount % 5, 0)));
     }
 
     private void truncate(int amount) throws IOException {
         LogModel.Content now = model.latestContent();
         long lowest = Math.max(now.beforeFirst().index() + 1, model.compactionIndex());
-        long from = now.last().index() + 1 - amount % 6;
-        if (from >= lowest && from <= now.last().index()) {
+        long from = now.lastEntryId().index() + 1 - amount % 6;
+        if (from >= lowest && from <= now.lastEntryId().index()) {
             term++;
             append(from, amount % 3, amount % 200);
         }
     }
 
-    private void reset(int amount) throws IOException {
+    private void resetLogToSnapshot(int amount) throws IOException {
         term++;
-        EntryId included = new EntryId(term, model.latestContent().last().index() + 1 + amount % 10);
-        write(new Write(included, 0, List.of(), new HardState(term, 0, included.index())));
+        EntryId included = new EntryId(term, model.latestContent().lastEntryId().index() + 1 + amount % 10);
+        appendToLogAndModel(new Write(included, 0, List.of(), new HardState(term, 0, included.index())));
     }
 
     private void compact(int amount) throws IOException {
         long last = Math.min(
-                model.durableContent().last().index(),
-                model.latestContent().last().index());
+                model.durableContent().lastEntryId().index(),
+                model.latestContent().lastEntryId().index());
         long first = Math.max(model.compactionIndex(), last + 1 - amount % 10);
         if (first <= last + 1) {
             model.recordCompaction(first);
@@ -180,9 +180,9 @@ final class LogDriver {
         }
     }
 
-    private void snapshot(int amount) throws IOException {
+    private void publishSnapshot(int amount) throws IOException {
         SnapshotStore store = java.util.Objects.requireNonNull(snapshots);
-        EntryId included = model.durableContent().last();
+        EntryId included = model.durableContent().lastEntryId();
         if (published != null && published.lastIncluded().index() >= included.index()) {
             return;
         }
@@ -201,6 +201,6 @@ final class LogDriver {
     private void reopen() throws IOException {
         log().close();
         model.recordSync();
-        open(disk);
+        openAndVerifyAgainstModel(disk);
     }
 }

@@ -25,42 +25,42 @@ import org.junit.jupiter.api.Test;
 class LogFaultsTest {
     private static final LogSettings LARGE = new LogSettings(1 << 20, 1 << 20, 1, 1, 2, 7);
 
-    private static Entry entry(long index, int bytes) {
+    private static Entry newEntry(long index, int bytes) {
         return Entry.proposal(EntryKind.COMMAND, 1, index, ByteBuffer.allocate(bytes))
                 .stamp(1, index);
     }
 
-    private static Write entries(long from, int count, int bytes) {
+    private static Write newEntryBatch(long from, int count, int bytes) {
         List<Entry> entries = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            entries.add(entry(from + i, bytes));
+            entries.add(newEntry(from + i, bytes));
         }
         return new Write(null, 0, entries, null);
     }
 
     @Test
     void full_disk_loses_no_data_and_log_resumes_when_space_is_freed() throws IOException {
-        List<Step> steps = DiskFaultInjector.randomSteps(5, 25);
+        List<Step> steps = DiskFaultInjector.randomLogOperations(5, 25);
         DiskFaultInjector unlimited = new DiskFaultInjector(1);
-        LogDriver reference = new LogDriver(unlimited.mount());
-        reference.open(unlimited.mount());
-        reference.run(steps);
+        LogDriver reference = new LogDriver(unlimited.mountWithoutFaults());
+        reference.openAndVerifyAgainstModel(unlimited.mountWithoutFaults());
+        reference.executeOnLog(steps);
         int full = 0;
         for (long capacity = 0; capacity < 16_000; capacity += 37) {
             DiskFaultInjector faults = new DiskFaultInjector(capacity);
             faults.disk.setCapacity(capacity);
-            LogDriver driver = new LogDriver(faults.mount());
+            LogDriver driver = new LogDriver(faults.mountWithoutFaults());
             try {
-                driver.open(faults.mount());
-                driver.run(steps);
+                driver.openAndVerifyAgainstModel(faults.mountWithoutFaults());
+                driver.executeOnLog(steps);
             } catch (IOException e) {
                 assertThat(e).hasMessageContaining("No space left");
                 full++;
             }
-            faults.disk.processExit();
+            faults.disk.simulateProcessExit();
             faults.disk.setCapacity(Long.MAX_VALUE);
-            driver.open(faults.mount());
-            driver.run(steps);
+            driver.openAndVerifyAgainstModel(faults.mountWithoutFaults());
+            driver.executeOnLog(steps);
         }
         assertThat(full).isGreaterThan(100);
     }
@@ -71,7 +71,7 @@ class LogFaultsTest {
             DiskFaultInjector faults = new DiskFaultInjector(1);
             int bytes = half;
             boolean[] failing = {false};
-            Disk disk = new WrappedDisk(faults.mount()) {
+            Disk disk = new WrappedDisk(faults.mountWithoutFaults()) {
                 @Override
                 protected void write(DiskFile file, ByteBuffer source, long position) throws IOException {
                     if (failing[0]) {
@@ -82,16 +82,16 @@ class LogFaultsTest {
                 }
             };
             SegmentedLog log = SegmentedLog.open(disk, "log", LARGE);
-            log.append(entries(1, 3, 50));
+            log.append(newEntryBatch(1, 3, 50));
             log.sync();
             failing[0] = true;
-            assertThatIOException().isThrownBy(() -> log.append(entries(4, 4, 50)));
+            assertThatIOException().isThrownBy(() -> log.append(newEntryBatch(4, 4, 50)));
             assertThatIOException().isThrownBy(log::sync).withMessageContaining("failed before");
-            faults.disk.processExit();
-            try (SegmentedLog again = SegmentedLog.open(faults.mount(), "log", LARGE)) {
+            faults.disk.simulateProcessExit();
+            try (SegmentedLog again = SegmentedLog.open(faults.mountWithoutFaults(), "log", LARGE)) {
                 assertThat(again.recovered().damage()).isNull();
                 assertThat(again.recovered().last().index()).isEqualTo(3);
-                again.append(entries(4, 1, 10));
+                again.append(newEntryBatch(4, 1, 10));
             }
         }
     }
@@ -99,7 +99,7 @@ class LogFaultsTest {
     @Test
     void short_reads_are_continued_until_complete() throws IOException {
         DiskFaultInjector faults = new DiskFaultInjector(1);
-        Disk disk = new WrappedDisk(faults.mount()) {
+        Disk disk = new WrappedDisk(faults.mountWithoutFaults()) {
             private int count;
 
             @Override
@@ -114,9 +114,9 @@ class LogFaultsTest {
         for (int processRun = 0; processRun < 3; processRun++) {
             try (SegmentedLog log = SegmentedLog.open(disk, "log", LARGE)) {
                 assertThat(log.recovered().last().index()).isEqualTo(processRun * 20L);
-                log.append(entries(processRun * 20L + 1, 20, 100));
+                log.append(newEntryBatch(processRun * 20L + 1, 20, 100));
                 log.sync();
-                assertThat(LogModel.read(log, 1)).hasSize(processRun * 20 + 20);
+                assertThat(LogModel.readAllEntriesFrom(log, 1)).hasSize(processRun * 20 + 20);
             }
         }
     }
@@ -136,7 +136,7 @@ class LogFaultsTest {
     private static boolean runWithMisdirectedWrite(int number, int offset) throws IOException {
         DiskFaultInjector faults = new DiskFaultInjector(1);
         LogSettings settings = new LogSettings(1024, 1 << 20, 1, 1, 2, 7);
-        Disk disk = new WrappedDisk(faults.mount()) {
+        Disk disk = new WrappedDisk(faults.mountWithoutFaults()) {
             private int count;
 
             @Override
@@ -152,15 +152,15 @@ class LogFaultsTest {
         };
         try (SegmentedLog log = SegmentedLog.open(disk, "log", settings)) {
             for (int i = 1; i <= 40; i++) {
-                log.append(entries(i, 1, 60));
+                log.append(newEntryBatch(i, 1, 60));
                 log.sync();
             }
         }
-        try (SegmentedLog log = SegmentedLog.open(faults.mount(), "log", settings)) {
+        try (SegmentedLog log = SegmentedLog.open(faults.mountWithoutFaults(), "log", settings)) {
             Recovered recovered = log.recovered();
             if (recovered.damage() == null) {
                 assertThat(recovered.last().index()).as("write %d", number).isEqualTo(40);
-                assertThat(LogModel.read(log, 1)).hasSize(40);
+                assertThat(LogModel.readAllEntriesFrom(log, 1)).hasSize(40);
                 return false;
             }
             assertThat(recovered.damage().firstIndex())
@@ -172,15 +172,15 @@ class LogFaultsTest {
     @Test
     void batch_needs_one_write_one_sync_and_36_bytes_of_overhead() throws IOException {
         DiskFaultInjector faults = new DiskFaultInjector(1);
-        SegmentedLog log = SegmentedLog.open(faults.mount(), "log", LARGE);
-        log.append(entries(1, 1, 0));
+        SegmentedLog log = SegmentedLog.open(faults.mountWithoutFaults(), "log", LARGE);
+        log.append(newEntryBatch(1, 1, 0));
         log.sync();
         long operations = faults.operationCount();
         long writes = faults.writeCount();
         long bytes = log.sizeBytes();
         long written = faults.writtenBytes();
         for (int batch = 0; batch < 100; batch++) {
-            log.append(entries(2 + batch * 5, 5, 20));
+            log.append(newEntryBatch(2 + batch * 5, 5, 20));
             log.sync();
         }
         assertThat(faults.writeCount() - writes).isEqualTo(100);
@@ -195,18 +195,18 @@ class LogFaultsTest {
     @Test
     void batches_share_one_sync_and_a_new_segment_adds_three_syncs() throws IOException {
         DiskFaultInjector faults = new DiskFaultInjector(1);
-        SegmentedLog log = SegmentedLog.open(faults.mount(), "log", LARGE);
-        log.append(entries(1, 1, 0));
+        SegmentedLog log = SegmentedLog.open(faults.mountWithoutFaults(), "log", LARGE);
+        log.append(newEntryBatch(1, 1, 0));
         log.sync();
         log.prepareNextSegment();
         long syncs = faults.disk.syncCount();
-        log.append(entries(2, 1, 100));
-        log.append(entries(3, 1, 100));
-        log.append(entries(4, 1, 100));
+        log.append(newEntryBatch(2, 1, 100));
+        log.append(newEntryBatch(3, 1, 100));
+        log.append(newEntryBatch(4, 1, 100));
         log.sync();
         assertThat(faults.disk.syncCount() - syncs).isEqualTo(1);
-        log.append(entries(5, 1, 900_000));
-        log.append(entries(6, 1, 900_000));
+        log.append(newEntryBatch(5, 1, 900_000));
+        log.append(newEntryBatch(6, 1, 900_000));
         log.sync();
         assertThat(faults.disk.syncCount() - syncs)
                 .as("sealing, header, directory, twice; batch")
@@ -217,7 +217,7 @@ class LogFaultsTest {
     void stalled_sync_does_not_block_reads_compaction_or_segment_preparation() throws Exception {
         CountDownLatch stalled = new CountDownLatch(1);
         CountDownLatch released = new CountDownLatch(1);
-        Disk disk = new WrappedDisk(new DiskFaultInjector(1).mount()) {
+        Disk disk = new WrappedDisk(new DiskFaultInjector(1).mountWithoutFaults()) {
             @Override
             protected void sync(DiskFile file) throws IOException {
                 if (Thread.currentThread().getName().equals("writer")) {
@@ -234,14 +234,14 @@ class LogFaultsTest {
         LogSettings settings = new LogSettings(4096, 1 << 20, 1, 1, 2, 7);
         SegmentedLog log = SegmentedLog.open(disk, "log", settings);
         for (int i = 1; i <= 30; i++) {
-            log.append(entries(i, 1, 500));
+            log.append(newEntryBatch(i, 1, 500));
             log.sync();
         }
         CompletableFuture<Void> synced = new CompletableFuture<>();
         Thread writer = new Thread(
                 () -> {
                     try {
-                        log.append(entries(31, 1, 10));
+                        log.append(newEntryBatch(31, 1, 10));
                         log.sync();
                         synced.complete(null);
                     } catch (IOException e) {

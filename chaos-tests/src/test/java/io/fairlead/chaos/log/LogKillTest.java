@@ -30,7 +30,7 @@ class LogKillTest {
         long acknowledged = 0;
         for (int processRun = 1; processRun <= KILLS; processRun++) {
             acknowledged = Math.max(acknowledged, writeUntilKilled(10 + processRun * 17));
-            check(acknowledged);
+            assertLogHasAcknowledgedEntries(acknowledged);
         }
     }
 
@@ -62,16 +62,17 @@ class LogKillTest {
         return last;
     }
 
-    private void check(long acknowledged) throws IOException {
+    private void assertLogHasAcknowledgedEntries(long acknowledged) throws IOException {
         try (SegmentedLog log = SegmentedLog.open(new NioDisk(directory), "log", LogWriterProcess.SETTINGS)) {
             assertThat(log.recovered().damage()).isNull();
             assertThat(log.recovered().last().index()).isGreaterThanOrEqualTo(acknowledged);
             long first = log.firstIndex();
-            List<Entry> all = LogModel.read(log, first);
+            List<Entry> all = LogModel.readAllEntriesFrom(log, first);
             assertThat(all).hasSize((int) (log.recovered().last().index() - first + 1));
             for (Entry entry : all) {
                 assertThat(entry.encoded())
-                        .isEqualTo(LogWriterProcess.entry(entry.index()).encoded());
+                        .isEqualTo(LogWriterProcess.deterministicEntryAt(entry.index())
+                                .encoded());
             }
         }
     }

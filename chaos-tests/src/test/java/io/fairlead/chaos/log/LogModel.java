@@ -19,17 +19,17 @@ final class LogModel {
     record Content(EntryId beforeFirst, List<Entry> entries, HardState hardState) {
         static final Content EMPTY = new Content(EntryId.ZERO, List.of(), HardState.INITIAL);
 
-        EntryId last() {
+        EntryId lastEntryId() {
             return entries.isEmpty()
                     ? beforeFirst
                     : entries.get(entries.size() - 1).id();
         }
 
-        Entry entry(long index) {
+        Entry entryAt(long index) {
             return entries.get((int) (index - beforeFirst.index() - 1));
         }
 
-        Content afterWrite(Write write) {
+        Content withWriteApplied(Write write) {
             EntryId before = beforeFirst;
             List<Entry> all = new ArrayList<>(entries);
             EntryId reset = write.reset();
@@ -64,7 +64,7 @@ final class LogModel {
 
     /** Records a write. Must be called before the write is passed to the log. */
     void recordWrite(Write write) {
-        possible.add(latestContent().afterWrite(write));
+        possible.add(latestContent().withWriteApplied(write));
     }
 
     /** Records that a sync has made all writes durable. */
@@ -85,14 +85,14 @@ final class LogModel {
     }
 
     /** Checks a recovered log against the model, and then treats the recovered content as durable. */
-    void check(LogStore log) throws IOException {
+    void verifyAndAdoptRecoveredLog(LogStore log) throws IOException {
         Recovered found = log.recovered();
         assertThat(found.damage()).isNull();
         List<Content> matches = new ArrayList<>();
         for (Content content : possible) {
-            if (content.last().equals(found.last())
+            if (content.lastEntryId().equals(found.last())
                     && content.hardState().equals(found.hardState())
-                    && contains(content, found, log)) {
+                    && recoveredLogMatches(content, found, log)) {
                 matches.add(content);
             }
         }
@@ -104,7 +104,7 @@ final class LogModel {
         possible.add(content);
     }
 
-    private boolean contains(Content content, Recovered found, LogStore log) throws IOException {
+    private boolean recoveredLogMatches(Content content, Recovered found, LogStore log) throws IOException {
         long first = found.beforeFirst().index() + 1;
         // Skip entries from before a log reset that are not yet compacted.
         if (first < content.beforeFirst().index() + 1) {
@@ -113,11 +113,12 @@ final class LogModel {
         assertThat(first)
                 .isLessThanOrEqualTo(
                         Math.max(compactionIndex, content.beforeFirst().index() + 1));
-        return hasSameEntries(content, first, read(log, first)) && hasSameEntries(content, first, found.tail());
+        return hasSameEntries(content, first, readAllEntriesFrom(log, first))
+                && hasSameEntries(content, first, found.tail());
     }
 
     /** Reads all entries from index {@code first} to the end of the log. */
-    static List<Entry> read(LogStore log, long first) throws IOException {
+    static List<Entry> readAllEntriesFrom(LogStore log, long first) throws IOException {
         List<Entry> all = new ArrayList<>();
         List<Entry> batch = log.read(first, Long.MAX_VALUE, 700);
         while (!batch.isEmpty()) {
@@ -128,13 +129,14 @@ final class LogModel {
     }
 
     private static boolean hasSameEntries(Content content, long first, List<Entry> entries) {
-        long begin =
-                entries.isEmpty() ? content.last().index() + 1 : entries.get(0).index();
-        if (begin < first || content.last().index() - begin + 1 != entries.size()) {
+        long begin = entries.isEmpty()
+                ? content.lastEntryId().index() + 1
+                : entries.get(0).index();
+        if (begin < first || content.lastEntryId().index() - begin + 1 != entries.size()) {
             return false;
         }
         for (Entry entry : entries) {
-            ByteBuffer expected = content.entry(entry.index()).encoded();
+            ByteBuffer expected = content.entryAt(entry.index()).encoded();
             if (!entry.encoded().equals(expected)) {
                 return false;
             }
@@ -148,7 +150,7 @@ final class LogModel {
         for (Content content : possible) {
             text.append(content.beforeFirst())
                     .append("..")
-                    .append(content.last())
+                    .append(content.lastEntryId())
                     .append(' ')
                     .append(content.hardState())
                     .append("; ");

@@ -31,27 +31,28 @@ class LogPropertyTest {
     void log_matches_the_model_after_random_operations_and_crashes(
             @ForAll("processRuns") @Size(max = 6) List<ProcessRun> processRuns, @ForAll long seed) throws IOException {
         DiskFaultInjector faults = new DiskFaultInjector(seed);
-        LogDriver log = new LogDriver(faults.mount());
+        LogDriver log = new LogDriver(faults.mountWithoutFaults());
         for (ProcessRun processRun : processRuns) {
-            runProcess(processRun, log, faults);
+            runStepsAndSimulateTermination(processRun, log, faults);
         }
-        log.open(faults.mount());
-        log.run(List.of(new Step(Kind.APPEND, 1), new Step(Kind.SYNC, 1), new Step(Kind.REOPEN, 1)));
+        log.openAndVerifyAgainstModel(faults.mountWithoutFaults());
+        log.executeOnLog(List.of(new Step(Kind.APPEND, 1), new Step(Kind.SYNC, 1), new Step(Kind.REOPEN, 1)));
     }
 
-    private static void runProcess(ProcessRun processRun, LogDriver log, DiskFaultInjector faults) {
+    private static void runStepsAndSimulateTermination(ProcessRun processRun, LogDriver log, DiskFaultInjector faults) {
         boolean error = processRun.end == Termination.ERROR_AND_POWER_LOSS
                 || processRun.end == Termination.ERROR_AND_PROCESS_EXIT;
         try {
-            log.open(faults.mount(processRun.operations, error ? Event.ERROR : Event.CRASH));
-            log.run(processRun.steps);
+            log.openAndVerifyAgainstModel(
+                    faults.mountWithFaultAtOperation(processRun.operations, error ? Event.ERROR : Event.CRASH));
+            log.executeOnLog(processRun.steps);
         } catch (SimulatedCrash | IOException e) {
             // The injected fault ends this process run, as intended.
         }
         if (processRun.end == Termination.POWER_LOSS || processRun.end == Termination.ERROR_AND_POWER_LOSS) {
             faults.disk.crash();
         } else {
-            faults.disk.processExit();
+            faults.disk.simulateProcessExit();
         }
     }
 

@@ -20,7 +20,7 @@ final class LogWriterProcess {
 
     private LogWriterProcess() {}
 
-    static Entry entry(long index) {
+    static Entry deterministicEntryAt(long index) {
         byte[] payload = new byte[(int) (index * 7919 % 3000)];
         java.util.Arrays.fill(payload, (byte) index);
         return Entry.proposal(EntryKind.COMMAND, 1, index, ByteBuffer.wrap(payload))
@@ -36,7 +36,7 @@ final class LogWriterProcess {
         while (true) {
             List<Entry> entries = new ArrayList<>();
             for (long i = 0; i <= index % 5; i++) {
-                entries.add(entry(index + 1 + i));
+                entries.add(deterministicEntryAt(index + 1 + i));
             }
             index += entries.size();
             log.append(new Write(null, 0, entries, new HardState(1, 1, index)));

@@ -21,8 +21,8 @@ class SnapshotCorruptionTest {
     void newest_intact_snapshot_is_used() throws IOException {
         Disk disk = DiskImages.createDisk(DIRECTORY, Map.of());
         SnapshotDirectory snapshots = SnapshotDirectory.open(disk, DIRECTORY);
-        publish(snapshots, 1, 10);
-        publish(snapshots, 2, 20);
+        publishSnapshot(snapshots, 1, 10);
+        publishSnapshot(snapshots, 2, 20);
         Map<String, byte[]> files = DiskImages.readFiles(disk, DIRECTORY);
         assertThat(latestSnapshotId(files)).isEqualTo(2);
         for (Map.Entry<String, byte[]> file : files.entrySet()) {
@@ -31,13 +31,13 @@ class SnapshotCorruptionTest {
                 for (int bit = 0; bit < original.length * 8; bit++) {
                     byte[] changed = original.clone();
                     changed[bit / 8] ^= (byte) (1 << bit % 8);
-                    assertThat(latestSnapshotId(withFile(files, file.getKey(), changed)))
+                    assertThat(latestSnapshotId(withFileReplaced(files, file.getKey(), changed)))
                             .as("bit %d of %s", bit, file.getKey())
                             .isEqualTo(1);
                 }
                 for (int size = 0; size < original.length; size++) {
                     byte[] truncated = java.util.Arrays.copyOf(original, size);
-                    assertThat(latestSnapshotId(withFile(files, file.getKey(), truncated)))
+                    assertThat(latestSnapshotId(withFileReplaced(files, file.getKey(), truncated)))
                             .isEqualTo(1);
                 }
                 Map<String, byte[]> without = new TreeMap<>(files);
@@ -47,7 +47,7 @@ class SnapshotCorruptionTest {
         }
     }
 
-    private static Map<String, byte[]> withFile(Map<String, byte[]> files, String name, byte[] bytes) {
+    private static Map<String, byte[]> withFileReplaced(Map<String, byte[]> files, String name, byte[] bytes) {
         Map<String, byte[]> changed = new TreeMap<>(files);
         changed.put(name, bytes);
         return changed;
@@ -59,7 +59,7 @@ class SnapshotCorruptionTest {
         }
     }
 
-    private static void publish(SnapshotStore snapshots, long id, long index) throws IOException {
+    private static void publishSnapshot(SnapshotStore snapshots, long id, long index) throws IOException {
         SnapshotMeta draft = new SnapshotMeta(id, new EntryId(1, index), Configuration.empty(), 0, 0, 0);
         try (SnapshotStore.Draft taken = snapshots.create(draft)) {
             taken.stream().write(new byte[200]);

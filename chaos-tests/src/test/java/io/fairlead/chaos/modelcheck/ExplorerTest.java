@@ -16,13 +16,19 @@ class ExplorerTest {
 
     static Stream<Bounds> bounds() {
         return Stream.of(
-                Bounds.of(3, 0, 3).with(Event.TIMEOUT, 1).with(Event.PROPOSE, 1).with(Event.CRASH, 1),
+                Bounds.of(3, 0, 3)
+                        .withEventBudget(Event.TIMEOUT, 1)
+                        .withEventBudget(Event.PROPOSE, 1)
+                        .withEventBudget(Event.CRASH, 1),
                 Bounds.of(2, 0, 4)
-                        .with(Event.TIMEOUT, 2)
-                        .with(Event.PROPOSE, 1)
-                        .with(Event.DROP, 1)
-                        .with(Event.DUPLICATE, 1),
-                Bounds.of(2, 1, 2).with(Event.TIMEOUT, 2).with(Event.CHANGE, 1).with(Event.CRASH, 1));
+                        .withEventBudget(Event.TIMEOUT, 2)
+                        .withEventBudget(Event.PROPOSE, 1)
+                        .withEventBudget(Event.DROP, 1)
+                        .withEventBudget(Event.DUPLICATE, 1),
+                Bounds.of(2, 1, 2)
+                        .withEventBudget(Event.TIMEOUT, 2)
+                        .withEventBudget(Event.CHANGE, 1)
+                        .withEventBudget(Event.CRASH, 1));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -36,7 +42,7 @@ class ExplorerTest {
 
     @Test
     void single_voter_elects_itself() {
-        Explorer.Result result = new Explorer(Bounds.of(1, 0, 1).with(Event.TIMEOUT, 1)).explore(100);
+        Explorer.Result result = new Explorer(Bounds.of(1, 0, 1).withEventBudget(Event.TIMEOUT, 1)).explore(100);
         assertThat(result.complete()).isTrue();
         assertThat(result.states())
                 .as("started, campaigning, leading, committed")

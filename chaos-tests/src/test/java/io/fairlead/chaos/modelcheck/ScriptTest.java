@@ -50,7 +50,7 @@ class ScriptTest {
                 .toList()) {
             played.append(line).append('\n');
             if (!line.isBlank() && !line.startsWith("#")) {
-                cluster.run(line)
+                cluster.runScriptCommand(line)
                         .lines()
                         .forEach(response ->
                                 played.append(OUTPUT_INDENT).append(response).append('\n'));

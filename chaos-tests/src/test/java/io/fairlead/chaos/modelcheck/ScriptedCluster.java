@@ -43,7 +43,7 @@ final class ScriptedCluster {
     private boolean hidesMessages;
 
     /** Executes one script command, and returns its output. */
-    String run(String line) {
+    String runScriptCommand(String line) {
         output.clear();
         List<String> words = SPACES.splitAsStream(line).toList();
         Map<String, String> options = new TreeMap<>();
@@ -63,7 +63,8 @@ final class ScriptedCluster {
         switch (words.get(0)) {
             case "cluster" -> bootstrap(options);
             case "deliver" -> takeMatchingMessages(options).forEach(this::deliver);
-            case "drop" -> takeMatchingMessages(options).forEach(message -> output.add("lost: " + describe(message)));
+            case "drop" ->
+                takeMatchingMessages(options).forEach(message -> output.add("lost: " + describeMessage(message)));
             case "repeat" -> {
                 List<RaftMessage> twice = takeMatchingMessages(options);
                 twice.forEach(this::deliver);
@@ -72,8 +73,8 @@ final class ScriptedCluster {
             case "settle" -> runUntilIdle();
             case "heal" -> isolated.clear();
             case "pass" -> now += Long.parseLong(words.get(1).replace("ms", "")) * CoreMember.MILLIS;
-            case "status" -> disks.keySet().forEach(id -> output.add(status(id)));
-            case "wire" -> network.forEach(message -> output.add(describe(message)));
+            case "status" -> disks.keySet().forEach(id -> output.add(describeMemberStatus(id)));
+            case "wire" -> network.forEach(message -> output.add(describeMessage(message)));
             default -> {
                 return false;
             }
@@ -84,22 +85,28 @@ final class ScriptedCluster {
     private void runMemberCommand(List<String> words, long id, Map<String, String> options) {
         switch (words.get(0)) {
             case "timeout" -> expireTimer(id);
-            case "propose" -> step(id, member -> propose(member, words.get(2)));
-            case "persist" -> step(id, this::persistAll);
+            case "propose" -> stepMemberAndQueueMessages(id, member -> propose(member, words.get(2)));
+            case "persist" -> stepMemberAndQueueMessages(id, this::persistAll);
             case "crash" -> crash(id, options);
-            case "restart" -> start(id);
+            case "restart" -> startMember(id);
             case "cut" -> isolated.add(id);
-            case "read" -> step(id, member -> member.step(now, core -> core.readIndex(++changes, now)));
+            case "read" ->
+                stepMemberAndQueueMessages(
+                        id, member -> member.processInput(now, core -> core.requestReadIndex(++changes, now)));
             case "transfer" -> {
                 long target = Long.parseLong(words.get(2));
-                step(id, member -> member.step(now, core -> core.transferLeadership(++changes, target, now)));
+                stepMemberAndQueueMessages(
+                        id,
+                        member -> member.processInput(now, core -> core.transferLeadership(++changes, target, now)));
             }
             case "change" -> {
-                Configuration target = configuration(options);
-                step(id, member -> member.step(now, core -> core.changeMembership(++changes, target, -1, now)));
+                Configuration target = parseConfiguration(options);
+                stepMemberAndQueueMessages(
+                        id,
+                        member -> member.processInput(now, core -> core.changeMembership(++changes, target, -1, now)));
             }
-            case "snapshot" -> step(id, member -> member.takeSnapshot(now));
-            case "install" -> step(id, member -> member.installSnapshot(now));
+            case "snapshot" -> stepMemberAndQueueMessages(id, member -> member.takeSnapshot(now));
+            case "install" -> stepMemberAndQueueMessages(id, member -> member.installSnapshot(now));
             default -> throw new IllegalArgumentException("unknown command '" + String.join(" ", words) + "'");
         }
     }
@@ -111,22 +118,22 @@ final class ScriptedCluster {
     private void expireTimer(long id) {
         boolean late = now > member(id).server().nextDeadlineNanos();
         now = Math.max(now, member(id).server().nextDeadlineNanos());
-        step(id, member -> member.step(now, core -> core.onTick(now)));
+        stepMemberAndQueueMessages(id, member -> member.processInput(now, core -> core.onTick(now)));
         if (late && member(id).server().role().equals("FOLLOWER")) {
             expireTimer(id);
         }
     }
 
     private void bootstrap(Map<String, String> options) {
-        Configuration initialMembership = configuration(options);
+        Configuration initialMembership = parseConfiguration(options);
         initialMembership.members().forEach(member -> disks.put(member.id(), new CoreDisk(initialMembership)));
         for (long spare : parseIds(options.getOrDefault("spares", ""))) {
             disks.put(spare, new CoreDisk(Configuration.empty()));
         }
-        disks.keySet().forEach(this::start);
+        disks.keySet().forEach(this::startMember);
     }
 
-    private static Configuration configuration(Map<String, String> options) {
+    private static Configuration parseConfiguration(Map<String, String> options) {
         List<Member> members = new ArrayList<>();
         SortedSet<Long> voters = parseIds(options.getOrDefault("voters", ""));
         SortedSet<Long> learners = parseIds(options.getOrDefault("learners", ""));
@@ -142,12 +149,15 @@ final class ScriptedCluster {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private void start(long id) {
+    private void startMember(long id) {
         CoreDisk disk = disks.get(id);
         if (disk == null) {
             throw new IllegalArgumentException("no member " + id);
         }
-        running.put(id, new CoreMember(id, disk, CoreMember.settings(id), now, event -> output.add(id + " " + event)));
+        running.put(
+                id,
+                new CoreMember(
+                        id, disk, CoreMember.smallServerSettings(id), now, event -> output.add(id + " " + event)));
     }
 
     private CoreMember member(long id) {
@@ -170,20 +180,20 @@ final class ScriptedCluster {
         void applyTo(CoreMember member);
     }
 
-    private void step(long id, Step step) {
+    private void stepMemberAndQueueMessages(long id, Step step) {
         CoreMember member = member(id);
         step.applyTo(member);
         for (RaftMessage message : member.drainSentMessages()) {
             network.add(message);
             if (!hidesMessages) {
-                output.add(describe(message));
+                output.add(describeMessage(message));
             }
         }
     }
 
     private void propose(CoreMember member, String value) {
         ByteBuffer payload = ByteBuffer.wrap(value.getBytes(StandardCharsets.UTF_8));
-        member.step(now, core -> core.propose(Entry.proposal(EntryKind.COMMAND, 9, ++changes, payload), now));
+        member.processInput(now, core -> core.propose(Entry.proposal(EntryKind.COMMAND, 9, ++changes, payload), now));
     }
 
     private void persistAll(CoreMember member) {
@@ -193,15 +203,15 @@ final class ScriptedCluster {
     }
 
     private List<RaftMessage> takeMatchingMessages(Map<String, String> options) {
-        Predicate<RaftMessage> filter = message -> matches(options, "from", message.from())
-                && matches(options, "to", message.to())
+        Predicate<RaftMessage> filter = message -> matchesMemberFilter(options, "from", message.from())
+                && matchesMemberFilter(options, "to", message.to())
                 && message.getClass().getSimpleName().matches(options.getOrDefault("type", ".*"));
         List<RaftMessage> taken = network.stream().filter(filter).toList();
         network.removeAll(taken);
         return taken;
     }
 
-    private static boolean matches(Map<String, String> options, String name, long id) {
+    private static boolean matchesMemberFilter(Map<String, String> options, String name, long id) {
         return !options.containsKey(name)
                 || parseIds(options.getOrDefault(name, "")).contains(id);
     }
@@ -209,9 +219,10 @@ final class ScriptedCluster {
     private void deliver(RaftMessage message) {
         boolean passes = !isolated.contains(message.from()) && !isolated.contains(message.to());
         if (passes && running.containsKey(message.to())) {
-            step(message.to(), member -> member.step(now, core -> core.onMessage(message, now)));
+            stepMemberAndQueueMessages(
+                    message.to(), member -> member.processInput(now, core -> core.onMessage(message, now)));
         } else if (!hidesMessages) {
-            output.add("lost: " + describe(message));
+            output.add("lost: " + describeMessage(message));
         }
     }
 
@@ -226,17 +237,17 @@ final class ScriptedCluster {
             moved = !inFlight.isEmpty();
             for (Map.Entry<Long, CoreMember> element : running.entrySet()) {
                 moved |= element.getValue().pendingWriteCount() > 0;
-                step(element.getKey(), this::persistAll);
+                stepMemberAndQueueMessages(element.getKey(), this::persistAll);
                 if (element.getValue().isFetchingSnapshot()) {
                     moved = true;
-                    step(element.getKey(), member -> member.installSnapshot(now));
+                    stepMemberAndQueueMessages(element.getKey(), member -> member.installSnapshot(now));
                 }
             }
         }
         hidesMessages = false;
     }
 
-    private String status(long id) {
+    private String describeMemberStatus(long id) {
         CoreMember member = running.get(id);
         if (member == null) {
             return id + " down";
@@ -251,7 +262,7 @@ final class ScriptedCluster {
                 + (server.firstIndex() > 1 ? " " + (server.firstIndex() - 1) + ".." : "") + terms;
     }
 
-    private static String describe(RaftMessage message) {
+    private static String describeMessage(RaftMessage message) {
         return message.from() + "->" + message.to() + " " + message.getClass().getSimpleName()
                 + describeFields(message);
     }

@@ -15,8 +15,10 @@ public final class ExplorerRunner implements LongFunction<String> {
 
     @Override
     public String apply(long states) {
-        Bounds bounds =
-                Bounds.of(3, 0, 3).with(Event.TIMEOUT, 2).with(Event.PROPOSE, 1).with(Event.CRASH, 1);
+        Bounds bounds = Bounds.of(3, 0, 3)
+                .withEventBudget(Event.TIMEOUT, 2)
+                .withEventBudget(Event.PROPOSE, 1)
+                .withEventBudget(Event.CRASH, 1);
         return new Explorer(bounds).explore(states).violation().orElse("");
     }
 }

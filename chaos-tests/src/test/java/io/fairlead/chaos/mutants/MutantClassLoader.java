@@ -75,14 +75,14 @@ final class MutantClassLoader extends ClassLoader {
     }
 
     private static String libraryClassPath() {
-        return pathOf(io.fairlead.raft.RaftNode.class)
+        return classPathEntryOf(io.fairlead.raft.RaftNode.class)
                 + java.io.File.pathSeparator
-                + pathOf(org.slf4j.Logger.class)
+                + classPathEntryOf(org.slf4j.Logger.class)
                 + java.io.File.pathSeparator
-                + pathOf(org.jspecify.annotations.Nullable.class);
+                + classPathEntryOf(org.jspecify.annotations.Nullable.class);
     }
 
-    private static String pathOf(Class<?> type) {
+    private static String classPathEntryOf(Class<?> type) {
         try {
             CodeSource source =
                     Objects.requireNonNull(type.getProtectionDomain().getCodeSource());

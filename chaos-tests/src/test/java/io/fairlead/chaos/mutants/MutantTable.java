@@ -16,7 +16,7 @@ final class MutantTable {
     private MutantTable() {}
 
     /** Renders the expected Markdown table. */
-    static String render(List<Bug> bugs, Map<String, Detection> findings) {
+    static String renderMarkdown(List<Bug> bugs, Map<String, Detection> findings) {
         StringBuilder text = new StringBuilder("| Bug | Violates | Seeds needed | Detected by |\n|---|---|---|---|\n");
         for (Bug bug : bugs) {
             Detection finding = findings.get(bug.id());
@@ -37,17 +37,17 @@ final class MutantTable {
     }
 
     /** Reads the table that the documentation currently contains. */
-    static String read() {
+    static String readTableFromDocs() {
         String text = readDocument();
         return text.substring(text.indexOf(BEGIN) + BEGIN.length(), text.indexOf(END));
     }
 
-    static void write(List<Bug> bugs, Map<String, Detection> findings) {
+    static void writeTableToDocs(List<Bug> bugs, Map<String, Detection> findings) {
         String text = readDocument();
         String before = text.substring(0, text.indexOf(BEGIN) + BEGIN.length());
         String after = text.substring(text.indexOf(END));
         try {
-            Files.writeString(FILE, before + render(bugs, findings) + after);
+            Files.writeString(FILE, before + renderMarkdown(bugs, findings) + after);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -45,9 +45,9 @@ class MutantsTest {
 
     @Test
     void mutant_table_in_documentation_is_up_to_date() {
-        assertThat(MutantTable.read())
+        assertThat(MutantTable.readTableFromDocs())
                 .as("docs/testing/mutants.md; run Survey to regenerate it")
-                .isEqualTo(MutantTable.render(bugs(), FINDINGS));
+                .isEqualTo(MutantTable.renderMarkdown(bugs(), FINDINGS));
         assertThat(FINDINGS.keySet())
                 .as("bugs that were found at the last survey")
                 .isEqualTo(bugs().stream().map(Bug::id).collect(Collectors.toSet()));

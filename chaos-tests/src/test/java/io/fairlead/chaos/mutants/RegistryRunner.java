@@ -12,7 +12,7 @@ public final class RegistryRunner implements LongFunction<String> {
 
     @Override
     public String apply(long seed) {
-        return RegistrySimulation.run(RegistrySimulation.scenario(seed, Scenario.Limits.NONE), false)
+        return RegistrySimulation.run(RegistrySimulation.generateScenario(seed, Scenario.Limits.NONE), false)
                 .failure()
                 .map(FailureReport::what)
                 .orElse("");

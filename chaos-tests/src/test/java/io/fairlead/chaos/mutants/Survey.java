@@ -22,7 +22,7 @@ final class Survey {
         for (Bug bug : bugs) {
             if (bugIds.isEmpty() || bugIds.contains(bug.id())) {
                 long begin = System.nanoTime();
-                Optional<Detection> finding = search(bug, sources, runs);
+                Optional<Detection> finding = findDetectingSeed(bug, sources, runs);
                 finding.ifPresentOrElse(found -> findings.put(bug.id(), found), () -> findings.remove(bug.id()));
                 System.out.printf(
                         Locale.ROOT,
@@ -33,14 +33,14 @@ final class Survey {
             }
         }
         Detection.writeAll(findings);
-        MutantTable.write(bugs, findings);
+        MutantTable.writeTableToDocs(bugs, findings);
     }
 
     /**
      * Searches for a seed that detects the bug. A bug that no longer matches the sources is reported without aborting
      * the other searches.
      */
-    private static Optional<Detection> search(Bug bug, ProductionSources sources, int runs) {
+    private static Optional<Detection> findDetectingSeed(Bug bug, ProductionSources sources, int runs) {
         try {
             return new SeedSearch(bug, sources).trySeedsFromZero(runs);
         } catch (AssertionError mismatch) {

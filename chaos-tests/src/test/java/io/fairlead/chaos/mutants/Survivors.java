@@ -39,7 +39,7 @@ final class Survivors {
         List<Mutant> mutants = Mutant.readSurvivors(REPORTS).stream()
                 .filter(mutant -> mutant.type().matches(classPattern))
                 .toList();
-        splitIntoBatches(mutants).parallelStream().forEach(batch -> survivors.testBatch(batch, 0));
+        splitIntoBatches(mutants).parallelStream().forEach(batch -> survivors.simulateMutantBatch(batch, 0));
     }
 
     private static List<List<Mutant>> splitIntoBatches(List<Mutant> mutants) {
@@ -55,20 +55,20 @@ final class Survivors {
         return batches;
     }
 
-    private void testBatch(List<Mutant> batch, long firstSeed) {
+    private void simulateMutantBatch(List<Mutant> batch, long firstSeed) {
         if (batch.isEmpty()) {
             return;
         }
-        LongFunction<String> simulator = simulatorWith(batch);
+        LongFunction<String> simulator = simulatorWithMutants(batch);
         for (long seed = firstSeed; seed < seeds; seed++) {
             String report = simulator.apply(seed);
             if (!report.isEmpty()) {
                 List<Mutant> others = new ArrayList<>(batch);
                 if (others.removeAll(findFailingMutants(batch, seed, report))) {
-                    testBatch(others, seed);
+                    simulateMutantBatch(others, seed);
                 } else { // These mutants fail only in combination.
                     for (List<Mutant> half : splitInHalf(batch)) {
-                        testBatch(half, seed);
+                        simulateMutantBatch(half, seed);
                     }
                 }
                 return;
@@ -85,7 +85,7 @@ final class Survivors {
         }
         List<Mutant> found = new ArrayList<>();
         for (List<Mutant> half : splitInHalf(batch)) {
-            String ofHalf = simulatorWith(half).apply(seed);
+            String ofHalf = simulatorWithMutants(half).apply(seed);
             if (!ofHalf.isEmpty()) {
                 found.addAll(findFailingMutants(half, seed, ofHalf));
             }
@@ -98,7 +98,7 @@ final class Survivors {
         return List.of(batch.subList(0, middle), batch.subList(middle, batch.size()));
     }
 
-    private static LongFunction<String> simulatorWith(List<Mutant> batch) {
+    private static LongFunction<String> simulatorWithMutants(List<Mutant> batch) {
         Map<String, byte[]> classes = new HashMap<>();
         try {
             for (Mutant mutant : batch) {

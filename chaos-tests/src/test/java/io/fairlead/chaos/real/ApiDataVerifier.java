@@ -4,10 +4,10 @@ import static io.fairlead.chaos.real.Requests.ANONYMOUS;
 import static io.fairlead.chaos.real.Requests.await;
 import static io.fairlead.chaos.real.Requests.base64;
 import static io.fairlead.chaos.real.Requests.basicAuthHeader;
-import static io.fairlead.chaos.real.Requests.call;
-import static io.fairlead.chaos.real.Requests.callForJson;
 import static io.fairlead.chaos.real.Requests.login;
 import static io.fairlead.chaos.real.Requests.readGauge;
+import static io.fairlead.chaos.real.Requests.sendAndParseJson;
+import static io.fairlead.chaos.real.Requests.sendUntilSuccess;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -111,7 +111,7 @@ final class ApiDataVerifier implements AutoCloseable {
                 "role/add {'name':'team'}",
                 "role/grant {'name':'team','perm':" + permission + "}",
                 "enable {}")) {
-            call(member, ANONYMOUS, "POST /v3/auth/" + request);
+            sendUntilSuccess(member, ANONYMOUS, "POST /v3/auth/" + request);
         }
     }
 
@@ -120,22 +120,24 @@ final class ApiDataVerifier implements AutoCloseable {
         String request = """
                 PUT /v1/agent/service/register {'Name':'probed','Address':'$HOST','Port':$PORT,'Check':\
                 {'HTTP':'http://$HOST:$PORT/','Interval':'1s','DeregisterCriticalServiceAfter':'1m'}}""";
-        call(member, withAddress(request));
+        sendUntilSuccess(member, substituteHostAndPort(request));
         isProbed = true;
     }
 
-    void writeBatch(Member member) throws Exception {
-        String session = callForJson(member, "PUT /v1/session/create {'TTL':'86400s'}")
+    void writeBatchThroughAllApis(Member member) throws Exception {
+        String session = sendAndParseJson(member, "PUT /v1/session/create {'TTL':'86400s'}")
                 .required("ID")
                 .asText();
         boolean hasTokens = readGauge(member, "fairlead_cluster_feature_level") >= 2;
         Batch batch =
                 new Batch(++batches, session, hasTokens ? UUID.randomUUID().toString() : "");
         for (String request : fillTemplate(WRITES, batch).lines().toList()) {
-            call(member, request);
+            sendUntilSuccess(member, request);
         }
         if (hasTokens) {
-            call(member, fillTemplate("POST /auth/v1/tokens {'name':'t-$NAME','role':'team','token':'$TOKEN'}", batch));
+            sendUntilSuccess(
+                    member,
+                    fillTemplate("POST /auth/v1/tokens {'name':'t-$NAME','role':'team','token':'$TOKEN'}", batch));
         }
         await("a znode at " + member)
                 .ignoreExceptionsMatching(e -> e instanceof KeeperException.ConnectionLossException
@@ -167,18 +169,18 @@ final class ApiDataVerifier implements AutoCloseable {
     }
 
     /** Expects only the given batches from now on, because a restore discards later writes. */
-    void rewindTo(List<Batch> kept) {
+    void resetExpectedBatches(List<Batch> kept) {
         expected.clear();
         expected.addAll(kept);
     }
 
     /** Checks data and credentials on each running member. */
-    void verify() throws Exception {
+    void verifyAllMembers() throws Exception {
         int probesBefore = probes.get();
         List<Member> members = cluster.runningMembers();
         for (int i = 0; i < members.size(); i++) {
             Member member = members.get(i);
-            assertThat(callForJson(member, "GET /v1/kv/app/?keys&consistent"))
+            assertThat(sendAndParseJson(member, "GET /v1/kv/app/?keys&consistent"))
                     .as("batches at %s", member)
                     .hasSameSizeAs(expected);
             for (Batch batch : expected) {
@@ -188,7 +190,8 @@ final class ApiDataVerifier implements AutoCloseable {
         }
         if (isProbed) {
             await("a probe of the healthy service").untilAsserted(() -> {
-                assertThat(call(members.get(0), "GET /v1/health/checks/probed")).contains("\"passing\"");
+                assertThat(sendUntilSuccess(members.get(0), "GET /v1/health/checks/probed"))
+                        .contains("\"passing\"");
                 assertThat(probes).hasValueGreaterThan(probesBefore);
             });
         }
@@ -197,7 +200,9 @@ final class ApiDataVerifier implements AutoCloseable {
     private void verifyData(Member member, Batch batch) throws Exception {
         for (String line : fillTemplate(READS, batch).lines().toList()) {
             String[] parts = line.split(" => ?", -1);
-            assertThat(call(member, parts[0])).as("%s at %s", parts[0], member).contains(parts[1]);
+            assertThat(sendUntilSuccess(member, parts[0]))
+                    .as("%s at %s", parts[0], member)
+                    .contains(parts[1]);
         }
         var dns = new SimpleResolver(new InetSocketAddress(InetAddress.getLoopbackAddress(), cluster.dnsPort(member)));
         Name name = Name.fromString(batch.name() + ".public.fairlead.");
@@ -210,16 +215,19 @@ final class ApiDataVerifier implements AutoCloseable {
     private void verifyCredentials(Member member, Member other, Batch batch) throws Exception {
         String value = fillTemplate("$VALUE", batch);
         String read = fillTemplate("GET /v1/kv/app/$NAME", batch);
-        assertThat(call(member, basicAuthHeader(batch.name()), read)).contains(value);
-        assertThat(call(member, login(other, batch.name()), fillTemplate("POST /v3/kv/range {'key':'$KEY'}", batch)))
+        assertThat(sendUntilSuccess(member, basicAuthHeader(batch.name()), read))
+                .contains(value);
+        assertThat(sendUntilSuccess(
+                        member, login(other, batch.name()), fillTemplate("POST /v3/kv/range {'key':'$KEY'}", batch)))
                 .contains(value);
         if (!batch.apiToken().isEmpty()) {
-            assertThat(call(member, "Bearer " + batch.apiToken(), read)).contains(value);
+            assertThat(sendUntilSuccess(member, "Bearer " + batch.apiToken(), read))
+                    .contains(value);
         }
     }
 
     private String fillTemplate(String template, Batch batch) {
-        return withAddress(template)
+        return substituteHostAndPort(template)
                 .replace("$NAME", batch.name())
                 .replace("$KEY", base64("app/" + batch.name()))
                 .replace("$VALUE", base64("v-" + batch.name()))
@@ -228,7 +236,7 @@ final class ApiDataVerifier implements AutoCloseable {
                 .replace("$TOKEN", batch.apiToken());
     }
 
-    private String withAddress(String template) {
+    private String substituteHostAndPort(String template) {
         return template.replace("$HOST", host)
                 .replace("$PORT", Integer.toString(service.getAddress().getPort()));
     }

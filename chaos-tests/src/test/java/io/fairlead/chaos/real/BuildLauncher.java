@@ -47,7 +47,7 @@ final class BuildLauncher {
                         "-Djava.library.path=" + natives + File.pathSeparator + natives.resolve("META-INF/native"));
     }
 
-    Program program(String mainClass) {
+    Program commandForMainClass(String mainClass) {
         return java.withOptions(
                 Files.exists(archive)
                         ? "-XX:SharedArchiveFile=" + archive
@@ -59,7 +59,7 @@ final class BuildLauncher {
     String runTool(String mainClass, String... arguments) throws IOException, InterruptedException {
         Path output = Files.createTempFile(scratch, "tool", ".log");
         Process tool = new ProcessBuilder(
-                        program(mainClass).withOptions(arguments).command())
+                        commandForMainClass(mainClass).withOptions(arguments).command())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
@@ -76,7 +76,7 @@ final class BuildLauncher {
     }
 
     /** Archives the classes that processes have loaded so far, which makes later starts faster. */
-    void archiveClasses() throws IOException, InterruptedException {
+    void createCdsArchive() throws IOException, InterruptedException {
         if (!hasOnlyJars || Files.exists(archive)) {
             return;
         }

@@ -37,7 +37,7 @@ class FeatureLevelUpgradeTest {
     @EnumSource
     void rolling_upgrade_keeps_serving_and_raises_feature_level_after_last_member(
             Release release, @TempDir Path directory) throws Exception {
-        Program old = Program.ofBuild(release.jars()).withOptions(TIMEOUTS);
+        Program old = Program.ofBuild(release.jarDirectoryOrSkipTest()).withOptions(TIMEOUTS);
         Program current = Program.ofThisBuild().withOptions(TIMEOUTS);
         try (Cluster cluster = new Cluster(directory, new ExperimentPlan(3, old, current, 1, 1, Duration.ZERO, 1))) {
             List<Member> members = cluster.members();
@@ -49,19 +49,19 @@ class FeatureLevelUpgradeTest {
             sendExpectingSuccess(members.get(0), "PUT", AGENT + "service/register", CONSUL_SERVICE);
             UpgradeLoad load = new UpgradeLoad(members, zooKeeper);
             try {
-                restart(cluster, load, members.get(0), current);
-                restart(cluster, load, members.get(1), current);
+                restartWithProgram(cluster, load, members.get(0), current);
+                restartWithProgram(cluster, load, members.get(1), current);
                 exerciseAllApis(members.get(0), members.get(2));
                 exerciseAllApis(members.get(2), members.get(1));
 
                 // Each member has now run the new release at some time, but never all at once.
-                restart(cluster, load, members.get(0), old);
-                restart(cluster, load, members.get(2), current);
-                assertThat(featureLevel(members.get(2))).isEqualTo(release.level);
+                restartWithProgram(cluster, load, members.get(0), old);
+                restartWithProgram(cluster, load, members.get(2), current);
+                assertThat(fetchFeatureLevel(members.get(2))).isEqualTo(release.level);
 
-                restart(cluster, load, members.get(0), current);
+                restartWithProgram(cluster, load, members.get(0), current);
                 for (Member member : members) {
-                    Awaitility.await().atMost(TIMEOUT).until(() -> featureLevel(member) == FeatureLevel.SUPPORTED);
+                    Awaitility.await().atMost(TIMEOUT).until(() -> fetchFeatureLevel(member) == FeatureLevel.SUPPORTED);
                 }
                 exerciseAllApis(members.get(1), members.get(0));
                 load.stopAndVerify();
@@ -79,18 +79,19 @@ class FeatureLevelUpgradeTest {
             assertThat(StoreHashChecker.check(cluster).isLinearizable()).isTrue();
             Awaitility.await()
                     .atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(storeHashes(members))
-                            .containsOnly(storeHashes(members).get(0)));
+                    .untilAsserted(() -> assertThat(fetchStoreHashes(members))
+                            .containsOnly(fetchStoreHashes(members).get(0)));
             assertOldReleaseRefusesTheDirectory(members.get(0), old);
         }
     }
 
-    private static void restart(Cluster cluster, UpgradeLoad load, Member member, Program program) throws Exception {
+    private static void restartWithProgram(Cluster cluster, UpgradeLoad load, Member member, Program program)
+            throws Exception {
         member.stop();
         member.setProgram(program);
         member.start();
         cluster.awaitServing();
-        load.awaitProgress();
+        load.awaitMoreAcknowledgedWrites();
     }
 
     /** Makes each kind of change at one member, and reads its result at another. */
@@ -130,12 +131,12 @@ class FeatureLevelUpgradeTest {
                 .doesNotContain(session);
     }
 
-    private static int featureLevel(Member member) throws Exception {
+    private static int fetchFeatureLevel(Member member) throws Exception {
         return Requests.readGauge(member, "fairlead_cluster_feature_level");
     }
 
     /** Returns each member's store hash, which unlike the key hash also covers leases and the feature level. */
-    private static List<String> storeHashes(List<Member> members) throws IOException, InterruptedException {
+    private static List<String> fetchStoreHashes(List<Member> members) throws IOException, InterruptedException {
         List<String> hashes = new ArrayList<>();
         for (Member member : members) {
             hashes.add(member.gateway()

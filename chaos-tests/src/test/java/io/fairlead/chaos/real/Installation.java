@@ -2,9 +2,9 @@ package io.fairlead.chaos.real;
 
 import static io.fairlead.chaos.real.Requests.ANONYMOUS;
 import static io.fairlead.chaos.real.Requests.await;
-import static io.fairlead.chaos.real.Requests.call;
-import static io.fairlead.chaos.real.Requests.callForJson;
 import static io.fairlead.chaos.real.Requests.readGauge;
+import static io.fairlead.chaos.real.Requests.sendAndParseJson;
+import static io.fairlead.chaos.real.Requests.sendUntilSuccess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -44,7 +44,10 @@ final class Installation {
     /** Adds a member to the list, without telling the cluster. */
     Member newMember() {
         Member member = new Member(
-                "n" + (dnsPorts.size() + 1), directory, build.program(BuildLauncher.KV_SERVER), Optional.of(tls));
+                "n" + (dnsPorts.size() + 1),
+                directory,
+                build.commandForMainClass(BuildLauncher.KV_SERVER),
+                Optional.of(tls));
         var unused = member.enableZooKeeperPort();
         dnsPorts.put(member, FreePort.next());
         members.add(member);
@@ -71,8 +74,8 @@ final class Installation {
      * Starts a member without waiting for it. The command line is the same for a first start, a lost disk and an added
      * member.
      */
-    void launch(Member member, String mainClass, String... flags) throws IOException {
-        member.setProgram(build.program(mainClass)
+    void startWithoutWaiting(Member member, String mainClass, String... flags) throws IOException {
+        member.setProgram(build.commandForMainClass(mainClass)
                 .withOptions("--enable-v2", "--dns-port=" + dnsPort(member), "--dns-user=root", "--bcrypt-cost=4")
                 .withOptions("--initial-cluster-token=" + clusterToken)
                 .withOptions(options)
@@ -82,12 +85,12 @@ final class Installation {
     }
 
     /** Starts those of the given members that are down, and waits until all are ready. */
-    void start(List<Member> toStart) throws IOException, InterruptedException {
+    void startAndAwaitReady(List<Member> toStart) throws IOException, InterruptedException {
         for (Member member : toStart) {
-            launch(member, BuildLauncher.KV_SERVER);
+            startWithoutWaiting(member, BuildLauncher.KV_SERVER);
         }
         for (Member member : toStart) {
-            call(member, ANONYMOUS, "GET /readyz");
+            sendUntilSuccess(member, ANONYMOUS, "GET /readyz");
             await("the repair of " + member).until(() -> readGauge(member, "fairlead_raft_in_repair") == 0);
         }
     }
@@ -99,19 +102,19 @@ final class Installation {
     }
 
     /** Asserts that the running members have equal stores, the expected member list and no alarm. */
-    void assertAgreement() {
+    void assertMembersHaveSameState() {
         // The store hash cannot be requested for a fixed revision, so members may differ briefly while they apply
         // entries.
         await("agreement").untilAsserted(() -> {
             Set<String> states = new HashSet<>();
             for (Member member : runningMembers()) {
-                var store = callForJson(member, "POST /v3/maintenance/hash {}");
-                var keys = callForJson(member, "POST /v3/maintenance/hashkv {}");
+                var store = sendAndParseJson(member, "POST /v3/maintenance/hash {}");
+                var keys = sendAndParseJson(member, "POST /v3/maintenance/hashkv {}");
                 states.add("cluster %s, store hash %s, key hash %s"
                         .formatted(
                                 store.requiredAt("/header/cluster_id"), store.required("hash"), keys.required("hash")));
-                assertThat(alarms(member)).as("alarms at %s", member).isEmpty();
-                assertThat(matchesMemberListOf(member))
+                assertThat(fetchAlarms(member)).as("alarms at %s", member).isEmpty();
+                assertThat(reportsExpectedMemberList(member))
                         .as("%s lists %s", member, members)
                         .isTrue();
             }
@@ -120,14 +123,16 @@ final class Installation {
     }
 
     /** Returns whether the given member lists exactly the members of this installation. */
-    boolean matchesMemberListOf(Member member) throws IOException, InterruptedException {
-        return callForJson(member, "POST /v3/cluster/member/list {'linearizable':true}").findValues("peerURLs").stream()
+    boolean reportsExpectedMemberList(Member member) throws IOException, InterruptedException {
+        return sendAndParseJson(member, "POST /v3/cluster/member/list {'linearizable':true}")
+                .findValues("peerURLs")
+                .stream()
                 .map(urls -> urls.path(0).asText())
                 .collect(Collectors.toSet())
                 .equals(members.stream().map(Member::peerUrl).collect(Collectors.toSet()));
     }
 
-    static List<String> alarms(Member member) throws IOException, InterruptedException {
-        return callForJson(member, "POST /v3/maintenance/alarm {}").findValuesAsText("alarm");
+    static List<String> fetchAlarms(Member member) throws IOException, InterruptedException {
+        return sendAndParseJson(member, "POST /v3/maintenance/alarm {}").findValuesAsText("alarm");
     }
 }

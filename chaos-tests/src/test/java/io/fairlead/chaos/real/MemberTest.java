@@ -24,6 +24,6 @@ class MemberTest {
 
         member.kill();
 
-        assertThat(member.unexpectedExits()).isEqualTo(unexpectedExits);
+        assertThat(member.unexpectedExitCount()).isEqualTo(unexpectedExits);
     }
 }

@@ -2,9 +2,9 @@ package io.fairlead.chaos.real;
 
 import static io.fairlead.chaos.real.Requests.ANONYMOUS;
 import static io.fairlead.chaos.real.Requests.await;
-import static io.fairlead.chaos.real.Requests.call;
-import static io.fairlead.chaos.real.Requests.callForJson;
 import static io.fairlead.chaos.real.Requests.readGauge;
+import static io.fairlead.chaos.real.Requests.sendAndParseJson;
+import static io.fairlead.chaos.real.Requests.sendUntilSuccess;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -24,45 +24,46 @@ final class Operator {
     private record Backup(String file, List<Batch> batches) {}
 
     private final Installation cluster;
-    private final ApiDataVerifier applications;
+    private final ApiDataVerifier verifier;
     private final BuildLauncher tested;
     private final SplittableRandom random;
     private final List<Backup> backups = new ArrayList<>();
 
-    Operator(Installation cluster, ApiDataVerifier applications, BuildLauncher tested, long seed) {
+    Operator(Installation cluster, ApiDataVerifier verifier, BuildLauncher tested, long seed) {
         this.cluster = cluster;
-        this.applications = applications;
+        this.verifier = verifier;
         this.tested = tested;
         this.random = new SplittableRandom(seed).split();
     }
 
     /** Carries out a step, and checks the cluster. */
-    void perform(Step step) throws Exception {
+    void performStepAndVerify(Step step) throws Exception {
         switch (step) {
             case START, START_4C4A150 -> {
                 bootstrap();
-                applications.registerProbedService(randomRunningMember());
+                verifier.registerProbedService(randomRunningMember());
             }
             // Release 61e5d5b5 does not probe services on a member's host, so no probed service is registered.
             case START_61E5D5B5 -> bootstrap();
             case UPGRADE -> upgrade();
-            case UPGRADE_DIVERGED, UPGRADE_WITH_ALARM -> upgradeDiverged(step == Step.UPGRADE_WITH_ALARM);
-            case BACKUP -> tested.runTool(BuildLauncher.KV_BACKUP, "verify", backUp().file());
-            case BACKUP_OF_WIPED_MEMBER -> backUpWipedMember();
+            case UPGRADE_DIVERGED, UPGRADE_WITH_ALARM -> upgradeWithDivergedStores(step == Step.UPGRADE_WITH_ALARM);
+            case BACKUP ->
+                tested.runTool(BuildLauncher.KV_BACKUP, "verify", takeBackup().file());
+            case BACKUP_OF_WIPED_MEMBER -> assertBackupOfWipedMemberFails();
             case STALLED_BACKUP -> StalledDownload.assertWritesContinue(randomRunningMember(), cluster.tls);
-            case RESTORE -> restore(backUp());
-            case RESTORE_OLDEST -> restore(backups.get(0));
-            case RESTORE_REVISION -> restoreRevision();
-            case RESTORE_ALL -> restoreAll(backUp());
-            case RESTORE_EACH -> restoreEach(backUp());
+            case RESTORE -> restoreWithBackupTool(takeBackup());
+            case RESTORE_OLDEST -> restoreWithBackupTool(backups.get(0));
+            case RESTORE_REVISION -> restoreToEarlierRevision();
+            case RESTORE_ALL -> restoreAllMembersAtOnce(takeBackup());
+            case RESTORE_EACH -> restoreEachMemberSeparately(takeBackup());
             case RESTORE_WITH_MEMBER_MISSING -> restoreWithMemberMissing();
-            case ADD -> growTo(cluster.members.size() + 1);
+            case ADD -> growClusterTo(cluster.members.size() + 1);
             case REMOVE -> removeMember();
             case REPLACE -> replaceMember();
-            case LOSE_DISK -> loseDisk();
+            case LOSE_DISK -> killAndWipeRandomMember();
             case FORCE_WITH_TOOL, FORCE_WITH_FLAG -> forceNewCluster(step == Step.FORCE_WITH_TOOL);
         }
-        cluster.start(cluster.members);
+        cluster.startAndAwaitReady(cluster.members);
         for (Member member : cluster.members) {
             int supported = readGauge(member, "fairlead_supported_feature_level");
             await("feature level " + supported + " at " + member)
@@ -73,9 +74,9 @@ final class Operator {
     }
 
     private void writeAndVerify() throws Exception {
-        applications.writeBatch(randomRunningMember());
-        cluster.assertAgreement();
-        applications.verify();
+        verifier.writeBatchThroughAllApis(randomRunningMember());
+        cluster.assertMembersHaveSameState();
+        verifier.verifyAllMembers();
     }
 
     private Member randomRunningMember() {
@@ -85,10 +86,11 @@ final class Operator {
 
     private void bootstrap() throws Exception {
         createMissingMembers();
-        cluster.start(cluster.members);
+        cluster.startAndAwaitReady(cluster.members);
         ApiDataVerifier.enableAuthentication(randomRunningMember());
         for (Member member : cluster.members) {
-            call(member, ANONYMOUS, "GET /readyz"); // After this linearizable read, the member accepts logins.
+            sendUntilSuccess(
+                    member, ANONYMOUS, "GET /readyz"); // After this linearizable read, the member accepts logins.
         }
     }
 
@@ -102,8 +104,8 @@ final class Operator {
         cluster.build = tested;
         for (Member member : cluster.members) {
             member.stop();
-            cluster.start(List.of(member));
-            applications.verify();
+            cluster.startAndAwaitReady(List.of(member));
+            verifier.verifyAllMembers();
         }
     }
 
@@ -111,86 +113,87 @@ final class Operator {
      * Upgrades a cluster whose stores differ. Release 61e5d5b5 causes this by giving each separately restored member
      * its own token key.
      */
-    private void upgradeDiverged(boolean hasAlarm) throws Exception {
-        restoreEach(backUp());
+    private void upgradeWithDivergedStores(boolean hasAlarm) throws Exception {
+        restoreEachMemberSeparately(takeBackup());
         if (hasAlarm) {
             for (Member member : cluster.members) {
-                cluster.launch(member, BuildLauncher.KV_SERVER, "--corrupt-check-time=3s");
+                cluster.startWithoutWaiting(member, BuildLauncher.KV_SERVER, "--corrupt-check-time=3s");
             }
             Member member = randomRunningMember();
-            await("the alarm").until(() -> Installation.alarms(member).contains("CORRUPT"));
+            await("the alarm").until(() -> Installation.fetchAlarms(member).contains("CORRUPT"));
         } else {
-            cluster.start(cluster.members);
-            applications.writeBatch(randomRunningMember());
+            cluster.startAndAwaitReady(cluster.members);
+            verifier.writeBatchThroughAllApis(randomRunningMember());
         }
         cluster.build = tested;
         for (Member member : cluster.members) {
             member.stop();
-            cluster.launch(member, BuildLauncher.KV_SERVER);
-            call(member, ANONYMOUS, "GET /readyz?exclude=data_corruption");
+            cluster.startWithoutWaiting(member, BuildLauncher.KV_SERVER);
+            sendUntilSuccess(member, ANONYMOUS, "GET /readyz?exclude=data_corruption");
         }
     }
 
-    private Backup backUp() throws Exception {
+    private Backup takeBackup() throws Exception {
         String file = cluster.directory.resolve(backups.size() + ".db").toString();
         Member member = randomRunningMember();
         String[] save = {"--user=root:root", "snapshot", "save", file};
         boolean withKvctl = random.nextInt(3) == 0;
-        await("a backup").ignoreExceptionsMatching(Operator::isTemporary).untilAsserted(() -> {
+        await("a backup").ignoreExceptionsMatching(Operator::isTransientFailure).untilAsserted(() -> {
             if (withKvctl) {
-                kvctl(member, save);
+                runKvctl(member, save);
             } else {
-                etcdctl(member, save);
+                runEtcdctl(member, save);
             }
         });
-        Backup backup = new Backup(file, applications.acknowledgedBatches());
+        Backup backup = new Backup(file, verifier.acknowledgedBatches());
         backups.add(backup);
         return backup;
     }
 
-    private void backUpWipedMember() throws Exception {
-        growTo(SIZE);
+    private void assertBackupOfWipedMemberFails() throws Exception {
+        growClusterTo(SIZE);
         Member member = randomRunningMember();
         cluster.killAll();
         member.wipeData();
-        cluster.launch(member, BuildLauncher.KV_SERVER);
-        call(member, ANONYMOUS, "GET /version");
+        cluster.startWithoutWaiting(member, BuildLauncher.KV_SERVER);
+        sendUntilSuccess(member, ANONYMOUS, "GET /version");
         Path file = cluster.directory.resolve("empty.db");
         assertThatIOException()
                 .as("a backup of %s, which has no data", member)
-                .isThrownBy(() -> etcdctl(member, "snapshot", "save", file.toString()))
+                .isThrownBy(() -> runEtcdctl(member, "snapshot", "save", file.toString()))
                 .withMessageContaining("cannot take a backup");
         assertThat(file).doesNotExist();
         assertThat(member.isRunning()).as("%s waits for its peers", member).isTrue();
     }
 
-    private void restore(Backup backup, String... flags) throws Exception {
+    private void restoreWithBackupTool(Backup backup, String... flags) throws Exception {
         wipeClusterForRestore(backup);
-        runRestore(
+        runRestoreTool(
                 BuildLauncher.KV_BACKUP,
-                concat(flags, "restore", backup.file(), restoreDirectory().toString()));
+                prependArguments(
+                        flags, "restore", backup.file(), restoreDirectory().toString()));
         moveRestoredDataToMembers();
     }
 
-    private void restoreRevision() throws Exception {
-        List<Batch> kept = applications.acknowledgedBatches();
-        var revision = callForJson(randomRunningMember(), "POST /v3/kv/range {'key':'eA=='}")
+    private void restoreToEarlierRevision() throws Exception {
+        List<Batch> kept = verifier.acknowledgedBatches();
+        var revision = sendAndParseJson(randomRunningMember(), "POST /v3/kv/range {'key':'eA=='}")
                 .requiredAt("/header/revision");
-        applications.writeBatch(randomRunningMember());
-        restore(new Backup(backUp().file(), kept), "--revision=" + revision.asText());
+        verifier.writeBatchThroughAllApis(randomRunningMember());
+        restoreWithBackupTool(new Backup(takeBackup().file(), kept), "--revision=" + revision.asText());
     }
 
-    private void restoreAll(Backup backup) throws Exception {
+    private void restoreAllMembersAtOnce(Backup backup) throws Exception {
         wipeClusterForRestore(backup);
-        runRestore(BuildLauncher.KVCTL, "snapshot", "restore", backup.file(), "--all=" + restoreDirectory());
+        runRestoreTool(BuildLauncher.KVCTL, "snapshot", "restore", backup.file(), "--all=" + restoreDirectory());
         moveRestoredDataToMembers();
     }
 
-    private void restoreEach(Backup backup) throws Exception {
+    private void restoreEachMemberSeparately(Backup backup) throws Exception {
         wipeClusterForRestore(backup);
         cluster.clusterToken = "restore-" + backups.size();
         for (Member member : cluster.members) {
-            runRestore(
+            runRestoreTool(
                     BuildLauncher.KVCTL,
                     "snapshot",
                     "restore",
@@ -202,8 +205,8 @@ final class Operator {
 
     private void restoreWithMemberMissing() throws Exception {
         Member missing = randomRunningMember();
-        restore(backUp());
-        cluster.start(cluster.membersExcept(missing));
+        restoreWithBackupTool(takeBackup());
+        cluster.startAndAwaitReady(cluster.membersExcept(missing));
         writeAndVerify();
     }
 
@@ -214,14 +217,14 @@ final class Operator {
             member.wipeData();
             Files.createDirectories(cluster.directory.resolve(member.name()));
         }
-        applications.rewindTo(backup.batches());
+        verifier.resetExpectedBatches(backup.batches());
     }
 
-    private void runRestore(String tool, String... arguments) throws Exception {
+    private void runRestoreTool(String tool, String... arguments) throws Exception {
         String[] flags = {
             "--initial-cluster=" + cluster.initialCluster(), "--initial-cluster-token=" + cluster.clusterToken
         };
-        cluster.build.runTool(tool, concat(flags, arguments));
+        cluster.build.runTool(tool, prependArguments(flags, arguments));
     }
 
     private Path restoreDirectory() {
@@ -235,35 +238,35 @@ final class Operator {
         Directories.delete(restoreDirectory());
     }
 
-    private void growTo(int size) throws Exception {
+    private void growClusterTo(int size) throws Exception {
         while (cluster.members.size() < size) {
             Member added = cluster.newMember();
-            changeMembers("add", added.name(), "--peer-urls=" + added.peerUrl());
-            cluster.start(List.of(added));
+            runMemberCommandUntilApplied("add", added.name(), "--peer-urls=" + added.peerUrl());
+            cluster.startAndAwaitReady(List.of(added));
         }
     }
 
     private void removeMember() throws Exception {
-        growTo(SIZE);
+        growClusterTo(SIZE);
         Member removed = randomRunningMember();
         cluster.members.remove(removed);
-        changeMembers("remove", removed.name());
+        runMemberCommandUntilApplied("remove", removed.name());
         await("the exit of " + removed).until(() -> !removed.isRunning());
     }
 
     private void replaceMember() throws Exception {
-        Member failed = loseDisk();
+        Member failed = killAndWipeRandomMember();
         cluster.members.remove(failed);
         Member added = cluster.newMember();
-        changeMembers("replace", failed.name(), added.name(), "--yes", "--peer-urls=" + added.peerUrl());
+        runMemberCommandUntilApplied("replace", failed.name(), added.name(), "--yes", "--peer-urls=" + added.peerUrl());
     }
 
-    private Member loseDisk() throws Exception {
-        growTo(SIZE);
+    private Member killAndWipeRandomMember() throws Exception {
+        growClusterTo(SIZE);
         Member member = randomRunningMember();
         member.kill();
         member.wipeData();
-        applications.writeBatch(randomRunningMember());
+        verifier.writeBatchThroughAllApis(randomRunningMember());
         return member;
     }
 
@@ -272,7 +275,7 @@ final class Operator {
         Member survivor = randomRunningMember();
         List<String> lost = new ArrayList<>();
         for (Member member : cluster.membersExcept(survivor)) {
-            var id = callForJson(member, "POST /v3/maintenance/status {}").requiredAt("/header/member_id");
+            var id = sendAndParseJson(member, "POST /v3/maintenance/status {}").requiredAt("/header/member_id");
             lost.add(Long.toHexString(Long.parseUnsignedLong(id.asText())));
         }
         cluster.killAll();
@@ -283,41 +286,41 @@ final class Operator {
                     "--lost=" + String.join(",", lost),
                     "--yes");
         } else {
-            cluster.launch(survivor, BuildLauncher.ETCD, "--force-new-cluster");
-            call(survivor, ANONYMOUS, "GET /readyz");
+            cluster.startWithoutWaiting(survivor, BuildLauncher.ETCD, "--force-new-cluster");
+            sendUntilSuccess(survivor, ANONYMOUS, "GET /readyz");
             survivor.stop();
         }
-        cluster.start(List.of(survivor)); // The survivor's usual flags still list the lost members.
+        cluster.startAndAwaitReady(List.of(survivor)); // The survivor's usual flags still list the lost members.
         cluster.members.retainAll(List.of(survivor));
         writeAndVerify();
-        growTo(SIZE);
+        growClusterTo(SIZE);
     }
 
     /** Retries a {@code kvctl member} command until the cluster's member list is the expected one. */
-    private void changeMembers(String... arguments) {
+    private void runMemberCommandUntilApplied(String... arguments) {
         Member member = randomRunningMember();
         await("member " + arguments[0])
-                .ignoreExceptionsMatching(Operator::isTemporary)
+                .ignoreExceptionsMatching(Operator::isTransientFailure)
                 .untilAsserted(() -> {
-                    if (!cluster.matchesMemberListOf(member)) {
-                        kvctl(member, concat(arguments, "--user=root:root", "member"));
+                    if (!cluster.reportsExpectedMemberList(member)) {
+                        runKvctl(member, prependArguments(arguments, "--user=root:root", "member"));
                     }
                 });
     }
 
     /** Whether a tool failed because of an election, which a busy machine causes at any time. */
-    private static boolean isTemporary(Throwable failure) {
+    private static boolean isTransientFailure(Throwable failure) {
         return failure instanceof IOException
                 && failure.toString().matches("(?s).*(no leader|leader changed|timed out|unhealthy cluster).*");
     }
 
-    private void kvctl(Member member, String... arguments) throws IOException, InterruptedException {
-        tested.runTool(BuildLauncher.KVCTL, concat(connectionFlags(member), arguments));
+    private void runKvctl(Member member, String... arguments) throws IOException, InterruptedException {
+        tested.runTool(BuildLauncher.KVCTL, prependArguments(connectionFlags(member), arguments));
     }
 
     /** Runs etcdctl, which unlike kvctl also sends its request to a member that has no leader. */
-    private void etcdctl(Member member, String... arguments) throws IOException, InterruptedException {
-        Shell.run(concat(connectionFlags(member), concat(arguments, "etcdctl")));
+    private void runEtcdctl(Member member, String... arguments) throws IOException, InterruptedException {
+        Shell.run(prependArguments(connectionFlags(member), prependArguments(arguments, "etcdctl")));
     }
 
     private String[] connectionFlags(Member member) {
@@ -329,7 +332,7 @@ final class Operator {
         };
     }
 
-    private static String[] concat(String[] last, String... first) {
+    private static String[] prependArguments(String[] last, String... first) {
         return Stream.concat(Stream.of(first), Stream.of(last)).toArray(String[]::new);
     }
 }

@@ -36,28 +36,28 @@ class ProceduresTest {
                 .map(range -> range.split("-", -1))
                 .flatMapToLong(
                         ends -> LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1])))
-                .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> run(seed, scratch)));
+                .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> runStepsForSeed(seed, scratch)));
     }
 
-    private void run(long seed, Path scratch) throws Exception {
+    private void runStepsForSeed(long seed, Path scratch) throws Exception {
         List<Step> steps = Optional.ofNullable(System.getProperty("procedures.steps"))
                 .map(names -> Stream.of(names.split(",", -1)).map(Step::valueOf).toList())
                 .orElseGet(() -> Step.sequenceForSeed(seed));
-        BuildLauncher tested = build(
+        BuildLauncher tested = getOrCreateLauncher(
                 Optional.ofNullable(System.getProperty("procedures.build")).map(Path::of), scratch);
         BuildLauncher first = switch (steps.get(0)) {
-            case START_4C4A150 -> build(Optional.of(Release.LEVEL_1.jars()), scratch);
-            case START_61E5D5B5 -> build(Optional.of(Release.LEVEL_2.jars()), scratch);
+            case START_4C4A150 -> getOrCreateLauncher(Optional.of(Release.LEVEL_1.jarDirectoryOrSkipTest()), scratch);
+            case START_61E5D5B5 -> getOrCreateLauncher(Optional.of(Release.LEVEL_2.jarDirectoryOrSkipTest()), scratch);
             default -> tested;
         };
         Path directory = Files.createTempDirectory("procedures-" + seed + "-");
-        Installation cluster = new Installation(directory, first, options(steps));
+        Installation cluster = new Installation(directory, first, serverOptionsFor(steps));
         int done = 0;
-        try (ApiDataVerifier applications = new ApiDataVerifier(cluster, HOST)) {
-            Operator operator = new Operator(cluster, applications, tested, seed);
+        try (ApiDataVerifier verifier = new ApiDataVerifier(cluster, HOST)) {
+            Operator operator = new Operator(cluster, verifier, tested, seed);
             for (Step step : steps) {
                 long start = System.nanoTime();
-                operator.perform(step);
+                operator.performStepAndVerify(step);
                 done++;
                 long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds();
                 System.out.printf(
@@ -74,7 +74,7 @@ class ProceduresTest {
         Directories.delete(directory);
     }
 
-    private static List<String> options(List<Step> steps) {
+    private static List<String> serverOptionsFor(List<Step> steps) {
         List<String> options = new ArrayList<>();
         boolean startsWithRelease = steps.get(0) == Step.START_4C4A150 || steps.get(0) == Step.START_61E5D5B5;
         // Both earlier releases block probes of loopback addresses by default.
@@ -87,13 +87,14 @@ class ProceduresTest {
         return options;
     }
 
-    private BuildLauncher build(Optional<Path> jars, Path scratch) throws IOException, InterruptedException {
+    private BuildLauncher getOrCreateLauncher(Optional<Path> jars, Path scratch)
+            throws IOException, InterruptedException {
         BuildLauncher build = builds.get(jars);
         if (build == null) {
             build = new BuildLauncher(jars, scratch.resolve("build" + builds.size()));
             builds.put(jars, build);
         }
-        build.archiveClasses();
+        build.createCdsArchive();
         return build;
     }
 }

@@ -19,7 +19,7 @@ enum Release {
     }
 
     /** Returns the directory with this release's jars. Skips the test if the directory is missing. */
-    Path jars() {
+    Path jarDirectoryOrSkipTest() {
         Path jars = Path.of(System.getProperty("released.level" + level, "target/released-" + commit));
         assumeTrue(Files.isDirectory(jars), () -> jars + " is missing: .ci/fixtures builds it from the history");
         return jars;

@@ -40,20 +40,20 @@ final class Requests {
     }
 
     /** Sends a request as root. */
-    static String call(Member member, String request) throws IOException, InterruptedException {
-        return call(
+    static String sendUntilSuccess(Member member, String request) throws IOException, InterruptedException {
+        return sendUntilSuccess(
                 member,
                 request.contains(" /v3/") ? login(member, Cluster.ROOT) : basicAuthHeader(Cluster.ROOT),
                 request);
     }
 
-    static String call(Member member, String authorization, String request) throws InterruptedException {
+    static String sendUntilSuccess(Member member, String authorization, String request) throws InterruptedException {
         String description = request.substring(0, Math.min(request.length(), 120)) + " at " + member;
-        Response response = send(member, authorization, request);
+        Response response = sendOnce(member, authorization, request);
         if (response.status() >= 500) {
             response = await(description)
                     .failFast(member + " has exited", () -> !member.isRunning())
-                    .until(() -> send(member, authorization, request), next -> next.status() < 500);
+                    .until(() -> sendOnce(member, authorization, request), next -> next.status() < 500);
             if (response.body().toLowerCase(Locale.ROOT).contains("already exists")) {
                 return response.body(); // An attempt with an unknown outcome took effect.
             }
@@ -62,14 +62,16 @@ final class Requests {
         return response.body();
     }
 
-    static JsonNode callForJson(Member member, String request) throws IOException, InterruptedException {
-        return JSON.readTree(call(member, request));
+    static JsonNode sendAndParseJson(Member member, String request) throws IOException, InterruptedException {
+        return JSON.readTree(sendUntilSuccess(member, request));
     }
 
     /** Returns a login token. Each user's password is the user's name. */
     static String login(Member member, String user) throws IOException, InterruptedException {
         String request = "POST /v3/auth/authenticate {'name':'%s','password':'%s'}".formatted(user, user);
-        return JSON.readTree(call(member, ANONYMOUS, request)).path("token").asText();
+        return JSON.readTree(sendUntilSuccess(member, ANONYMOUS, request))
+                .path("token")
+                .asText();
     }
 
     static String basicAuthHeader(String user) {
@@ -82,14 +84,14 @@ final class Requests {
 
     /** The value of a gauge, or 0 if the member does not have it. */
     static int readGauge(Member member, String name) throws InterruptedException {
-        return call(member, ANONYMOUS, "GET /metrics")
+        return sendUntilSuccess(member, ANONYMOUS, "GET /metrics")
                 .lines()
                 .filter(line -> line.startsWith(name + " "))
                 .mapToInt(line -> (int) Double.parseDouble(line.substring(name.length())))
                 .sum();
     }
 
-    private static Response send(Member member, String authorization, String request) throws InterruptedException {
+    private static Response sendOnce(Member member, String authorization, String request) throws InterruptedException {
         String[] parts = request.split(" ", 3);
         String body = parts.length < 3 ? "" : parts[2].replace('\'', '"');
         HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(member.clientUrl() + parts[1]))
@@ -101,7 +103,7 @@ final class Requests {
             builder.header("Authorization", authorization);
         }
         try {
-            var response = member.gateway().client().send(builder.build(), HttpResponse.BodyHandlers.ofString());
+            var response = member.gateway().httpClient().send(builder.build(), HttpResponse.BodyHandlers.ofString());
             return new Response(response.statusCode(), response.body());
         } catch (IOException e) {
             return new Response(503, e.toString());

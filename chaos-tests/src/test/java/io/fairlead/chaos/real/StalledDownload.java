@@ -1,8 +1,8 @@
 package io.fairlead.chaos.real;
 
-import static io.fairlead.chaos.real.Requests.call;
-import static io.fairlead.chaos.real.Requests.callForJson;
 import static io.fairlead.chaos.real.Requests.login;
+import static io.fairlead.chaos.real.Requests.sendAndParseJson;
+import static io.fairlead.chaos.real.Requests.sendUntilSuccess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.Vertx;
@@ -50,14 +50,15 @@ final class StalledDownload {
             vertx.close().await();
         }
         // Compact the large values, which would slow down later steps.
-        call(member, "DELETE /v1/kv/large");
-        var revision = callForJson(member, "POST /v3/kv/put {'key':'eA=='}").requiredAt("/header/revision");
-        call(member, "POST /v3/kv/compaction {'revision':" + revision + "}");
+        sendUntilSuccess(member, "DELETE /v1/kv/large");
+        var revision =
+                sendAndParseJson(member, "POST /v3/kv/put {'key':'eA=='}").requiredAt("/header/revision");
+        sendUntilSuccess(member, "POST /v3/kv/compaction {'revision':" + revision + "}");
     }
 
     private static void overwriteLargeValue(Member member, int bytes) throws Exception {
         for (int written = 0; written < bytes; written += VALUE_BYTES) {
-            call(member, "PUT /v1/kv/large " + written + "x".repeat(VALUE_BYTES));
+            sendUntilSuccess(member, "PUT /v1/kv/large " + written + "x".repeat(VALUE_BYTES));
         }
     }
 }

@@ -35,10 +35,10 @@ class TimelineTest {
 
     /** Adds an outage from 1.31 s to 5.25 s, which has no majority from 1.4 s to 5.0 s. */
     private Fault recordMajorityLoss() {
-        timeline.recordMajority(1_400_000_000L, false);
-        timeline.recordMajority(2_000_000_000L, false);
-        timeline.recordMajority(5_000_000_000L, true);
-        timeline.recordMajority(5_100_000_000L, true);
+        timeline.recordMajorityAvailability(1_400_000_000L, false);
+        timeline.recordMajorityAvailability(2_000_000_000L, false);
+        timeline.recordMajorityAvailability(5_000_000_000L, true);
+        timeline.recordMajorityAvailability(5_100_000_000L, true);
         recordCall(5_200, 5_250, Outcome.OK);
         return faultBetween(1_350, 4_000);
     }
@@ -81,8 +81,8 @@ class TimelineTest {
 
     @Test
     void calls_are_counted_in_the_slice_in_which_they_complete() {
-        assertThat(timeline.slices().get(9).count(Outcome.OK)).isOne();
-        assertThat(timeline.slices().get(12).count(Outcome.UNKNOWN)).isOne();
-        assertThat(timeline.count(Outcome.OK)).isEqualTo(3);
+        assertThat(timeline.slices().get(9).countCalls(Outcome.OK)).isOne();
+        assertThat(timeline.slices().get(12).countCalls(Outcome.UNKNOWN)).isOne();
+        assertThat(timeline.countCalls(Outcome.OK)).isEqualTo(3);
     }
 }

@@ -59,9 +59,10 @@ final class UpgradeLoad {
                 errors.add("instance " + number % FLEET + " was dropped");
             }
         });
+        runPeriodically(number -> putAndRecordIfAcknowledged(
+                instances, SERVICES + "new/instances/" + number, "{'host':'192.0.2.1','ttlSeconds':3600}"));
         runPeriodically(number ->
-                put(instances, SERVICES + "new/instances/" + number, "{'host':'192.0.2.1','ttlSeconds':3600}"));
-        runPeriodically(number -> put(documents, "/config/v1/documents/d" + number + ".txt", "text " + number));
+                putAndRecordIfAcknowledged(documents, "/config/v1/documents/d" + number + ".txt", "text " + number));
         runPeriodically(number ->
                 znodes.add(zooKeeper.create("/n" + number, new byte[1], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT)));
     }
@@ -89,7 +90,8 @@ final class UpgradeLoad {
         return members.get(turn.getAndIncrement() % members.size());
     }
 
-    private void put(Queue<String> acknowledged, String path, String body) throws IOException, InterruptedException {
+    private void putAndRecordIfAcknowledged(Queue<String> acknowledged, String path, String body)
+            throws IOException, InterruptedException {
         HttpResponse<String> response = send(nextMember(), "PUT", path, body);
         if (response.statusCode() < 300) {
             acknowledged.add(path);
@@ -99,7 +101,7 @@ final class UpgradeLoad {
     }
 
     /** Waits until each kind of client has had more writes acknowledged. */
-    void awaitProgress() {
+    void awaitMoreAcknowledgedWrites() {
         for (Queue<String> acknowledged : List.of(instances, documents, znodes)) {
             int wanted = acknowledged.size() + 3;
             Awaitility.await()

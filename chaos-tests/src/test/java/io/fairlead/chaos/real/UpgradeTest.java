@@ -36,7 +36,7 @@ class UpgradeTest {
     void rolling_upgrade_preserves_linearizability() throws Exception {
         long seed = Long.getLong("seed", 1);
         Report report = new Experiment(
-                        plan(seed), Workloads.REGISTER.create(), Map.of("upgrade", Nemeses.UPGRADE.create()))
+                        newUpgradePlan(seed), Workloads.REGISTER.create(), Map.of("upgrade", Nemeses.UPGRADE.create()))
                 .run();
 
         assertThat(report.allChecksPassed())
@@ -44,7 +44,7 @@ class UpgradeTest {
                 .isTrue();
     }
 
-    private static ExperimentPlan plan(long seed) {
+    private static ExperimentPlan newUpgradePlan(long seed) {
         return new ExperimentPlan(3, Program.ofBuild(RELEASED), Program.ofThisBuild(), 10, 200, DURATION, seed);
     }
 
@@ -52,7 +52,7 @@ class UpgradeTest {
     @Test
     void downgraded_member_refuses_to_start_and_works_again_with_the_new_build(@TempDir Path directory)
             throws Exception {
-        try (Cluster cluster = new Cluster(directory, plan(1))) {
+        try (Cluster cluster = new Cluster(directory, newUpgradePlan(1))) {
             cluster.startAll();
             cluster.awaitServing();
             Member member = cluster.members().get(0);

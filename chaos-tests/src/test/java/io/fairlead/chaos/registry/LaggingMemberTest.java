@@ -25,19 +25,22 @@ class LaggingMemberTest {
         try (Servers servers = new Servers(1)) {
             RaftConfig config =
                     RaftConfig.builder().electionTimeout(Duration.ofSeconds(1)).build();
-            SimCluster<KvResult> cluster = new SimCluster<>(1, config, 3, 0, 0, servers::restart);
+            SimCluster<KvResult> cluster = new SimCluster<>(1, config, 3, 0, 0, servers::openStoreAndScheduleServer);
             RunContext run = new RunContext(cluster, 0);
             ClientContext clients = new ClientContext(
                     run, new HttpCalls(run, servers), new InstanceTracker(run), new StabilityTracker(run, List.of()));
-            Api.Identity identity = Api.NATIVE.identity("orders", 1, "10.0.0.1", 80);
+            Api.Identity identity = Api.NATIVE.createInstanceIdentity("orders", 1, "10.0.0.1", 80);
             OperatorSettings unchecked = new OperatorSettings(clients, identity);
             unchecked.onDeregistrationSent(false);
             clients.instanceTracker()
-                    .add(identity.id(), new HeartbeatChecker(clients, identity.id(), 0, 0, identity::id, unchecked));
-            servers.attach(run, clients.instanceTracker());
+                    .addChecker(
+                            identity.id(), new HeartbeatChecker(clients, identity.id(), 0, 0, identity::id, unchecked));
+            servers.attachToRun(run, clients.instanceTracker());
             List<Response> responses = new ArrayList<>();
             cluster.startAll();
-            run.schedule(5 * SECONDS, () -> clients.calls().send(Api.NATIVE.register(identity, 0), responses::add));
+            run.schedule(
+                    5 * SECONDS,
+                    () -> clients.calls().send(Api.NATIVE.registrationRequest(identity, 0), responses::add));
             cluster.runUntil(6 * SECONDS);
             int leader = (int) cluster.leader().orElseThrow().id() - 1;
             SimulatedServer follower = servers.runningServers().get((leader + 1) % 3);
@@ -53,7 +56,8 @@ class LaggingMemberTest {
             cluster.runUntil(run.now() + 100 * MILLIS);
             assertThat(run.hasAtomicWrites()).isTrue();
             clients.calls().send(follower, new Request("PATCH", identity.nativePath(), "{'weight':7}"), responses::add);
-            run.schedule(SECONDS, () -> clients.calls().send(Api.NATIVE.register(identity, 0), responses::add));
+            run.schedule(
+                    SECONDS, () -> clients.calls().send(Api.NATIVE.registrationRequest(identity, 0), responses::add));
             cluster.runUntil(8 * SECONDS);
 
             assertThat(cluster.failure()).isEmpty();

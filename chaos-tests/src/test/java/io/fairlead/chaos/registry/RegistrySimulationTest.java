@@ -22,7 +22,7 @@ class RegistrySimulationTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void all_rules_hold_and_a_second_run_has_the_same_events(long seed) {
-        Scenario scenario = RegistrySimulation.scenario(seed, Scenario.Limits.NONE);
+        Scenario scenario = RegistrySimulation.generateScenario(seed, Scenario.Limits.NONE);
 
         SimulationResult first = RegistrySimulation.run(scenario, false);
 
@@ -35,7 +35,7 @@ class RegistrySimulationTest {
     void fault_that_is_not_simulated_is_rejected() {
         Scenario.Limits limits = new Scenario.Limits(3, 3, Set.of(FaultKind.DISK_WIPE));
 
-        assertThatThrownBy(() -> RegistrySimulation.scenario(0, limits))
+        assertThatThrownBy(() -> RegistrySimulation.generateScenario(0, limits))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("proc.crash");
     }

@@ -54,8 +54,8 @@ class SpaceTimePageTest {
 
     @Test
     void trace_events_are_listed_in_order() throws Exception {
-        scheduleAtMicros(10, () -> trace.add(1, "does", "this & that"));
-        scheduleAtMicros(20, () -> trace.add(0, "FAILED:", "all"));
+        scheduleAtMicros(10, () -> trace.recordEvent(1, "does", "this & that"));
+        scheduleAtMicros(20, () -> trace.recordEvent(0, "FAILED:", "all"));
         Document page = renderPage();
         NodeList lines = page.getElementsByTagName("li");
         assertThat(lines.getLength()).isEqualTo(2);
@@ -67,7 +67,7 @@ class SpaceTimePageTest {
 
     @Test
     void delivered_message_is_drawn_as_arrow_from_sender_at_send_time() throws Exception {
-        scheduleAtMicros(10, () -> trace.add(1, "sends", null));
+        scheduleAtMicros(10, () -> trace.recordEvent(1, "sends", null));
         scheduleAtMicros(30, () -> trace.recordArrival(2, 20_000, "gets", new TimeoutNow(1, 2, 7)));
         Element arrow = findElements(renderPage(), "line", "gets").get(0);
         assertThat(numericAttribute(arrow, "x1")).isLessThan(numericAttribute(arrow, "x2"));
@@ -79,7 +79,7 @@ class SpaceTimePageTest {
 
     @Test
     void lost_message_line_stops_before_receiver_lane() throws Exception {
-        scheduleAtMicros(10, () -> trace.add(2, "lost", new TimeoutNow(2, 1, 7)));
+        scheduleAtMicros(10, () -> trace.recordEvent(2, "lost", new TimeoutNow(2, 1, 7)));
         scheduleAtMicros(20, () -> trace.recordArrival(1, 12_000, "misses", new TimeoutNow(2, 1, 8)));
         Document page = renderPage();
         Element stub = findElements(page, "line", "lost").get(0);
@@ -94,7 +94,7 @@ class SpaceTimePageTest {
         scheduleAtMicros(10, () -> trace.recordStateChange(1, Trace.State.UP, "starts", null));
         scheduleAtMicros(20, () -> trace.recordStateChange(1, Trace.State.LEADER, "leads", null));
         scheduleAtMicros(30, () -> trace.recordStateChange(1, Trace.State.DOWN, "CRASHES:", "why"));
-        scheduleAtMicros(40, () -> trace.add(2, "looks on", null));
+        scheduleAtMicros(40, () -> trace.recordEvent(2, "looks on", null));
         Document page = renderPage();
         // The member is down before its start and after its crash.
         assertThat(findElements(page, "line", "lane DOWN")).hasSize(2);
@@ -108,8 +108,8 @@ class SpaceTimePageTest {
 
     @Test
     void only_faults_that_overlap_the_trace_are_drawn() throws Exception {
-        scheduleAtMicros(1000, () -> trace.add(1, "does", null));
-        scheduleAtMicros(2000, () -> trace.add(1, "does", null));
+        scheduleAtMicros(1000, () -> trace.recordEvent(1, "does", null));
+        scheduleAtMicros(2000, () -> trace.recordEvent(1, "does", null));
         Fault over = new Fault(0, FaultKind.PROC_PAUSE, 0, 900_000, 1);
         Fault during = new Fault(1, FaultKind.PART_SPLIT, 500_000, 1_000_000, 2);
         Fault later = new Fault(2, FaultKind.NET_CLOG, 3_000_000, 1, 3);

@@ -25,14 +25,14 @@ class SessionSimulationTest {
 
     @Test
     void every_command_of_a_session_takes_effect_once() {
-        runAll(START, SEEDS);
+        runSeedRangeTwice(START, SEEDS);
     }
 
     @Test
     void new_random_seeds_pass() {
         long start = FreshSeeds.start();
         System.out.printf("simulating sessions from a fresh seed on: -Dsessions.start=%d%n", start);
-        runAll(start, FRESH_SEEDS);
+        runSeedRangeTwice(start, FRESH_SEEDS);
     }
 
     /**
@@ -66,7 +66,7 @@ class SessionSimulationTest {
         runTwiceAndCompare(seed);
     }
 
-    private static void runAll(long start, int seeds) {
+    private static void runSeedRangeTwice(long start, int seeds) {
         LongStream.range(start, start + seeds).parallel().forEach(SessionSimulationTest::runTwiceAndCompare);
     }
 

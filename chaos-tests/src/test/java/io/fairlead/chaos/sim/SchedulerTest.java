@@ -69,6 +69,8 @@ class SchedulerTest {
         other.runUntil(10);
         different.runUntil(10);
 
-        assertThat(first.hash()).isEqualTo(other.hash()).isNotEqualTo(different.hash());
+        assertThat(first.eventHistoryHash())
+                .isEqualTo(other.eventHistoryHash())
+                .isNotEqualTo(different.eventHistoryHash());
     }
 }

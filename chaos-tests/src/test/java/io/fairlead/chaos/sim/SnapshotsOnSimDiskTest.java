@@ -19,19 +19,19 @@ class SnapshotsOnSimDiskTest {
 
     private final SimDisk disk = new SimDisk(Randomness.of(7, "disk"));
 
-    private SnapshotStore open(SimDisk.Hook hook) throws IOException {
+    private SnapshotStore openSnapshotStore(SimDisk.Hook hook) throws IOException {
         return new FileStores().openSnapshots(disk.mount(hook), "snapshot");
     }
 
-    private static SnapshotMeta meta() {
+    private static SnapshotMeta sampleSnapshotMeta() {
         CRC32C crc = new CRC32C();
         crc.update(STATE);
         Configuration alone = Configuration.empty();
         return new SnapshotMeta(1, new EntryId(3, 12), alone, 0, STATE.length, (int) crc.getValue());
     }
 
-    private static void fetch(SnapshotStore store) throws IOException {
-        try (SnapshotStore.Incoming incoming = store.receive(meta())) {
+    private static void receiveAndPublishSnapshot(SnapshotStore store) throws IOException {
+        try (SnapshotStore.Incoming incoming = store.receive(sampleSnapshotMeta())) {
             int from = (int) incoming.receivedBytes();
             incoming.write(ByteBuffer.wrap(STATE, from, STATE.length - from));
             incoming.publish();
@@ -44,15 +44,19 @@ class SnapshotsOnSimDiskTest {
             disk.wipe();
             SimDisk.Hook diesAtTheEnd = (operation, path, bytes) -> {
                 if (operation == SimDisk.Operation.SYNC_DIRECTORY
-                        && disk.files().containsKey("snapshot/" + META)) {
+                        && disk.fileSizesByPath().containsKey("snapshot/" + META)) {
                     throw new IOException("killed here");
                 }
             };
-            assertThatThrownBy(() -> fetch(open(diesAtTheEnd))).hasMessage("killed here");
-            disk.processExit();
-            boolean found = open((operation, path, bytes) -> {}).latest().isPresent();
+            assertThatThrownBy(() -> receiveAndPublishSnapshot(openSnapshotStore(diesAtTheEnd)))
+                    .hasMessage("killed here");
+            disk.simulateProcessExit();
+            boolean found =
+                    openSnapshotStore((operation, path, bytes) -> {}).latest().isPresent();
             disk.crash();
-            assertThat(open((operation, path, bytes) -> {}).latest().isPresent())
+            assertThat(openSnapshotStore((operation, path, bytes) -> {})
+                            .latest()
+                            .isPresent())
                     .isEqualTo(found);
         }
     }
@@ -97,13 +101,14 @@ class SnapshotsOnSimDiskTest {
     void saved_download_progress_is_not_applied_to_a_new_file_with_the_same_name() throws IOException {
         for (int attempt = 0; attempt < 20; attempt++) {
             disk.wipe();
-            SnapshotStore store = open(new SuccessiveFailuresHook());
+            SnapshotStore store = openSnapshotStore(new SuccessiveFailuresHook());
             for (int failure = 0; failure < SuccessiveFailuresHook.FAILURES; failure++) {
-                assertThatThrownBy(() -> fetch(store)).hasMessage("Input/output error");
+                assertThatThrownBy(() -> receiveAndPublishSnapshot(store)).hasMessage("Input/output error");
             }
-            fetch(store);
+            receiveAndPublishSnapshot(store);
             disk.crash();
-            assertThat(open((operation, path, bytes) -> {}).latest()).contains(meta());
+            assertThat(openSnapshotStore((operation, path, bytes) -> {}).latest())
+                    .contains(sampleSnapshotMeta());
         }
     }
 
@@ -121,7 +126,7 @@ class SnapshotsOnSimDiskTest {
                 case 0 ->
                     operation == SimDisk.Operation.CHANGE
                             && path.equals(PART)
-                            && disk.files().containsKey(PART);
+                            && disk.fileSizesByPath().containsKey(PART);
                 case 1 -> operation == SimDisk.Operation.SYNC && path.endsWith(".meta.taking");
                 case 2 -> operation == SimDisk.Operation.SYNC && path.equals(PART);
                 default -> false;
@@ -134,21 +139,21 @@ class SnapshotsOnSimDiskTest {
     }
 
     private void assertRefetchSucceeds(SimDisk.Hook hook, boolean killed) throws IOException {
-        SnapshotStore store = open(hook);
-        assertThatThrownBy(() -> fetch(store)).hasMessage("Input/output error");
+        SnapshotStore store = openSnapshotStore(hook);
+        assertThatThrownBy(() -> receiveAndPublishSnapshot(store)).hasMessage("Input/output error");
         if (killed) {
-            disk.processExit();
+            disk.simulateProcessExit();
         }
-        SnapshotStore next = killed ? open((operation, path, bytes) -> {}) : store;
+        SnapshotStore next = killed ? openSnapshotStore((operation, path, bytes) -> {}) : store;
         try {
-            fetch(next);
+            receiveAndPublishSnapshot(next);
         } catch (IOException failedAgain) {
-            fetch(next);
+            receiveAndPublishSnapshot(next);
         }
         disk.crash();
-        SnapshotStore after = open((operation, path, bytes) -> {});
-        assertThat(after.latest()).contains(meta());
-        assertThat(after.open(meta()).readAllBytes()).isEqualTo(STATE);
+        SnapshotStore after = openSnapshotStore((operation, path, bytes) -> {});
+        assertThat(after.latest()).contains(sampleSnapshotMeta());
+        assertThat(after.open(sampleSnapshotMeta()).readAllBytes()).isEqualTo(STATE);
     }
 
     /** Whichever unsynced writes are lost, the resumed transfer must produce an intact snapshot. */
@@ -164,13 +169,13 @@ class SnapshotsOnSimDiskTest {
         for (int losses = 0; losses < 10; losses++) {
             disk.wipe();
             try (SnapshotStore.Incoming incoming =
-                    open((operation, path, bytes) -> {}).receive(meta)) {
+                    openSnapshotStore((operation, path, bytes) -> {}).receive(meta)) {
                 for (int at = 0; at < content.length / 10 * 9; at += piece) {
                     incoming.write(ByteBuffer.wrap(content, at, piece));
                 }
             }
             disk.crash();
-            SnapshotStore store = open((operation, path, bytes) -> {});
+            SnapshotStore store = openSnapshotStore((operation, path, bytes) -> {});
             try (SnapshotStore.Incoming incoming = store.receive(meta)) {
                 int from = (int) incoming.receivedBytes();
                 assertThat(from).isGreaterThanOrEqualTo(16 << 20);
@@ -178,7 +183,8 @@ class SnapshotsOnSimDiskTest {
                 incoming.publish();
             }
             disk.crash();
-            assertThat(open((operation, path, bytes) -> {}).latest()).contains(meta);
+            assertThat(openSnapshotStore((operation, path, bytes) -> {}).latest())
+                    .contains(meta);
         }
     }
 

@@ -17,7 +17,7 @@ public final class LeaseInput {
             ByteBuffer response = request.allocateResponse();
             for (int i = 0; i < request.size(); i++) {
                 LeaseBatchRequest.writeTimeToLive(
-                        response, new TimeToLive(request.lease(i), request.isRenewal(i) ? 1 : 0));
+                        response, new TimeToLive(request.leaseIdAt(i), request.isRenewal(i) ? 1 : 0));
             }
             return null;
         }));

@@ -5,9 +5,9 @@ public final class VersionInput {
     private VersionInput() {}
 
     /** Decodes and re-encodes a key version, and checks that the decoded parts are not larger than the input. */
-    public static byte[] read(byte[] input) {
+    public static byte[] roundTripKeyVersion(byte[] input) {
         StoredVersion version = new StoredVersion();
-        version.read(input, 0, input.length, 0, false);
+        version.parseFrom(input, 0, input.length, 0, false);
         if (version.key().length + version.value().length > input.length
                 || version.toBytesWithoutValue().length > input.length) {
             throw new IllegalStateException("the decoded version is larger than its input");

@@ -25,10 +25,10 @@ public final class SessionInput {
                                         new SessionRequest.KeepAlive(9, 2),
                                         new SessionRequest.Close(9),
                                         new SessionRequest.Clock(3, 1_000))
-                                .map(request -> bytes(request.encode()))
+                                .map(request -> toByteArray(request.encode()))
                                 .toList(),
                         IllegalArgumentException.class,
-                        input -> bytes(
+                        input -> toByteArray(
                                 SessionRequest.decode(ByteBuffer.wrap(input)).encode())),
                 new Decoder("sessions: a table", List.of(sampleTable()), IOException.class, input -> {
                     SessionTable<String> table = emptyTable();
@@ -37,7 +37,7 @@ public final class SessionInput {
                 }));
     }
 
-    private static byte[] bytes(ByteBuffer encoded) {
+    private static byte[] toByteArray(ByteBuffer encoded) {
         byte[] bytes = new byte[encoded.remaining()];
         encoded.get(bytes);
         return bytes;

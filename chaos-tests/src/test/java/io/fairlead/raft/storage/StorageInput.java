@@ -36,19 +36,19 @@ public final class StorageInput {
                         "log: a batch",
                         List.of(sampleBatch()),
                         IllegalArgumentException.class,
-                        StorageInput::readBatch),
+                        StorageInput::roundTripBatch),
                 new Decoder(
                         "log: a segment's header",
-                        List.of(bytes(sampleHeader().encode())),
+                        List.of(toByteArray(sampleHeader().encode())),
                         IOException.class,
                         input -> {
                             SegmentHeader header = SegmentHeader.decode(ByteBuffer.wrap(input));
-                            return header == null ? null : bytes(header.encode());
+                            return header == null ? null : toByteArray(header.encode());
                         }),
                 new Decoder("log: corruption marker", List.of(sampleCorruptionMarker()), IOException.class, input -> {
                     Disk disk = diskWithFile("log/damage", input);
                     CorruptionMarker marker = CorruptionMarker.read(disk, "log");
-                    return marker == null ? null : writeAndReadBytes(disk, marker);
+                    return marker == null ? null : serializeCorruptionMarker(disk, marker);
                 }),
                 new Decoder(
                         "snapshot: meta file", List.of(sampleSnapshotMeta()), IllegalArgumentException.class, input -> {
@@ -60,7 +60,7 @@ public final class StorageInput {
                         }));
     }
 
-    private static byte[] bytes(ByteBuffer buffer) {
+    private static byte[] toByteArray(ByteBuffer buffer) {
         byte[] bytes = new byte[buffer.remaining()];
         buffer.get(bytes);
         return bytes;
@@ -87,7 +87,7 @@ public final class StorageInput {
         return body;
     }
 
-    private static byte[] readBatch(byte[] input) {
+    private static byte[] roundTripBatch(byte[] input) {
         byte flags = input.length == 0 ? 0 : input[0];
         byte[] body = Arrays.copyOfRange(input, Math.min(1, input.length), input.length);
         ByteBuffer bytes = ByteBuffer.allocate(Batch.HEADER_BYTES + body.length)
@@ -110,19 +110,19 @@ public final class StorageInput {
     }
 
     private static byte[] withoutCrc(ByteBuffer encoded) {
-        return bytes(encoded.limit(encoded.limit() - Integer.BYTES));
+        return toByteArray(encoded.limit(encoded.limit() - Integer.BYTES));
     }
 
     private static byte[] sampleCorruptionMarker() throws IOException {
         Damage corruption = new Damage("log/1.log", 300, 7, 9, true, false, "a batch cannot be read");
-        return writeAndReadBytes(
+        return serializeCorruptionMarker(
                 diskWithFile("log/other", new byte[0]), new CorruptionMarker(corruption, new HardState(2, 1, 3)));
     }
 
-    private static byte[] writeAndReadBytes(Disk disk, CorruptionMarker marker) throws IOException {
+    private static byte[] serializeCorruptionMarker(Disk disk, CorruptionMarker marker) throws IOException {
         marker.write(disk, "log");
         try (DiskFile file = disk.open("log/damage", false)) {
-            return bytes(DiskFiles.readFully(file, ByteBuffer.allocate((int) file.size()), 0));
+            return toByteArray(DiskFiles.readFully(file, ByteBuffer.allocate((int) file.size()), 0));
         }
     }
 

@@ -25,13 +25,14 @@ public final class AuthInput {
         Path secret = Files.createTempFile("secret", "");
         try {
             Files.writeString(secret, "a secret that servers have in common");
-            return List.of(tokenDecoder("simple"), tokenDecoder("jwt,sign-method=HS256,ttl=24h,priv-key=" + secret));
+            return List.of(
+                    tokenFuzzTarget("simple"), tokenFuzzTarget("jwt,sign-method=HS256,ttl=24h,priv-key=" + secret));
         } finally {
             Files.delete(secret);
         }
     }
 
-    private static Decoder tokenDecoder(String setting) {
+    private static Decoder tokenFuzzTarget(String setting) {
         Accounts accounts = new Accounts();
         accounts.set(AuthState.newBuilder()
                 .setEnabled(true)
@@ -40,7 +41,7 @@ public final class AuthInput {
                 .build());
         accounts.put(ANN);
         Tokens tokens = Tokens.of(setting, Duration.ofDays(1), Clock.systemUTC());
-        return Decoder.ofText(
+        return Decoder.withTextSamples(
                 "tokens: " + setting.substring(0, setting.indexOf(',') < 0 ? setting.length() : setting.indexOf(',')),
                 AuthException.class,
                 input -> {

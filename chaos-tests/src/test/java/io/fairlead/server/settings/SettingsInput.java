@@ -17,10 +17,10 @@ public final class SettingsInput {
     /** Returns fuzz targets for the configuration file, flags and environment variables. */
     public static List<Decoder> decoders() {
         return List.of(
-                Decoder.ofText(
+                Decoder.withTextSamples(
                         "settings: file",
                         StartException.class,
-                        Decoder.viaTempFile(file -> SettingSources.read(
+                        Decoder.decodeViaTempFile(file -> SettingSources.read(
                                 Program.KV_SERVER,
                                 new String[] {"--config-file", file.toString()},
                                 Map.of(),
@@ -34,7 +34,7 @@ public final class SettingsInput {
                         client-transport-security:
                           cert-file: x
                         """),
-                Decoder.ofText(
+                Decoder.withTextSamples(
                         "settings: flags",
                         StartException.class,
                         input -> {
@@ -43,7 +43,7 @@ public final class SettingsInput {
                             return null;
                         },
                         "--name\nn1\n--data-dir=/tmp/n1\n--election-timeout=1000\n--snapshot-count\n1000"),
-                Decoder.ofText(
+                Decoder.withTextSamples(
                         "settings: variables",
                         StartException.class,
                         input -> {

@@ -17,10 +17,10 @@ public final class TlsInput {
                 .generateKeyPair()
                 .getPrivate()
                 .getEncoded();
-        return List.of(Decoder.ofText(
+        return List.of(Decoder.withTextSamples(
                 "TLS: keys",
                 StartException.class,
-                Decoder.viaTempFile(file -> PemFile.read(new OptionFile("key-file", file.toString()))
+                Decoder.decodeViaTempFile(file -> PemFile.read(new OptionFile("key-file", file.toString()))
                         .key()),
                 "a key\n-----BEGIN PRIVATE KEY-----\n"
                         + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(key)

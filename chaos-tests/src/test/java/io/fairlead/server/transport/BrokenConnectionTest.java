@@ -44,7 +44,7 @@ class BrokenConnectionTest {
     private static TransportServer server;
 
     @BeforeAll
-    static void start() throws Exception {
+    static void startServer() throws Exception {
         Rpcs rpcs = new Rpcs();
         rpcs.unary(
                 "test/Put",
@@ -67,7 +67,7 @@ class BrokenConnectionTest {
     }
 
     @AfterAll
-    static void stop() {
+    static void stopServer() {
         server.close();
     }
 
@@ -75,7 +75,7 @@ class BrokenConnectionTest {
     void malformed_connections_do_not_affect_other_clients() throws Exception {
         byte[] call = encodeValidCall();
         for (long seed = 0; seed < CONNECTIONS; seed++) {
-            sendAndAwaitClose(new InputMutator(List.of(call), new Random(seed)).next());
+            sendAndAwaitClose(new InputMutator(List.of(call), new Random(seed)).nextMutatedInput());
         }
 
         try (Socket socket = connect()) {

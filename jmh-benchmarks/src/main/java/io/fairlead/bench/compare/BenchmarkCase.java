@@ -207,7 +207,7 @@ public record BenchmarkCase(
                 false,
                 clients,
                 1,
-                warmUpOps(scale, hasJit),
+                scaledWarmUpOps(scale, hasJit),
                 ops == 0 ? 0 : scaleCount(ops, scale),
                 time,
                 pids,
@@ -215,7 +215,7 @@ public record BenchmarkCase(
                 watchSettings);
     }
 
-    private long warmUpOps(double scale, boolean hasJit) {
+    private long scaledWarmUpOps(double scale, boolean hasJit) {
         if (rate > 0) {
             return Math.round(rate);
         }
@@ -229,7 +229,7 @@ public record BenchmarkCase(
     }
 
     /** Returns a load plan that writes every key once. */
-    static LoadPlan preloadPlan(int valueBytes, long keySpace) {
+    static LoadPlan buildPreloadPlan(int valueBytes, long keySpace) {
         Workload workload =
                 new Workload(Mix.ofSingleOperation(Operation.PUT), KEY_BYTES, valueBytes, keySpace, true, 1);
         return new LoadPlan(workload, 10, 500, 0, false, 500, 1, 0, keySpace, Duration.ofMinutes(10), List.of(), false);

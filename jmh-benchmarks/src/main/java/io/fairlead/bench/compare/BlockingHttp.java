@@ -32,7 +32,7 @@ final class BlockingHttp implements AutoCloseable {
     }
 
     /** Sends one request on a new connection, and returns the status; 0 if there was no response. */
-    static int statusOf(InetSocketAddress server, Request request) {
+    static int sendAndGetStatus(InetSocketAddress server, Request request) {
         try (BlockingHttp http = new BlockingHttp(server)) {
             return http.send(request, part -> {});
         } catch (IOException e) {

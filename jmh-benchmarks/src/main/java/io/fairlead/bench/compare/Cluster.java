@@ -29,7 +29,7 @@ final class Cluster implements AutoCloseable {
         this.directory = directory;
         try {
             for (int i = 0; i < size; i++) {
-                members.add(product.start(directory.resolve("m" + i), i, size));
+                members.add(product.startMember(directory.resolve("m" + i), i, size));
             }
             awaitLeader();
         } catch (IOException e) {
@@ -95,13 +95,13 @@ final class Cluster implements AutoCloseable {
         return members.stream().filter(Member::isRunning).map(Member::pid).toList();
     }
 
-    List<InetSocketAddress> endpoints() {
+    List<InetSocketAddress> clientEndpoints() {
         return members.stream().map(Member::clientAddress).toList();
     }
 
     @Override
     public void close() throws IOException {
         members.forEach(Member::kill);
-        ResultFiles.deleteAll(directory);
+        ResultFiles.deleteRecursively(directory);
     }
 }

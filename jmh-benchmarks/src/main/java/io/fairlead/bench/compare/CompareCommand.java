@@ -109,7 +109,7 @@ public final class CompareCommand implements Callable<Integer> {
         if (turns < 1) {
             throw new IllegalArgumentException("turns is " + turns + ", must be at least 1");
         }
-        List<Contender> contenders = contenders();
+        List<Contender> contenders = buildContenders();
         List<Product> products = contenders.stream().map(Contender::product).toList();
         for (Product product : products) {
             product.checkInstalled();
@@ -121,7 +121,7 @@ public final class CompareCommand implements Callable<Integer> {
         try (EventLoops loops = new EventLoops(1)) {
             Comparison comparison = new Comparison(
                     loops.group(), loops.channelType(), directory.toAbsolutePath(), settings, System.out);
-            List<Outcome> outcomes = comparison.run(contenders, chosen, rounds);
+            List<Outcome> outcomes = comparison.runAllRounds(contenders, chosen, rounds);
             List<String> names = products.stream().map(Product::name).toList();
             new ComparisonTable(new Medians(outcomes), FAIRLEAD, names)
                     .print(chosen.stream().map(BenchmarkCase::name).toList(), System.out);
@@ -132,12 +132,13 @@ public final class CompareCommand implements Callable<Integer> {
         }
     }
 
-    private List<Contender> contenders() {
-        int members = group.members();
+    private List<Contender> buildContenders() {
+        int members = group.memberCount();
         List<Contender> all = new ArrayList<>();
-        products().forEach(product -> all.add(new Contender(product, members, valueBytes, keySpace)));
+        selectProducts().forEach(product -> all.add(new Contender(product, members, valueBytes, keySpace)));
         if (grown) {
-            EtcdCompatibleProduct fairlead = EtcdCompatibleProduct.fairlead(group.distribution(), fairleadFlags)
+            EtcdCompatibleProduct fairlead = EtcdCompatibleProduct.forFairlead(
+                            group.distributionDirectory(), fairleadFlags)
                     .withProtocol(protocol);
             all.add(new Contender(
                     fairlead.withNameAndPorts("more-keys", all.size()), members, valueBytes, 10 * keySpace));
@@ -151,16 +152,16 @@ public final class CompareCommand implements Callable<Integer> {
         return all;
     }
 
-    private List<Product> products() {
+    private List<Product> selectProducts() {
         List<Product> products = new ArrayList<>();
         if (!onlyPeers) {
-            products.add(EtcdCompatibleProduct.fairlead(group.distribution(), fairleadFlags)
+            products.add(EtcdCompatibleProduct.forFairlead(group.distributionDirectory(), fairleadFlags)
                     .withProtocol(protocol));
         }
         for (String peer : peers) {
             switch (peer) {
                 case "etcd" ->
-                    products.add(EtcdCompatibleProduct.etcd(etcdFlags).withProtocol(protocol));
+                    products.add(EtcdCompatibleProduct.forEtcd(etcdFlags).withProtocol(protocol));
                 case "zookeeper" -> products.add(new ZooKeeper());
                 case "eureka" -> products.add(new Eureka());
                 case "none" -> {}
@@ -169,7 +170,7 @@ public final class CompareCommand implements Callable<Integer> {
                         throw new IllegalArgumentException(
                                 "unknown peer '" + peer + "', expected etcd, zookeeper, eureka, none or a path");
                     }
-                    EtcdCompatibleProduct other = EtcdCompatibleProduct.etcd(etcdFlags)
+                    EtcdCompatibleProduct other = EtcdCompatibleProduct.forEtcd(etcdFlags)
                             .withExecutable(Path.of(peer))
                             .withProtocol(protocol);
                     products.add(other.withNameAndPorts(other.name(), products.size()));
@@ -190,7 +191,7 @@ public final class CompareCommand implements Callable<Integer> {
         Map<String, Object> descriptions = new LinkedHashMap<>();
         products.forEach(product -> descriptions.put(product.name(), product.describe()));
         json.put("products", descriptions);
-        json.put("members", group.members());
+        json.put("members", group.memberCount());
         json.put("turns", turns);
         json.put("by", protocol.name());
         json.put("value_bytes", valueBytes);

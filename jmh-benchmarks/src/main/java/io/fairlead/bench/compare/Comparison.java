@@ -76,9 +76,9 @@ final class Comparison {
         this.probe = new DiskProbe(directory);
     }
 
-    List<Outcome> run(List<Contender> contenders, List<BenchmarkCase> cases, int rounds)
+    List<Outcome> runAllRounds(List<Contender> contenders, List<BenchmarkCase> cases, int rounds)
             throws IOException, InterruptedException {
-        progress.printf(Locale.ROOT, "disk: %,.0f syncs/s%n", probe.syncsPerSecond());
+        progress.printf(Locale.ROOT, "disk: %,.0f syncs/s%n", probe.measureSyncsPerSecond());
         boolean sideBySide = settings.turns() > 1 && cases.stream().noneMatch(BenchmarkCase::isColdStart);
         List<List<Contender>> batches = sideBySide
                 ? List.of(contenders)
@@ -86,7 +86,7 @@ final class Comparison {
         List<Outcome> outcomes = new ArrayList<>();
         for (int round = 1; round <= rounds; round++) {
             for (List<Contender> batch : batches) {
-                if (!probe.awaitRecovery(RECOVERY_MILLIS)) {
+                if (!probe.awaitEndOfThrottling(RECOVERY_MILLIS)) {
                     progress.println("the disk is still slow; the next results are marked as throttled");
                 }
                 progress.printf(
@@ -111,7 +111,7 @@ final class Comparison {
                 Cluster cluster =
                         new Cluster(product, directory.resolve(product.name() + "-" + round), contender.members());
                 all.add(new RunningCluster(contender, cluster));
-                product.prepare(cluster.awaitLeader());
+                product.prepareClusterForLoad(cluster.awaitLeader());
                 if (!cases.stream().allMatch(BenchmarkCase::isColdStart)) {
                     preloadKeys(contender, cluster);
                 }
@@ -120,7 +120,7 @@ final class Comparison {
                 List<RunningCluster> serving = all.stream()
                         .filter(candidate -> candidate.supportsCase(test))
                         .toList();
-                for (Outcome outcome : measure(serving, test, round)) {
+                for (Outcome outcome : measureCase(serving, test, round)) {
                     outcomes.add(outcome);
                     progress.println(outcome.describe());
                 }
@@ -139,15 +139,15 @@ final class Comparison {
         if (contender.keySpace() > BULK_LOAD_THRESHOLD
                 && product.supportsTransactions()
                 && BulkLoader.putsPerTransaction(BenchmarkCase.KEY_BYTES, valueBytes) > 1) {
-            BulkLoader.write(
+            BulkLoader.writeAllKeys(
                     cluster.awaitLeader().clientAddress(), BenchmarkCase.KEY_BYTES, valueBytes, contender.keySpace());
         } else {
             createLoadRun(product, cluster, settings.anyMember())
-                    .run(BenchmarkCase.preloadPlan(valueBytes, contender.keySpace()));
+                    .run(BenchmarkCase.buildPreloadPlan(valueBytes, contender.keySpace()));
         }
     }
 
-    private List<Outcome> measure(List<RunningCluster> all, BenchmarkCase test, int round)
+    private List<Outcome> measureCase(List<RunningCluster> all, BenchmarkCase test, int round)
             throws IOException, InterruptedException {
         boolean isWatched = !test.watchSettings().equals(WatchSettings.NONE);
         if (all.size() > 1 && !isWatched && test.rate() == 0) {
@@ -156,9 +156,9 @@ final class Comparison {
         List<Outcome> outcomes = new ArrayList<>();
         for (RunningCluster candidate : all) {
             if (test.rate() > 0) {
-                run(candidate, test.unthrottledWarmUp());
+                runCaseOnCluster(candidate, test.unthrottledWarmUp());
             }
-            outcomes.add(isWatched ? measureWithWatchers(candidate, test, round) : measure(candidate, test, round));
+            outcomes.add(isWatched ? measureWithWatchers(candidate, test, round) : measureCase(candidate, test, round));
         }
         return outcomes;
     }
@@ -167,12 +167,12 @@ final class Comparison {
             throws IOException, InterruptedException {
         List<List<Outcome>> parts = new ArrayList<>();
         for (RunningCluster candidate : all) {
-            run(candidate, test.warmUpOnly());
+            runCaseOnCluster(candidate, test.warmUpOnly());
             parts.add(new ArrayList<>());
         }
         for (int turn = 0; turn < settings.turns(); turn++) {
             for (int i = 0; i < all.size(); i++) {
-                parts.get(i).add(measure(all.get(i), test.withDurationDividedBy(settings.turns()), round));
+                parts.get(i).add(measureCase(all.get(i), test.withDurationDividedBy(settings.turns()), round));
             }
         }
         return parts.stream().map(Outcome::merge).toList();
@@ -183,11 +183,13 @@ final class Comparison {
         return new LoadRun(
                 group,
                 workload -> product.sessionFactory(
-                        channelType, anyMember ? cluster.endpoints() : leader(cluster, product), workload),
-                workload -> product.sessionFactory(channelType, cluster.endpoints(), workload));
+                        channelType,
+                        anyMember ? cluster.clientEndpoints() : awaitLeaderEndpoint(cluster, product),
+                        workload),
+                workload -> product.sessionFactory(channelType, cluster.clientEndpoints(), workload));
     }
 
-    private static List<InetSocketAddress> leader(Cluster cluster, Product product) {
+    private static List<InetSocketAddress> awaitLeaderEndpoint(Cluster cluster, Product product) {
         try {
             return List.of(cluster.awaitLeader().clientAddress());
         } catch (IOException e) {
@@ -204,34 +206,35 @@ final class Comparison {
      */
     private Outcome measureWithWatchers(RunningCluster candidate, BenchmarkCase test, int round)
             throws IOException, InterruptedException {
-        run(candidate, test);
+        runCaseOnCluster(candidate, test);
         WatchCostEstimator turns = new WatchCostEstimator();
         for (int i = 0; i < WATCHED_TURNS; i++) {
-            turns.add(
-                    measure(candidate, test.withFewerRequests().withoutWatchers(), round),
-                    measure(candidate, test.withFewerRequests(), round));
+            turns.addMeasurementPair(
+                    measureCase(candidate, test.withFewerRequests().withoutWatchers(), round),
+                    measureCase(candidate, test.withFewerRequests(), round));
         }
         return test.watchSettings().watchesIdleKeys() ? turns.costPerRequest() : turns.costPerEvent();
     }
 
-    private Outcome measure(RunningCluster candidate, BenchmarkCase test, int round)
+    private Outcome measureCase(RunningCluster candidate, BenchmarkCase test, int round)
             throws IOException, InterruptedException {
-        double before = probe.syncsPerSecond();
-        LoadResult result = run(candidate, test);
-        double after = probe.syncsPerSecond();
+        double before = probe.measureSyncsPerSecond();
+        LoadResult result = runCaseOnCluster(candidate, test);
+        double after = probe.measureSyncsPerSecond();
         boolean throttled = probe.isThrottled(before) || probe.isThrottled(after);
         return Outcome.of(candidate.product().name(), test.name(), round, result)
-                .withDiskRates(before, after, throttled);
+                .withDiskSyncRates(before, after, throttled);
     }
 
-    private LoadResult run(RunningCluster candidate, BenchmarkCase test) throws IOException, InterruptedException {
+    private LoadResult runCaseOnCluster(RunningCluster candidate, BenchmarkCase test)
+            throws IOException, InterruptedException {
         return createLoadRun(candidate.product(), candidate.cluster(), settings.anyMember() || test.anyMember())
                 .run(test.withConnectionsMultipliedBy(candidate.contender().connectionFactor())
                         .buildPlan(
                                 candidate.contender().valueBytes(),
                                 candidate.contender().keySpace(),
                                 settings.scale(),
-                                candidate.product().hasJit(),
+                                candidate.product().hasJitCompiler(),
                                 candidate.cluster().pids()));
     }
 }

@@ -30,12 +30,12 @@ final class ComparisonTable {
     }
 
     void print(List<String> tests, PrintStream out) {
-        for (List<String> row : rows(tests)) {
+        for (List<String> row : buildRows(tests)) {
             out.printf("%-17s %-12s %10s %10s %10s %10s %8s %6s  %s%n", row.toArray());
         }
     }
 
-    List<List<String>> rows(List<String> tests) {
+    List<List<String>> buildRows(List<String> tests) {
         List<List<String>> rows = new ArrayList<>();
         List<String> head = new ArrayList<>(List.of("case", "product"));
         for (String[] column : COLUMNS) {
@@ -46,32 +46,32 @@ final class ComparisonTable {
         rows.add(head);
         for (String test : tests) {
             for (String product : products) {
-                if (medians.rounds(product, test) > 0) {
-                    rows.add(valueRow(product, test));
+                if (medians.countUsableRounds(product, test) > 0) {
+                    rows.add(buildValueRow(product, test));
                 }
             }
             for (String product : products) {
                 if (!product.equals(subject)
-                        && medians.rounds(product, test) > 0
-                        && medians.rounds(subject, test) > 0) {
-                    rows.add(ratioRow(product, test));
+                        && medians.countUsableRounds(product, test) > 0
+                        && medians.countUsableRounds(subject, test) > 0) {
+                    rows.add(buildRatioRow(product, test));
                 }
             }
         }
         return rows;
     }
 
-    private List<String> valueRow(String product, String test) {
+    private List<String> buildValueRow(String product, String test) {
         List<String> row = new ArrayList<>(List.of(test, product));
         for (String[] column : COLUMNS) {
             row.add(Outcome.formatValue(column[2], medians.median(product, test, column[0])));
         }
-        row.add(Integer.toString(medians.rounds(product, test)));
-        row.add(medians.isThrottled(product, test) ? "throttled disk" : "");
+        row.add(Integer.toString(medians.countUsableRounds(product, test)));
+        row.add(medians.wasDiskThrottledInAllRounds(product, test) ? "throttled disk" : "");
         return row;
     }
 
-    private List<String> ratioRow(String product, String test) {
+    private List<String> buildRatioRow(String product, String test) {
         List<String> row = new ArrayList<>(List.of("", "x " + product));
         for (String[] column : COLUMNS) {
             double ratio = medians.median(subject, test, column[0]) / medians.median(product, test, column[0]);

@@ -48,7 +48,7 @@ final class ConsulCluster implements AutoCloseable {
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
         }
         for (Member server : servers) {
-            server.awaitSuccess(new BlockingHttp.Request("GET", "/v1/catalog/nodes?consistent", ""));
+            server.retryRequestUntilSuccess(new BlockingHttp.Request("GET", "/v1/catalog/nodes?consistent", ""));
         }
         return servers;
     }
@@ -56,6 +56,6 @@ final class ConsulCluster implements AutoCloseable {
     @Override
     public void close() throws IOException {
         servers.forEach(Member::kill);
-        ResultFiles.deleteAll(directory);
+        ResultFiles.deleteRecursively(directory);
     }
 }

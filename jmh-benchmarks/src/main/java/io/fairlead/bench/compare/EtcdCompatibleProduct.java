@@ -52,7 +52,7 @@ final class EtcdCompatibleProduct implements Product {
     }
 
     /** Returns the etcd that is installed by the system package. */
-    static EtcdCompatibleProduct etcd(List<String> extraFlags) {
+    static EtcdCompatibleProduct forEtcd(List<String> extraFlags) {
         List<String> flags = new ArrayList<>(List.of("--log-level", "error", "--quota-backend-bytes", "8589934592"));
         flags.addAll(extraFlags);
         return new EtcdCompatibleProduct(
@@ -65,7 +65,7 @@ final class EtcdCompatibleProduct implements Product {
     }
 
     /** Returns the Fairlead distribution in {@code home}. */
-    static EtcdCompatibleProduct fairlead(Path home, List<String> extraFlags) {
+    static EtcdCompatibleProduct forFairlead(Path home, List<String> extraFlags) {
         return new EtcdCompatibleProduct(
                 "fairlead",
                 home.resolve("bin/kv-server"),
@@ -82,14 +82,14 @@ final class EtcdCompatibleProduct implements Product {
      */
     static EtcdCompatibleProduct forName(String name, Path home, List<String> extraFlags) {
         return switch (name) {
-            case "fairlead" -> fairlead(home, extraFlags);
-            case "etcd" -> etcd(extraFlags);
+            case "fairlead" -> forFairlead(home, extraFlags);
+            case "etcd" -> forEtcd(extraFlags);
             default -> {
                 if (!name.contains("/")) {
                     throw new IllegalArgumentException(
                             "unknown product '" + name + "', expected fairlead, etcd or the path of an etcd");
                 }
-                yield etcd(extraFlags).withExecutable(Path.of(name));
+                yield forEtcd(extraFlags).withExecutable(Path.of(name));
             }
         };
     }
@@ -101,10 +101,10 @@ final class EtcdCompatibleProduct implements Product {
 
     @Override
     public String describe() {
-        return firstLine(List.of(program.toString(), "--version")) + " " + String.join(" ", extraFlags);
+        return runAndReadFirstLine(List.of(program.toString(), "--version")) + " " + String.join(" ", extraFlags);
     }
 
-    private static String firstLine(List<String> command) {
+    private static String runAndReadFirstLine(List<String> command) {
         try {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -132,22 +132,22 @@ final class EtcdCompatibleProduct implements Product {
     }
 
     @Override
-    public Member start(Path directory, int number, int size) throws IOException {
-        return start(directory, number, size, "new");
+    public Member startMember(Path directory, int number, int size) throws IOException {
+        return startMemberInClusterState(directory, number, size, "new");
     }
 
     /** Adds a permanent learner to the cluster of members 0 to {@code number - 1}, and starts it. */
     Member addLearner(Member voter, Path directory, int number) throws IOException {
         String body = "{\"isLearner\":true,\"peerURLs\":[\"" + peerUrl(number) + "\"]}";
-        int status = BlockingHttp.statusOf(
+        int status = BlockingHttp.sendAndGetStatus(
                 voter.clientAddress(), new BlockingHttp.Request("POST", "/v3/cluster/member/add", body));
         if (status != 200) {
             throw new IOException("adding a learner failed with status " + status);
         }
-        return start(directory, number, number + 1, "existing");
+        return startMemberInClusterState(directory, number, number + 1, "existing");
     }
 
-    private Member start(Path directory, int number, int size, String state) throws IOException {
+    private Member startMemberInClusterState(Path directory, int number, int size, String state) throws IOException {
         String clientUrl = "http://127.0.0.1:" + clientPort(number);
         String peerUrl = peerUrl(number);
         int secondPort = clientPort(number) + SECOND_PORT_OFFSET;
@@ -217,14 +217,14 @@ final class EtcdCompatibleProduct implements Product {
     }
 
     @Override
-    public void prepare(Member leader) throws IOException {
+    public void prepareClusterForLoad(Member leader) throws IOException {
         if (protocol == ClientProtocol.AUTH) {
             token = AuthSetup.enableAuth(leader.clientAddress());
         }
     }
 
     @Override
-    public boolean hasJit() {
+    public boolean hasJitCompiler() {
         return name.equals("fairlead");
     }
 
@@ -251,8 +251,9 @@ final class EtcdCompatibleProduct implements Product {
         return switch (protocol) {
             case GRPC, AUTH -> new GrpcSessions(channelType, endpoints, workload, CALL_TIMEOUT, false, token);
             case TLS -> new GrpcSessions(channelType, second, workload, CALL_TIMEOUT, true, token);
-            case GATEWAY -> HttpSession.factory(channelType, endpoints, HttpRequests.gateway(workload));
-            case EUREKA -> HttpSession.factory(channelType, endpoints, HttpRequests.eureka());
+            case GATEWAY ->
+                HttpSession.createSessionFactory(channelType, endpoints, HttpRequests.forEtcdJsonGateway(workload));
+            case EUREKA -> HttpSession.createSessionFactory(channelType, endpoints, HttpRequests.forEureka());
             case ZOOKEEPER -> new ZooKeeperSessions(channelType, second, workload);
         };
     }

@@ -52,9 +52,9 @@ final class Eureka implements Product {
      * name.
      */
     @Override
-    public Member start(Path directory, int number, int size) throws IOException {
+    public Member startMember(Path directory, int number, int size) throws IOException {
         String all = IntStream.range(0, size)
-                .mapToObj(peer -> "http://" + host(peer) + ":" + (FIRST_PORT + peer) + "/eureka/")
+                .mapToObj(peer -> "http://" + loopbackHostOfServer(peer) + ":" + (FIRST_PORT + peer) + "/eureka/")
                 .collect(Collectors.joining(","));
         return new Member(
                 List.of(
@@ -63,20 +63,20 @@ final class Eureka implements Product {
                         "-XX:+UseSerialGC",
                         "-jar",
                         jar.toString(),
-                        "--server.address=" + host(number),
+                        "--server.address=" + loopbackHostOfServer(number),
                         "--server.port=" + (FIRST_PORT + number),
                         "--server.tomcat.max-keep-alive-requests=-1",
                         "--logging.level.root=error",
-                        "--eureka.instance.hostname=" + host(number),
+                        "--eureka.instance.hostname=" + loopbackHostOfServer(number),
                         "--eureka.client.service-url.defaultZone=" + all,
                         "--eureka.client.register-with-eureka=false",
                         "--eureka.client.fetch-registry=false"),
                 Map.of(),
                 directory,
-                new InetSocketAddress(host(number), FIRST_PORT + number));
+                new InetSocketAddress(loopbackHostOfServer(number), FIRST_PORT + number));
     }
 
-    private static String host(int number) {
+    private static String loopbackHostOfServer(int number) {
         return "127.0.0." + (number + 1);
     }
 
@@ -104,6 +104,6 @@ final class Eureka implements Product {
     @Override
     public SessionFactory sessionFactory(
             Class<? extends SocketChannel> channelType, List<InetSocketAddress> endpoints, Workload workload) {
-        return HttpSession.factory(channelType, endpoints, HttpRequests.eureka());
+        return HttpSession.createSessionFactory(channelType, endpoints, HttpRequests.forEureka());
     }
 }

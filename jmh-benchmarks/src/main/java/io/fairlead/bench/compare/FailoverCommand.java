@@ -71,17 +71,17 @@ public final class FailoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Product chosen = EtcdCompatibleProduct.forName(product, group.distribution(), flags);
+        Product chosen = EtcdCompatibleProduct.forName(product, group.distributionDirectory(), flags);
         chosen.checkInstalled();
         List<Double> gaps = new ArrayList<>();
         try (EventLoops loops = new EventLoops(1);
-                Cluster cluster = new Cluster(chosen, directory.toAbsolutePath(), group.members())) {
+                Cluster cluster = new Cluster(chosen, directory.toAbsolutePath(), group.memberCount())) {
             Writers writers = new Writers(loops.group().next());
             try {
                 startWriters(writers, loops, chosen, cluster);
                 awaitWrites(writers, writesBetween);
                 for (int i = 1; i <= kills; i++) {
-                    double gap = killLeader(cluster, writers);
+                    double gap = killLeaderAndMeasureOutage(cluster, writers);
                     gaps.add(gap);
                     System.out.printf(Locale.ROOT, "kill %2d: %4.0f ms without a write%n", i, gap);
                 }
@@ -106,13 +106,13 @@ public final class FailoverCommand implements Callable<Integer> {
     private void startWriters(Writers writers, EventLoops loops, Product chosen, Cluster cluster)
             throws IOException, InterruptedException {
         Workload workload = new Workload(Mix.ofSingleOperation(Operation.PUT), 16, 256, KEY_SPACE, true, 1);
-        var sessions = chosen.sessionFactory(loops.channelType(), cluster.endpoints(), workload);
+        var sessions = chosen.sessionFactory(loops.channelType(), cluster.clientEndpoints(), workload);
         for (int i = 0; i < clients; i++) {
             try {
                 Session session = sessions.open(loops.group().next(), i)
                         .toCompletableFuture()
                         .get();
-                writers.add(session);
+                writers.startWriter(session);
             } catch (ExecutionException e) {
                 throw new IOException("cannot connect to " + chosen.name() + ": " + e.getCause(), e);
             }
@@ -123,9 +123,10 @@ public final class FailoverCommand implements Callable<Integer> {
      * Kills the leader, waits for writes to resume, and restarts the killed member. Returns the write outage in
      * milliseconds.
      */
-    private double killLeader(Cluster cluster, Writers writers) throws IOException, InterruptedException {
+    private double killLeaderAndMeasureOutage(Cluster cluster, Writers writers)
+            throws IOException, InterruptedException {
         Member leader = cluster.awaitLeader();
-        writers.reset();
+        writers.resetLongestGap();
         leader.kill();
         awaitWrites(writers, writesBetween / 3);
         double gap = writers.longestGapNanos() / 1e6;
@@ -136,9 +137,9 @@ public final class FailoverCommand implements Callable<Integer> {
     }
 
     private static void awaitWrites(Writers writers, long count) throws IOException, InterruptedException {
-        long goal = writers.successes() + count;
+        long goal = writers.successCount() + count;
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-        while (writers.successes() < goal) {
+        while (writers.successCount() < goal) {
             if (System.nanoTime() > deadline) {
                 throw new IOException("fewer than " + count + " writes succeeded within " + TIMEOUT_SECONDS + " s");
             }
@@ -152,7 +153,7 @@ public final class FailoverCommand implements Callable<Integer> {
         json.put("conditions", Conditions.captureEnvironment());
         json.put("product", chosen.name());
         json.put("describe", chosen.describe());
-        json.put("members", group.members());
+        json.put("members", group.memberCount());
         json.put("clients", clients);
         json.put("gaps_ms", gaps);
         return json;

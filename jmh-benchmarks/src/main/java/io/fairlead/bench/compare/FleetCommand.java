@@ -72,7 +72,7 @@ public final class FleetCommand implements Callable<Integer> {
                     + ", and --per-service and --consul-instances at least 1");
         }
         EtcdCompatibleProduct fairlead =
-                EtcdCompatibleProduct.fairlead(group.distribution(), List.of("--max-learners=" + READERS));
+                EtcdCompatibleProduct.forFairlead(group.distributionDirectory(), List.of("--max-learners=" + READERS));
         fairlead.checkInstalled();
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("kind", "fleet");
@@ -80,18 +80,18 @@ public final class FleetCommand implements Callable<Integer> {
         json.put("instances", instances);
         json.put("runs", rows);
         Fleet fleet = new Fleet("service", perService);
-        try (Cluster cluster = new Cluster(fairlead, directory.toAbsolutePath(), group.members())) {
-            FleetRun run = new FleetRun(fleet, instances, cluster, this::report);
-            run.register();
+        try (Cluster cluster = new Cluster(fairlead, directory.toAbsolutePath(), group.memberCount())) {
+            FleetRun run = new FleetRun(fleet, instances, cluster, this::printAndRecordResult);
+            run.measureRegistration();
             if (!isSizeOnly) {
-                run.sendHeartbeats();
+                run.measureHeartbeats();
             }
-            run.restartFollower();
+            run.measureFollowerSizeAndRestart();
             if (!isSizeOnly) {
-                run.deregisterAndReregister();
-                run.deploy();
-                run.fetchAllThroughEureka();
-                run.addLearners(fairlead, directory.toAbsolutePath(), READERS);
+                run.measureDeregisterAndReregister();
+                run.measureRollingDeployment();
+                run.measureFullEurekaFetch();
+                run.addLearnersAndMeasure(fairlead, directory.toAbsolutePath(), READERS);
             }
         }
         if (consul != null) {
@@ -103,17 +103,19 @@ public final class FleetCommand implements Callable<Integer> {
 
     private void measureConsul(Path program, Fleet fleet) throws IOException, InterruptedException {
         try (ConsulCluster cluster = new ConsulCluster(directory.toAbsolutePath())) {
-            List<Member> servers = cluster.start(program, group.members());
-            report(
+            List<Member> servers = cluster.start(program, group.memberCount());
+            printAndRecordResult(
                     "Consul: register",
-                    RequestBurst.run(servers, servers, CONSUL_CLIENTS, 0, consulInstances, fleet::registerInConsul));
-            report(
+                    RequestBurst.sendAndMeasure(
+                            servers, servers, CONSUL_CLIENTS, 0, consulInstances, fleet::buildConsulRegisterRequest));
+            printAndRecordResult(
                     "Consul: deregister",
-                    RequestBurst.run(servers, servers, CONSUL_CLIENTS, 0, consulInstances, fleet::deregisterInConsul));
+                    RequestBurst.sendAndMeasure(
+                            servers, servers, CONSUL_CLIENTS, 0, consulInstances, fleet::buildConsulDeregisterRequest));
         }
     }
 
-    private void report(String name, Map<String, Object> figures) {
+    private void printAndRecordResult(String name, Map<String, Object> figures) {
         System.out.printf(Locale.ROOT, "%-30s %s%n", name, figures);
         Map<String, Object> row = new LinkedHashMap<>(Map.of("case", name));
         row.putAll(figures);

@@ -47,13 +47,14 @@ final class FleetLoad {
         this.instances = instances;
     }
 
-    void register() throws IOException, InterruptedException {
+    void registerAllInstances() throws IOException, InterruptedException {
         Semaphore permits = new Semaphore(MAX_IN_FLIGHT);
         for (int i = 0; i < instances; i++) {
             String body = "{\"host\":\"10.1." + i / 256 + "." + i % 256 + "\",\"port\":8080,\"zone\":\"z" + i % 3
                     + "\",\"ttlSeconds\":" + TTL_SECONDS
                     + ",\"metadata\":{\"version\":\"1.4.2\",\"management.port\":\"8081\"}}";
-            send(request(i, path(i)).PUT(HttpRequest.BodyPublishers.ofString(body)), permits);
+            sendAsyncWithLimit(
+                    newRequestBuilder(i, instanceUrlPath(i)).PUT(HttpRequest.BodyPublishers.ofString(body)), permits);
         }
         awaitResponses(permits);
     }
@@ -68,20 +69,23 @@ final class FleetLoad {
     }
 
     /** Sends evenly spaced heartbeats for all instances, and returns the members' CPU usage in cores. */
-    double measureHeartbeats(int rounds, Duration interval) throws IOException, InterruptedException {
+    double measureHeartbeatCpu(int rounds, Duration interval) throws IOException, InterruptedException {
         Semaphore permits = new Semaphore(MAX_IN_FLIGHT);
         long startNanos = System.nanoTime();
-        long before = cpuMicros();
+        long before = readClusterCpuMicros();
         for (int beat = 0; beat < rounds * instances; beat++) {
             TimeUnit.NANOSECONDS.sleep(startNanos + interval.toNanos() * beat / instances - System.nanoTime());
             sendHeartbeat(beat % instances, permits);
         }
         awaitResponses(permits);
-        return (cpuMicros() - before) * 1e3 / (System.nanoTime() - startNanos);
+        return (readClusterCpuMicros() - before) * 1e3 / (System.nanoTime() - startNanos);
     }
 
     private void sendHeartbeat(int instance, Semaphore permits) throws InterruptedException {
-        send(request(instance, path(instance) + "/heartbeat").POST(HttpRequest.BodyPublishers.noBody()), permits);
+        sendAsyncWithLimit(
+                newRequestBuilder(instance, instanceUrlPath(instance) + "/heartbeat")
+                        .POST(HttpRequest.BodyPublishers.noBody()),
+                permits);
     }
 
     /**
@@ -90,19 +94,21 @@ final class FleetLoad {
      * @param isChanging whether an instance is modified before each query; the cost of that write is excluded
      * @return the CPU time per response in microseconds
      */
-    double measureQuery(Query query, int count, boolean isChanging) throws IOException, InterruptedException {
+    double measureQueryCpu(Query query, int count, boolean isChanging) throws IOException, InterruptedException {
         double micros = 0;
         for (int i = 0; i < 2 * count; i++) {
             if (isChanging) {
                 String weight = "{\"weight\":" + (2 + i % 7) + "}";
-                sendAndWait(
-                        request(0, path(i % instances)).method("PATCH", HttpRequest.BodyPublishers.ofString(weight)));
+                sendAndWait(newRequestBuilder(0, instanceUrlPath(i % instances))
+                        .method("PATCH", HttpRequest.BodyPublishers.ofString(weight)));
             }
             long startNanos = System.nanoTime();
-            long before = cpuMicros();
-            sendAndWait(request(0, query.path).header("accept", query.accept).header("accept-encoding", "gzip"));
+            long before = readClusterCpuMicros();
+            sendAndWait(newRequestBuilder(0, query.path)
+                    .header("accept", query.accept)
+                    .header("accept-encoding", "gzip"));
             if (i >= count) {
-                micros += cpuMicros() - before - idleShare * (System.nanoTime() - startNanos) / 1e3;
+                micros += readClusterCpuMicros() - before - idleShare * (System.nanoTime() - startNanos) / 1e3;
             }
         }
         return micros / count;
@@ -111,9 +117,9 @@ final class FleetLoad {
     /** Measures the members' idle CPU usage, which is subtracted from the cost of queries. */
     void measureIdleCpu(Duration time) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
-        long before = cpuMicros();
+        long before = readClusterCpuMicros();
         TimeUnit.NANOSECONDS.sleep(time.toNanos());
-        idleShare = (cpuMicros() - before) * 1e3 / (System.nanoTime() - startNanos);
+        idleShare = (readClusterCpuMicros() - before) * 1e3 / (System.nanoTime() - startNanos);
     }
 
     private void sendAndWait(HttpRequest.Builder request) throws IOException, InterruptedException {
@@ -124,19 +130,19 @@ final class FleetLoad {
         }
     }
 
-    private static String path(int instance) {
+    private static String instanceUrlPath(int instance) {
         String service = instance % 2 == 0 ? LARGE : "service-" + instance / 2 / PER_SERVICE;
         return "/registry/v1/services/" + service + "/instances/i" + instance;
     }
 
-    private HttpRequest.Builder request(int client, String path) {
+    private HttpRequest.Builder newRequestBuilder(int client, String path) {
         Member member = cluster.members().get(client % cluster.members().size());
         return HttpRequest.newBuilder(
                         URI.create("http://127.0.0.1:" + member.clientAddress().getPort() + path))
                 .timeout(Duration.ofMinutes(1));
     }
 
-    private void send(HttpRequest.Builder request, Semaphore permits) throws InterruptedException {
+    private void sendAsyncWithLimit(HttpRequest.Builder request, Semaphore permits) throws InterruptedException {
         permits.acquire();
         var unused = http.sendAsync(request.build(), HttpResponse.BodyHandlers.discarding())
                 .whenComplete((response, failure) -> {
@@ -154,10 +160,10 @@ final class FleetLoad {
         }
     }
 
-    private long cpuMicros() throws IOException {
+    private long readClusterCpuMicros() throws IOException {
         long micros = 0;
         for (long pid : cluster.pids()) {
-            micros += ProcessUsage.of(pid).cpuMicros();
+            micros += ProcessUsage.readForPid(pid).cpuMicros();
         }
         return micros;
     }

@@ -48,19 +48,21 @@ final class FleetRun {
             int to,
             IntFunction<BlockingHttp.Request> requests)
             throws IOException, InterruptedException {
-        long changes = MetricsScraper.leaderChanges(voters.get(0).clientAddress());
-        Map<String, Object> figures = RequestBurst.run(targets, voters, clients, from, to, requests);
-        figures.put("leader_changes", MetricsScraper.leaderChanges(voters.get(0).clientAddress()) - changes);
+        long changes = MetricsScraper.fetchLeaderChangeCount(voters.get(0).clientAddress());
+        Map<String, Object> figures = RequestBurst.sendAndMeasure(targets, voters, clients, from, to, requests);
+        figures.put(
+                "leader_changes",
+                MetricsScraper.fetchLeaderChangeCount(voters.get(0).clientAddress()) - changes);
         rows.accept(name, figures);
     }
 
-    private Member follower() throws IOException, InterruptedException {
+    private Member findFollower() throws IOException, InterruptedException {
         return voters.get((voters.indexOf(cluster.awaitLeader()) + 1) % voters.size());
     }
 
-    void register() throws IOException, InterruptedException {
+    void measureRegistration() throws IOException, InterruptedException {
         for (Member voter : voters) {
-            voter.awaitSuccess(fleet.lookUp(0));
+            voter.retryRequestUntilSuccess(fleet.buildServiceLookupRequest(0));
         }
         for (long section = 0; section < SECTIONS; section++) {
             int to = (int) (instances * (section + 1) / SECTIONS);
@@ -70,11 +72,11 @@ final class FleetRun {
                     CLIENTS,
                     (int) (instances * section / SECTIONS),
                     to,
-                    number -> fleet.register(number, 0));
+                    number -> fleet.buildRegisterRequest(number, 0));
         }
         Histogram pauses = new Histogram(2);
         for (Member voter : voters) {
-            Arrays.stream(JvmMemory.pauseMicros(Files.readString(voter.gcLog())))
+            Arrays.stream(JvmMemory.parseGcPauseMicros(Files.readString(voter.gcLogFile())))
                     .forEach(pauses::recordValue);
         }
         Map<String, Object> figures = new LinkedHashMap<>(Map.of("count", pauses.getTotalCount()));
@@ -82,33 +84,40 @@ final class FleetRun {
         rows.accept("garbage collection pauses", figures);
     }
 
-    void sendHeartbeats() throws IOException, InterruptedException {
+    void measureHeartbeats() throws IOException, InterruptedException {
         int count = Math.min(instances, HEARTBEAT_INSTANCES);
-        measureBurst("heartbeat, warm-up", voters, CLIENTS, 0, 10 * count, number -> fleet.heartbeat(number % count));
-        measureBurst("heartbeat", voters, CLIENTS, 0, 10 * count, number -> fleet.heartbeat(number % count));
+        measureBurst(
+                "heartbeat, warm-up",
+                voters,
+                CLIENTS,
+                0,
+                10 * count,
+                number -> fleet.buildHeartbeatRequest(number % count));
+        measureBurst(
+                "heartbeat", voters, CLIENTS, 0, 10 * count, number -> fleet.buildHeartbeatRequest(number % count));
     }
 
-    void deregisterAndReregister() throws IOException, InterruptedException {
+    void measureDeregisterAndReregister() throws IOException, InterruptedException {
         int count = Math.min(instances, OUTAGE_INSTANCES);
-        measureBurst("deregister", voters, CLIENTS, 0, count, fleet::deregister);
+        measureBurst("deregister", voters, CLIENTS, 0, count, fleet::buildDeregisterRequest);
         measureBurst(
                 "register again, " + OUTAGE_CLIENTS + " clients",
                 voters,
                 OUTAGE_CLIENTS,
                 0,
                 count,
-                number -> fleet.register(number, 0));
+                number -> fleet.buildRegisterRequest(number, 0));
     }
 
-    void deploy() throws IOException, InterruptedException {
+    void measureRollingDeployment() throws IOException, InterruptedException {
         rows.accept("rolling deployment", new RollingDeployment(voters).run());
     }
 
-    void fetchAllThroughEureka() throws IOException, InterruptedException {
+    void measureFullEurekaFetch() throws IOException, InterruptedException {
         String headers = "Accept: application/json\r\nAccept-Encoding: gzip\r\n";
         measureBurst(
                 "full Eureka fetch",
-                List.of(follower()),
+                List.of(findFollower()),
                 1,
                 0,
                 1,
@@ -116,36 +125,36 @@ final class FleetRun {
     }
 
     /** Measures a follower's live heap, which requires a GC pause, then kills and restarts the follower. */
-    void restartFollower() throws IOException, InterruptedException {
-        Member follower = follower();
-        long heapBytes = JvmMemory.liveBytes(follower.pid());
+    void measureFollowerSizeAndRestart() throws IOException, InterruptedException {
+        Member follower = findFollower();
+        long heapBytes = JvmMemory.measureLiveHeapBytes(follower.pid());
         Map<String, Object> size = new LinkedHashMap<>();
         size.put("live_heap_mib", heapBytes >> 20);
         size.put("heap_bytes_each", heapBytes / instances);
-        size.put("peak_resident_mib", ProcessUsage.of(follower.pid()).peakResidentBytes() >> 20);
+        size.put("peak_resident_mib", ProcessUsage.readForPid(follower.pid()).peakResidentBytes() >> 20);
         try (Stream<Path> files = Files.walk(follower.logFile().resolveSibling("data"))) {
             size.put("disk_mib", files.mapToLong(file -> file.toFile().length()).sum() >> 20);
         }
         rows.accept("size of a member", size);
         follower.kill();
         follower.restart();
-        awaitRegistry("restart after SIGKILL", follower);
+        measureRegistryStartup("restart after SIGKILL", follower);
     }
 
     /**
      * Reports two startup times: until the member serves a single instance, and until it has loaded the registry and
      * serves lists.
      */
-    private void awaitRegistry(String name, Member started) throws IOException, InterruptedException {
+    private void measureRegistryStartup(String name, Member started) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
-        started.awaitSuccess(fleet.get(instances - 1));
-        reportStart(name + ", first lookup", started, startNanos);
-        started.awaitSuccess(new BlockingHttp.Request("GET", "/registry/v1/services?q=none", ""));
-        reportStart(name + ", registry loaded", started, startNanos);
+        started.retryRequestUntilSuccess(fleet.buildGetInstanceRequest(instances - 1));
+        reportStartupCost(name + ", first lookup", started, startNanos);
+        started.retryRequestUntilSuccess(new BlockingHttp.Request("GET", "/registry/v1/services?q=none", ""));
+        reportStartupCost(name + ", registry loaded", started, startNanos);
     }
 
-    private void reportStart(String name, Member started, long startNanos) throws IOException {
-        ProcessUsage usage = ProcessUsage.of(started.pid());
+    private void reportStartupCost(String name, Member started, long startNanos) throws IOException {
+        ProcessUsage usage = ProcessUsage.readForPid(started.pid());
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("seconds", RequestBurst.roundToOneDecimal((System.nanoTime() - startNanos) / 1e9));
         figures.put("cpu_seconds", RequestBurst.roundToOneDecimal(usage.cpuMicros() / 1e6));
@@ -154,22 +163,30 @@ final class FleetRun {
     }
 
     /** Adds learners and measures requests to them. The reported CPU time covers only the voters. */
-    void addLearners(EtcdCompatibleProduct product, Path directory, int count)
+    void addLearnersAndMeasure(EtcdCompatibleProduct product, Path directory, int count)
             throws IOException, InterruptedException {
         int requests = Math.min(instances, 20_000);
-        IntFunction<BlockingHttp.Request> lookups = number -> fleet.lookUp(number % 100 * (instances / 100));
+        IntFunction<BlockingHttp.Request> lookups =
+                number -> fleet.buildServiceLookupRequest(number % 100 * (instances / 100));
         measureBurst("lookup at voters", voters, CLIENTS, 0, requests, lookups);
-        measureBurst("register, no readers", voters, CLIENTS, 0, requests, number -> fleet.register(number, 1));
+        measureBurst(
+                "register, no readers", voters, CLIENTS, 0, requests, number -> fleet.buildRegisterRequest(number, 1));
         List<Member> readers = new ArrayList<>();
         try {
             for (int number = voters.size(); readers.size() < count; number++) {
                 Member reader = product.addLearner(cluster.awaitLeader(), directory.resolve("m" + number), number);
                 readers.add(reader);
-                awaitRegistry("new member", reader);
+                measureRegistryStartup("new member", reader);
             }
             measureBurst("lookup at readers", readers, CLIENTS, 0, requests, lookups);
-            measureBurst("heartbeat at readers", readers, CLIENTS, 0, requests, fleet::heartbeat);
-            measureBurst("register, with readers", voters, CLIENTS, 0, requests, number -> fleet.register(number, 2));
+            measureBurst("heartbeat at readers", readers, CLIENTS, 0, requests, fleet::buildHeartbeatRequest);
+            measureBurst(
+                    "register, with readers",
+                    voters,
+                    CLIENTS,
+                    0,
+                    requests,
+                    number -> fleet.buildRegisterRequest(number, 2));
         } finally {
             readers.forEach(Member::kill);
         }

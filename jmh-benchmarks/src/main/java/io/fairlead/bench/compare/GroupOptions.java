@@ -21,7 +21,7 @@ final class GroupOptions {
     @Option(names = "--out", paramLabel = "FILE", description = "File for all results, in JSON.")
     private @Nullable Path out;
 
-    int members() {
+    int memberCount() {
         return members;
     }
 
@@ -29,7 +29,7 @@ final class GroupOptions {
      * Returns the directory of the Fairlead distribution. The default is the build output in the checkout that contains
      * {@code bin/bench}.
      */
-    Path distribution() {
+    Path distributionDirectory() {
         if (fairlead != null) {
             return fairlead;
         }

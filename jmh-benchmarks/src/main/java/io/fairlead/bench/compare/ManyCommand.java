@@ -87,7 +87,7 @@ public final class ManyCommand implements Callable<Integer> {
         ScaleSettings scale = new ScaleSettings(watchers, leases, expiring, ttlSeconds, rate, warmUpOps, ops);
         List<Product> products = new ArrayList<>();
         for (String name : names) {
-            Product product = EtcdCompatibleProduct.forName(name, group.distribution(), List.of());
+            Product product = EtcdCompatibleProduct.forName(name, group.distributionDirectory(), List.of());
             product.checkInstalled();
             products.add(product);
         }
@@ -95,8 +95,8 @@ public final class ManyCommand implements Callable<Integer> {
         for (Product product : products) {
             System.out.println(product.name());
             try (EventLoops loops = new EventLoops(1);
-                    Cluster cluster =
-                            new Cluster(product, directory.toAbsolutePath().resolve(product.name()), group.members())) {
+                    Cluster cluster = new Cluster(
+                            product, directory.toAbsolutePath().resolve(product.name()), group.memberCount())) {
                 outcomes.addAll(new ScaleRun(product, cluster, loops, scale, System.out).run());
             }
         }
@@ -117,7 +117,7 @@ public final class ManyCommand implements Callable<Integer> {
         Map<String, Object> descriptions = new LinkedHashMap<>();
         products.forEach(product -> descriptions.put(product.name(), product.describe()));
         json.put("products", descriptions);
-        json.put("members", group.members());
+        json.put("members", group.memberCount());
         json.put("watchers", scale.watchers());
         json.put("leases", scale.leases());
         json.put("expiring", scale.expiring());

@@ -13,7 +13,7 @@ public final class Medians {
     /** Returns the median of a metric for a product and case, or NaN if it was not measured. */
     public double median(String product, String test, String name) {
         double[] values = usableOutcomes(product, test).stream()
-                .mapToDouble(outcome -> outcome.value(name))
+                .mapToDouble(outcome -> outcome.metricValue(name))
                 .filter(value -> !Double.isNaN(value))
                 .sorted()
                 .toArray();
@@ -35,13 +35,13 @@ public final class Medians {
     }
 
     /** Returns whether there are results and all of them come from a throttled disk. */
-    public boolean isThrottled(String product, String test) {
+    public boolean wasDiskThrottledInAllRounds(String product, String test) {
         List<Outcome> usable = usableOutcomes(product, test);
         return !usable.isEmpty() && usable.stream().allMatch(Outcome::throttled);
     }
 
     /** Returns the number of rounds that contribute to the median. */
-    public int rounds(String product, String test) {
+    public int countUsableRounds(String product, String test) {
         return usableOutcomes(product, test).size();
     }
 }

@@ -28,10 +28,10 @@ final class Member {
         this.environment = Map.copyOf(environment);
         this.directory = directory;
         this.clientAddress = clientAddress;
-        this.process = launch();
+        this.process = launchProcess();
     }
 
-    private Process launch() throws IOException {
+    private Process launchProcess() throws IOException {
         Files.createDirectories(directory);
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(directory.toFile())
@@ -57,9 +57,9 @@ final class Member {
     }
 
     /** Repeats a request until it succeeds. */
-    void awaitSuccess(BlockingHttp.Request request) throws IOException, InterruptedException {
+    void retryRequestUntilSuccess(BlockingHttp.Request request) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(10);
-        while (BlockingHttp.statusOf(clientAddress, request) != 200) {
+        while (BlockingHttp.sendAndGetStatus(clientAddress, request) != 200) {
             if (!isRunning() || System.nanoTime() - deadline > 0) {
                 throw new IOException("a member does not serve " + request.path() + "; see " + logFile());
             }
@@ -68,7 +68,7 @@ final class Member {
     }
 
     /** Returns the garbage collection log file of a Fairlead member. */
-    Path gcLog() {
+    Path gcLogFile() {
         return directory.resolve("gc.log");
     }
 
@@ -89,7 +89,7 @@ final class Member {
 
     /** Restarts the process after it was killed or stopped. */
     void restart() throws IOException {
-        process = launch();
+        process = launchProcess();
     }
 
     /** Stops the process with SIGTERM, or with SIGKILL after 10 seconds. */

@@ -44,7 +44,7 @@ public record Outcome(String product, String caseName, int round, Map<String, Do
     }
 
     static Outcome of(String product, String caseName, int round, LoadResult result) {
-        Histogram latency = result.recorder().total();
+        Histogram latency = result.recorder().combinedLatencyHistogram();
         Map<String, Double> values = new LinkedHashMap<>();
         values.put(OPS, result.opsPerSecond());
         values.put(CPU, result.cpuMicrosPerOp());
@@ -59,10 +59,10 @@ public record Outcome(String product, String caseName, int round, Map<String, Do
                 >> 20));
         values.put(ERRORS, (double)
                 (result.recorder().errorCount() + result.watchStats().lost()));
-        values.put(LOAD_CPU, result.perOp(result.ownCpuMicros()));
+        values.put(LOAD_CPU, result.averagePerOperation(result.ownCpuMicros()));
         if (result.watchStats().events() > 0) {
             Histogram delays = result.watchStats().delays();
-            values.put(EVENTS, result.perOp(result.watchStats().events()));
+            values.put(EVENTS, result.averagePerOperation(result.watchStats().events()));
             values.put(DELIVERY_P50, delays.getValueAtPercentile(50) / NANOS_PER_MICRO);
             values.put(DELIVERY_P99, delays.getValueAtPercentile(99) / NANOS_PER_MICRO);
         }
@@ -75,11 +75,12 @@ public record Outcome(String product, String caseName, int round, Map<String, Do
      */
     static Outcome merge(List<Outcome> turns) {
         Outcome last = turns.get(turns.size() - 1);
-        double allOps = turns.stream().mapToDouble(turn -> turn.value(OPS)).sum();
+        double allOps =
+                turns.stream().mapToDouble(turn -> turn.metricValue(OPS)).sum();
         Map<String, Double> values = new LinkedHashMap<>();
         for (String name : last.values.keySet()) {
             double[] sorted = turns.stream()
-                    .mapToDouble(turn -> turn.value(name))
+                    .mapToDouble(turn -> turn.metricValue(name))
                     .sorted()
                     .toArray();
             values.put(
@@ -88,7 +89,7 @@ public record Outcome(String product, String caseName, int round, Map<String, Do
                         case OPS -> allOps / turns.size();
                         case CPU, LOAD_CPU ->
                             turns.stream()
-                                            .mapToDouble(turn -> turn.value(name) * turn.value(OPS))
+                                            .mapToDouble(turn -> turn.metricValue(name) * turn.metricValue(OPS))
                                             .sum()
                                     / allOps;
                         case ERRORS -> Arrays.stream(sorted).sum();
@@ -101,18 +102,18 @@ public record Outcome(String product, String caseName, int round, Map<String, Do
     }
 
     /** Returns a copy with the disk's sync rates before and after the measurement. */
-    Outcome withDiskRates(double syncsBefore, double syncsAfter, boolean wasThrottled) {
-        return withValues(
+    Outcome withDiskSyncRates(double syncsBefore, double syncsAfter, boolean wasThrottled) {
+        return withMetrics(
                 Map.of("disk_syncs_per_second_before", syncsBefore, "disk_syncs_per_second_after", syncsAfter),
                 wasThrottled);
     }
 
     /** Returns a copy with the given metrics added or replaced. */
-    Outcome withValues(Map<String, Double> more) {
-        return withValues(more, throttled);
+    Outcome withMetrics(Map<String, Double> more) {
+        return withMetrics(more, throttled);
     }
 
-    private Outcome withValues(Map<String, Double> more, boolean wasThrottled) {
+    private Outcome withMetrics(Map<String, Double> more, boolean wasThrottled) {
         Map<String, Double> all = new LinkedHashMap<>(values);
         all.putAll(more);
         return new Outcome(product, caseName, round, all, wasThrottled);
@@ -122,19 +123,19 @@ public record Outcome(String product, String caseName, int round, Map<String, Do
      * Converts the metrics from per request to per delivered watch event: the event rate, the delay from writer to
      * watcher, and the CPU time above that of a run without watchers.
      */
-    Outcome perEvent(Outcome unwatched) {
+    Outcome toPerWatchEventMetrics(Outcome unwatched) {
         Map<String, Double> perEvent = new LinkedHashMap<>();
-        perEvent.put("put_" + CPU, value(CPU));
-        perEvent.put("put_" + P99, value(P99));
-        perEvent.put(OPS, value(OPS) * value(EVENTS));
-        perEvent.put(CPU, (value(CPU) - unwatched.value(CPU)) / value(EVENTS));
-        perEvent.put(P50, value(DELIVERY_P50));
-        perEvent.put(P99, value(DELIVERY_P99));
-        return withValues(perEvent, throttled || unwatched.throttled);
+        perEvent.put("put_" + CPU, metricValue(CPU));
+        perEvent.put("put_" + P99, metricValue(P99));
+        perEvent.put(OPS, metricValue(OPS) * metricValue(EVENTS));
+        perEvent.put(CPU, (metricValue(CPU) - unwatched.metricValue(CPU)) / metricValue(EVENTS));
+        perEvent.put(P50, metricValue(DELIVERY_P50));
+        perEvent.put(P99, metricValue(DELIVERY_P99));
+        return withMetrics(perEvent, throttled || unwatched.throttled);
     }
 
     /** Returns a metric, or NaN if there is none with this name. */
-    public double value(String name) {
+    public double metricValue(String name) {
         return values.getOrDefault(name, Double.NaN);
     }
 
@@ -144,14 +145,14 @@ public record Outcome(String product, String caseName, int round, Map<String, Do
                 Locale.ROOT,
                 "  %-17s %9s ops/s  %7s us CPU/op  p50 %8s us  p99 %8s us  %6s MiB  errors %.0f%s%s",
                 caseName,
-                formatValue("%,.0f", value(OPS)),
-                formatValue("%.1f", value(CPU)),
-                formatValue("%,.0f", value(P50)),
-                formatValue("%,.0f", value(P99)),
-                formatValue("%,.0f", value(RSS)),
-                value(ERRORS),
+                formatValue("%,.0f", metricValue(OPS)),
+                formatValue("%.1f", metricValue(CPU)),
+                formatValue("%,.0f", metricValue(P50)),
+                formatValue("%,.0f", metricValue(P99)),
+                formatValue("%,.0f", metricValue(RSS)),
+                metricValue(ERRORS),
                 values.containsKey(WatchCostEstimator.UNWATCHED_CPU)
-                        ? formatValue("  without watchers %.1f us", value(WatchCostEstimator.UNWATCHED_CPU))
+                        ? formatValue("  without watchers %.1f us", metricValue(WatchCostEstimator.UNWATCHED_CPU))
                         : "",
                 throttled ? "  throttled disk" : "");
     }

@@ -30,10 +30,10 @@ interface Product {
      * @param number the member's zero-based number
      * @param size the number of members
      */
-    Member start(Path directory, int number, int size) throws IOException;
+    Member startMember(Path directory, int number, int size) throws IOException;
 
     /** Prepares a new cluster for load, for example by enabling authentication. */
-    default void prepare(Member leader) throws IOException {}
+    default void prepareClusterForLoad(Member leader) throws IOException {}
 
     /** Returns whether the plaintext client ports accept unauthenticated etcd transactions. */
     default boolean supportsTransactions() {
@@ -41,7 +41,7 @@ interface Product {
     }
 
     /** Returns whether the product uses a JIT compiler, and therefore needs a long warm-up. */
-    default boolean hasJit() {
+    default boolean hasJitCompiler() {
         return true;
     }
 

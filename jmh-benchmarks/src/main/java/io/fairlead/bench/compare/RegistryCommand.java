@@ -65,30 +65,30 @@ public final class RegistryCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Product fairlead = EtcdCompatibleProduct.forName("fairlead", group.distribution(), List.of());
+        Product fairlead = EtcdCompatibleProduct.forName("fairlead", group.distributionDirectory(), List.of());
         fairlead.checkInstalled();
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("kind", "registry");
         json.put("conditions", Conditions.captureEnvironment());
         json.put("describe", fairlead.describe());
-        json.put("members", group.members());
+        json.put("members", group.memberCount());
         json.put("instances", instances);
-        try (Cluster cluster = new Cluster(fairlead, directory.toAbsolutePath(), group.members())) {
+        try (Cluster cluster = new Cluster(fairlead, directory.toAbsolutePath(), group.memberCount())) {
             for (Member member : cluster.members()) {
                 Cluster.awaitCaughtUp(member);
             }
             FleetLoad load = new FleetLoad(cluster, instances);
-            load.register();
+            load.registerAllInstances();
             load.warmUp(warmUpOps);
-            double share = load.measureHeartbeats(rounds, Duration.ofSeconds(heartbeatSeconds));
+            double share = load.measureHeartbeatCpu(rounds, Duration.ofSeconds(heartbeatSeconds));
             System.out.printf(Locale.ROOT, "heartbeats: %.1f %% of a core%n", 100 * share);
             json.put("heartbeats_core_share", share);
             load.measureIdleCpu(Duration.ofSeconds(10));
             List<Map<String, Object>> runs = new ArrayList<>();
             json.put("runs", runs);
             for (FleetLoad.Query query : FleetLoad.QUERIES) {
-                double same = load.measureQuery(query, fetches, false);
-                double changed = load.measureQuery(query, Math.max(1, fetches / 4), true);
+                double same = load.measureQueryCpu(query, fetches, false);
+                double changed = load.measureQueryCpu(query, Math.max(1, fetches / 4), true);
                 System.out.printf(
                         Locale.ROOT,
                         "%-40s %6.2f ms of CPU, %6.2f ms after a registry change%n",

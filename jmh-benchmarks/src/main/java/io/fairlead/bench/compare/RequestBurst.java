@@ -32,7 +32,7 @@ final class RequestBurst {
      * @param targets the members over which the clients are evenly distributed
      * @param measured the members whose CPU time is counted
      */
-    static Map<String, Object> run(
+    static Map<String, Object> sendAndMeasure(
             List<Member> targets,
             List<Member> measured,
             int clients,
@@ -41,11 +41,11 @@ final class RequestBurst {
             IntFunction<BlockingHttp.Request> requests)
             throws IOException, InterruptedException {
         RequestBurst burst = new RequestBurst(from, to, requests);
-        long cpuBefore = cpuMicros(measured);
+        long cpuBefore = readTotalCpuMicros(measured);
         long startNanos = System.nanoTime();
         List<Thread> threads = IntStream.range(0, clients)
-                .mapToObj(client -> new Thread(
-                        () -> burst.send(targets.get(client % targets.size()).clientAddress())))
+                .mapToObj(client -> new Thread(() -> burst.sendRemainingRequests(
+                        targets.get(client % targets.size()).clientAddress())))
                 .toList();
         threads.forEach(Thread::start);
         for (Thread thread : threads) {
@@ -56,7 +56,7 @@ final class RequestBurst {
         figures.put("requests", to - from);
         figures.put("seconds", roundToOneDecimal(nanos / 1e9));
         figures.put("per_second", (to - from) * 1_000_000_000L / nanos);
-        figures.put("cpu_us_each", (cpuMicros(measured) - cpuBefore) / (to - from));
+        figures.put("cpu_us_each", (readTotalCpuMicros(measured) - cpuBefore) / (to - from));
         putPercentiles(burst.micros, figures);
         figures.put("failed", burst.failures.get());
         return figures;
@@ -72,15 +72,15 @@ final class RequestBurst {
         return Math.round(value * 10) / 10.0;
     }
 
-    static long cpuMicros(List<Member> members) throws IOException {
+    static long readTotalCpuMicros(List<Member> members) throws IOException {
         long total = 0;
         for (Member member : members) {
-            total += ProcessUsage.of(member.pid()).cpuMicros();
+            total += ProcessUsage.readForPid(member.pid()).cpuMicros();
         }
         return total;
     }
 
-    private void send(InetSocketAddress server) {
+    private void sendRemainingRequests(InetSocketAddress server) {
         while (next.get() < end) {
             try (BlockingHttp http = new BlockingHttp(server)) {
                 for (int number = next.getAndIncrement(); number < end; number = next.getAndIncrement()) {

@@ -35,14 +35,15 @@ final class RollingDeployment {
      * receives the event.
      */
     Map<String, Object> run() throws IOException, InterruptedException {
-        var unused = RequestBurst.run(members, members, CLIENTS, 0, INSTANCES, number -> FLEET.register(number, 0));
+        var unused = RequestBurst.sendAndMeasure(
+                members, members, CLIENTS, 0, INSTANCES, number -> FLEET.buildRegisterRequest(number, 0));
         List<BlockingHttp> streams = new ArrayList<>();
         try {
             for (int i = 0; i < SUBSCRIBERS; i++) {
                 BlockingHttp stream =
                         new BlockingHttp(members.get(i % members.size()).clientAddress());
                 streams.add(stream);
-                String service = FLEET.service(i * FLEET.perService() % INSTANCES);
+                String service = FLEET.serviceName(i * FLEET.perService() % INSTANCES);
                 new Thread(() -> consumeEvents(stream, service)).start();
             }
             if (!subscribed.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
@@ -50,10 +51,13 @@ final class RollingDeployment {
             }
             int services = INSTANCES / FLEET.perService();
             // All services are deployed concurrently: a new instance registers, then an old one deregisters.
-            Map<String, Object> figures = RequestBurst.run(members, members, CLIENTS, 0, 2 * INSTANCES, step -> {
-                int number = step / 2 % services * FLEET.perService() + step / 2 / services;
-                return step % 2 == 0 ? FLEET.register(number, 1) : FLEET.deregister(number);
-            });
+            Map<String, Object> figures =
+                    RequestBurst.sendAndMeasure(members, members, CLIENTS, 0, 2 * INSTANCES, step -> {
+                        int number = step / 2 % services * FLEET.perService() + step / 2 / services;
+                        return step % 2 == 0
+                                ? FLEET.buildRegisterRequest(number, 1)
+                                : FLEET.buildDeregisterRequest(number);
+                    });
             figures.put("missing_events", missing.await(TIMEOUT_SECONDS, TimeUnit.SECONDS) ? 0 : missing.getCount());
             RequestBurst.putPercentiles(delayMicros, figures);
             return figures;

@@ -59,24 +59,27 @@ final class ScaleRun {
         this.loops = loops;
         this.scale = scale;
         this.progress = progress;
-        this.load = new LoadRun(loops.group(), this::sessions);
+        this.load = new LoadRun(loops.group(), this::createSessionFactory);
     }
 
-    private SessionFactory sessions(Workload workload) {
-        return product.sessionFactory(loops.channelType(), cluster.endpoints(), workload);
+    private SessionFactory createSessionFactory(Workload workload) {
+        return product.sessionFactory(loops.channelType(), cluster.clientEndpoints(), workload);
     }
 
     /** Runs all phases, which takes several minutes. */
     List<Outcome> run() throws IOException, InterruptedException {
-        Workload written = workload(Operation.PUT, 0, WRITTEN_KEYS, Workload.Leases.LONG_LIVED, false);
-        recordOutcome("put-alone", load.run(plan(written, scale.warmUpOps(), scale.ops(), 0)));
-        Workload leased = workload(Operation.GRANT, FIRST_LEASED, scale.leases(), Workload.Leases.LONG_LIVED, true);
-        recordOutcome("grant", load.run(plan(leased, 0, scale.leases(), 0)));
-        recordOutcome("attach", load.run(plan(leased.withOperation(Operation.ATTACH, true), 0, scale.leases(), 0)));
+        Workload written = buildWorkload(Operation.PUT, 0, WRITTEN_KEYS, Workload.Leases.LONG_LIVED, false);
+        recordOutcome("put-alone", load.run(buildLoadPlan(written, scale.warmUpOps(), scale.ops(), 0)));
+        Workload leased =
+                buildWorkload(Operation.GRANT, FIRST_LEASED, scale.leases(), Workload.Leases.LONG_LIVED, true);
+        recordOutcome("grant", load.run(buildLoadPlan(leased, 0, scale.leases(), 0)));
+        recordOutcome(
+                "attach", load.run(buildLoadPlan(leased.withOperation(Operation.ATTACH, true), 0, scale.leases(), 0)));
         try (Watchers watchers = openWatchers()) {
-            recordOutcome("put-crowd", load.run(plan(written, 0, scale.ops(), 0)));
+            recordOutcome("put-crowd", load.run(buildLoadPlan(written, 0, scale.ops(), 0)));
             recordOutcome(
-                    "renew-crowd", load.run(plan(leased.withOperation(Operation.RENEW, false), 0, scale.ops(), 0)));
+                    "renew-crowd",
+                    load.run(buildLoadPlan(leased.withOperation(Operation.RENEW, false), 0, scale.ops(), 0)));
             long each = FIRST_EXPIRING;
             measureExpiry("expiry-each", written, each, new Workload.Leases(scale.ttlSeconds(), 1));
             // Align the first key, so that all keys map to the same lease.
@@ -84,8 +87,11 @@ final class ScaleRun {
             measureExpiry("expiry-one", written, together, new Workload.Leases(scale.ttlSeconds(), scale.expiring()));
             // The oldest revisions come from the put-alone phase, which has also overwritten them.
             long compacted = Math.min(COMPACTED, scale.warmUpOps() + scale.ops());
-            measureWritesDuring("compaction", written, () -> compact(leader -> Compaction.run(leader, compacted)));
-            measureWritesDuring("compaction-all", written, () -> compact(Compaction::run));
+            measureWritesDuring(
+                    "compaction",
+                    written,
+                    () -> runAndTimeCompaction(leader -> Compaction.compactHistory(leader, compacted)));
+            measureWritesDuring("compaction-all", written, () -> runAndTimeCompaction(Compaction::compactHistory));
             if (watchers.stats().lost() > 0) {
                 throw new IOException(watchers.stats().lost() + " watches were lost");
             }
@@ -93,13 +99,13 @@ final class ScaleRun {
         return outcomes;
     }
 
-    private static Workload workload(
+    private static Workload buildWorkload(
             Operation operation, long first, long count, Workload.Leases leases, boolean sequential) {
         return new Workload(
                 Mix.ofSingleOperation(operation), KEY_BYTES, VALUE_BYTES, count, sequential, 1, first, leases);
     }
 
-    private LoadPlan plan(Workload workload, long warmUpOps, long ops, double rate) {
+    private LoadPlan buildLoadPlan(Workload workload, long warmUpOps, long ops, double rate) {
         return new LoadPlan(
                 workload,
                 10,
@@ -117,14 +123,14 @@ final class ScaleRun {
 
     /** Runs the workload's operation once for every key, and throws if any request fails. */
     private void runForEveryKey(Workload workload) throws IOException, InterruptedException {
-        LoadResult result = load.run(plan(workload, 0, workload.keySpace(), 0));
+        LoadResult result = load.run(buildLoadPlan(workload, 0, workload.keySpace(), 0));
         if (result.completed() < workload.keySpace() || result.recorder().errorCount() > 0) {
             throw new IOException("%s completed %,d of %,d requests, with errors %s; a longer --ttl may help"
                     .formatted(
                             workload.mix(),
                             result.completed(),
                             workload.keySpace(),
-                            result.recorder().errors()));
+                            result.recorder().errorCountsByMessage()));
         }
     }
 
@@ -135,19 +141,20 @@ final class ScaleRun {
     private void recordOutcome(Outcome outcome) throws IOException, InterruptedException {
         long heap = 0;
         for (Member member : cluster.members()) {
-            heap = Math.max(heap, MetricsScraper.heapBytes(member.clientAddress()));
+            heap = Math.max(heap, MetricsScraper.readHeapUsageBytes(member.clientAddress()));
         }
-        Outcome overall = outcome.withValues(Map.of("heap_mib", (double) (heap >> 20)));
+        Outcome overall = outcome.withMetrics(Map.of("heap_mib", (double) (heap >> 20)));
         outcomes.add(overall);
-        progress.printf(Locale.ROOT, "%s  heap %,.0f MiB%n", overall.describe(), overall.value("heap_mib"));
+        progress.printf(Locale.ROOT, "%s  heap %,.0f MiB%n", overall.describe(), overall.metricValue("heap_mib"));
     }
 
     private Watchers openWatchers() throws IOException, InterruptedException {
-        Workload watched = workload(Operation.WATCH, FIRST_WATCHED, scale.watchers(), Workload.Leases.LONG_LIVED, true);
+        Workload watched =
+                buildWorkload(Operation.WATCH, FIRST_WATCHED, scale.watchers(), Workload.Leases.LONG_LIVED, true);
         List<ProcessUsage> before = ProcessSample.readUsages(cluster.pids());
         long start = System.nanoTime();
-        Watchers watchers =
-                Watchers.open(loops.group().next(), sessions(watched), watched, scale.watchers(), WATCH_CONNECTIONS);
+        Watchers watchers = Watchers.open(
+                loops.group().next(), createSessionFactory(watched), watched, scale.watchers(), WATCH_CONNECTIONS);
         double seconds = (System.nanoTime() - start) / 1e9;
         List<ProcessSample> used =
                 ProcessSample.usageBetween(cluster.pids(), before, ProcessSample.readUsages(cluster.pids()));
@@ -179,14 +186,18 @@ final class ScaleRun {
      */
     private void measureExpiry(String name, Workload written, long first, Workload.Leases leases)
             throws IOException, InterruptedException {
-        Workload keys = workload(Operation.ATTACH, first, scale.expiring(), leases, true);
+        Workload keys = buildWorkload(Operation.ATTACH, first, scale.expiring(), leases, true);
         Workload granted = keys.withKeyRange(first, leases.keysPerLease() == 1 ? scale.expiring() : 1);
         runForEveryKey(granted.withOperation(Operation.GRANT, true));
         runForEveryKey(keys);
         try (Watchers watchers = Watchers.open(
-                loops.group().next(), sessions(keys), keys.withOperation(Operation.WATCH_FROM, true), 1, 1)) {
+                loops.group().next(),
+                createSessionFactory(keys),
+                keys.withOperation(Operation.WATCH_FROM, true),
+                1,
+                1)) {
             runForEveryKey(granted.withOperation(Operation.RENEW, true));
-            watchers.reset();
+            watchers.resetStats();
             measureWritesDuring(name, written, () -> awaitExpiry(watchers));
         }
     }
@@ -208,13 +219,13 @@ final class ScaleRun {
     }
 
     private interface CompactionAction {
-        void compactAt(InetSocketAddress leader) throws IOException;
+        void compactOnLeader(InetSocketAddress leader) throws IOException;
     }
 
-    private Span compact(CompactionAction compacting) throws IOException, InterruptedException {
+    private Span runAndTimeCompaction(CompactionAction compacting) throws IOException, InterruptedException {
         TimeUnit.SECONDS.sleep(BASELINE_SECONDS);
         long start = System.nanoTime();
-        compacting.compactAt(cluster.awaitLeader().clientAddress());
+        compacting.compactOnLeader(cluster.awaitLeader().clientAddress());
         return new Span(start, System.nanoTime());
     }
 
@@ -227,11 +238,11 @@ final class ScaleRun {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         thread.start();
-        LoadResult result = load.run(plan(written, 0, 0, scale.rate()), task::isDone);
+        LoadResult result = load.run(buildLoadPlan(written, 0, 0, scale.rate()), task::isDone);
         try {
             Span span = task.get();
             result.recorder()
-                    .errors()
+                    .errorCountsByMessage()
                     .forEach((error, count) -> progress.printf(Locale.ROOT, "    %,d x %s%n", count, error));
             long second = TimeUnit.SECONDS.toNanos(1);
             Outcome overall = Outcome.of(product.name(), name, 1, result);
@@ -239,7 +250,7 @@ final class ScaleRun {
                     overall, name + "-before", result.recorder().latenciesBetween(0, span.fromNanos - 2 * second)));
             recordOutcome(withLatencies(
                             overall, name, result.recorder().latenciesBetween(span.fromNanos - second, span.toNanos))
-                    .withValues(Map.of("seconds", (span.toNanos - span.fromNanos) / 1e9)));
+                    .withMetrics(Map.of("seconds", (span.toNanos - span.fromNanos) / 1e9)));
         } catch (ExecutionException e) {
             throw new IOException(name + ": " + e.getCause(), e);
         }
@@ -247,7 +258,7 @@ final class ScaleRun {
 
     private static Outcome withLatencies(Outcome overall, String name, Histogram latencies) {
         return new Outcome(overall.product(), name, overall.round(), overall.values(), false)
-                .withValues(Map.of(
+                .withMetrics(Map.of(
                         Outcome.P50,
                         latencies.getValueAtPercentile(50) / 1e3,
                         Outcome.P99,

@@ -13,33 +13,33 @@ final class WatchCostEstimator {
     /** The name of the metric for the CPU time per request without watchers. */
     static final String UNWATCHED_CPU = "unwatched_" + Outcome.CPU;
 
-    private final List<MeasurementPair> turns = new ArrayList<>();
+    private final List<MeasurementPair> pairs = new ArrayList<>();
 
     private record MeasurementPair(Outcome unwatched, Outcome watched) {
-        double difference() {
-            return watched.value(Outcome.CPU) - unwatched.value(Outcome.CPU);
+        double cpuTimeDifference() {
+            return watched.metricValue(Outcome.CPU) - unwatched.metricValue(Outcome.CPU);
         }
     }
 
-    void add(Outcome unwatched, Outcome watched) {
-        turns.add(new MeasurementPair(unwatched, watched));
+    void addMeasurementPair(Outcome unwatched, Outcome watched) {
+        pairs.add(new MeasurementPair(unwatched, watched));
     }
 
     /** Returns the cost per request, both with and without watchers. */
     Outcome costPerRequest() {
-        MeasurementPair turn = median();
-        return turn.watched.withValues(Map.of(UNWATCHED_CPU, turn.unwatched.value(Outcome.CPU)));
+        MeasurementPair pair = medianMeasurementPair();
+        return pair.watched.withMetrics(Map.of(UNWATCHED_CPU, pair.unwatched.metricValue(Outcome.CPU)));
     }
 
     /** Returns the cost of delivering one event to one watcher. */
     Outcome costPerEvent() {
-        return costPerRequest().perEvent(median().unwatched);
+        return costPerRequest().toPerWatchEventMetrics(medianMeasurementPair().unwatched);
     }
 
-    private MeasurementPair median() {
-        return turns.stream()
-                .sorted(Comparator.comparingDouble(MeasurementPair::difference))
+    private MeasurementPair medianMeasurementPair() {
+        return pairs.stream()
+                .sorted(Comparator.comparingDouble(MeasurementPair::cpuTimeDifference))
                 .toList()
-                .get(turns.size() / 2);
+                .get(pairs.size() / 2);
     }
 }

@@ -30,20 +30,20 @@ final class Writers {
     }
 
     /** Starts a client that writes through the given session. */
-    void add(Session session) {
+    void startWriter(Session session) {
         loop.execute(() -> {
             sessions.add(session);
-            new Write(session).begin();
+            new Write(session).sendNextWrite();
         });
     }
 
     /** Returns the number of successful writes. */
-    long successes() {
+    long successCount() {
         return successes;
     }
 
     /** Restarts the measurement of the longest gap between successful writes. */
-    void reset() {
+    void resetLongestGap() {
         loop.submit(() -> {
                     lastSuccessNanos = System.nanoTime();
                     longestGapNanos = 0;
@@ -51,7 +51,7 @@ final class Writers {
                 .syncUninterruptibly();
     }
 
-    /** Returns the longest period without a successful write since {@link #reset}, including an ongoing one. */
+    /** Returns the longest period without a successful write since {@link #resetLongestGap}, including an ongoing one. */
     long longestGapNanos() {
         return loop.submit(() -> Math.max(longestGapNanos, System.nanoTime() - lastSuccessNanos))
                 .syncUninterruptibly()
@@ -83,7 +83,7 @@ final class Writers {
             this.session = session;
         }
 
-        void begin() {
+        void sendNextWrite() {
             if (!stopped) {
                 sentNanos = System.nanoTime();
                 session.sendRequest(Operation.PUT, nextKey++, this);
@@ -94,13 +94,13 @@ final class Writers {
         @Override
         public void onResponse(boolean found) {
             onSuccess();
-            loop.execute(this::begin); // Defer the next write, because a synchronous completion would recurse.
+            loop.execute(this::sendNextWrite); // Defer the next write, because a synchronous completion would recurse.
         }
 
         @Override
         @SuppressWarnings("FutureReturnValueIgnored") // The retry is not needed if the event loop stops first.
         public void onError(String error) {
-            loop.schedule(this::begin, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            loop.schedule(this::sendNextWrite, RETRY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 }

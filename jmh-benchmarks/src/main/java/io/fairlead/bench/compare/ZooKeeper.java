@@ -46,7 +46,7 @@ final class ZooKeeper implements Product {
     }
 
     @Override
-    public Member start(Path directory, int number, int size) throws IOException {
+    public Member startMember(Path directory, int number, int size) throws IOException {
         Path data = directory.resolve("data");
         Files.createDirectories(data);
         Files.writeString(data.resolve("myid"), Integer.toString(number + 1));
@@ -54,9 +54,9 @@ final class ZooKeeper implements Product {
         config.append("tickTime=2000\ninitLimit=10\nsyncLimit=5\nmaxClientCnxns=0\nadmin.enableServer=false\n");
         config.append("4lw.commands.whitelist=srvr\nclientPortAddress=127.0.0.1\n");
         config.append("dataDir=").append(data).append('\n');
-        config.append("clientPort=").append(port(number)).append('\n');
+        config.append("clientPort=").append(clientPort(number)).append('\n');
         for (int i = 0; i < size; i++) {
-            config.append("server.%d=127.0.0.1:%d:%d%n".formatted(i + 1, port(i) + 1, port(i) + 2));
+            config.append("server.%d=127.0.0.1:%d:%d%n".formatted(i + 1, clientPort(i) + 1, clientPort(i) + 2));
         }
         Path file = directory.resolve("zoo.cfg");
         Files.writeString(file, config);
@@ -68,10 +68,13 @@ final class ZooKeeper implements Product {
                 "org.apache.zookeeper.server.quorum.QuorumPeerMain",
                 file.toString());
         return new Member(
-                command, Map.of(), directory, new InetSocketAddress(InetAddress.getLoopbackAddress(), port(number)));
+                command,
+                Map.of(),
+                directory,
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort(number)));
     }
 
-    private static int port(int number) {
+    private static int clientPort(int number) {
         return FIRST_PORT + 3 * number;
     }
 

@@ -70,7 +70,7 @@ final class CoreMember implements Outbox {
     }
 
     /** Flushes the core's outputs, and reports completed writes and applies until none are left. */
-    void finishStep(long now) {
+    void flushAndCompletePendingWork(long now) {
         server.flush(now);
         while (reportedWritten < written || reportedApplied < appliedIndex) {
             if (reportedWritten < written) {

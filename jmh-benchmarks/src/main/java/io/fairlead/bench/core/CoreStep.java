@@ -50,7 +50,7 @@ public class CoreStep {
 
     /** Creates three members and elects the first one. */
     @Setup(Level.Trial)
-    public void elect() {
+    public void createMembersAndElectLeader() {
         Configuration configuration =
                 Configuration.ofVoters(List.of(Member.of(1, "one:1"), Member.of(2, "two:1"), Member.of(3, "three:1")));
         for (long id = 1; id <= 3; id++) {
@@ -60,8 +60,8 @@ public class CoreStep {
         while (!first.isLeaderReady()) {
             now = first.nextDeadlineNanos();
             first.onTick(now);
-            members.get(0).finishStep(now);
-            deliverAll();
+            members.get(0).flushAndCompletePendingWork(now);
+            deliverAllMessages();
         }
     }
 
@@ -69,23 +69,23 @@ public class CoreStep {
         return members.get((int) id - 1);
     }
 
-    private void deliverAll() {
+    private void deliverAllMessages() {
         RaftMessage message;
         while ((message = network.poll()) != null) {
             CoreMember to = member(message.to());
             to.server().onMessage(message, now);
-            to.finishStep(now);
+            to.flushAndCompletePendingWork(now);
         }
     }
 
-    private long commit(int count) {
+    private long proposeAndCommitEntries(int count) {
         now += 1000;
         CoreMember leader = members.get(0);
         for (int i = 0; i < count; i++) {
             leader.server().propose(newEntry(), now);
         }
-        leader.finishStep(now);
-        deliverAll();
+        leader.flushAndCompletePendingWork(now);
+        deliverAllMessages();
         long index = leader.server().lastIndex();
         for (CoreMember member : members) {
             if (member.appliedIndex() != index) {
@@ -108,20 +108,20 @@ public class CoreStep {
     /** Commits one proposal per step. */
     @Benchmark
     public long one() {
-        return commit(1);
+        return proposeAndCommitEntries(1);
     }
 
     /** Commits 64 proposals per step. */
     @Benchmark
     @OperationsPerInvocation(MANY)
     public long many() {
-        return commit(MANY);
+        return proposeAndCommitEntries(MANY);
     }
 
     /** Commits 1,024 proposals per step. */
     @Benchmark
     @OperationsPerInvocation(VERY_MANY)
     public long veryMany() {
-        return commit(VERY_MANY);
+        return proposeAndCommitEntries(VERY_MANY);
     }
 }

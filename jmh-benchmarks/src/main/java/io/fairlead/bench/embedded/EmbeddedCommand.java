@@ -99,11 +99,11 @@ public final class EmbeddedCommand implements Callable<Integer> {
         LibraryCatalog known = new LibraryCatalog(Path.of(System.getProperty("bench.home", "jmh-benchmarks")));
         List<Library> chosen = new ArrayList<>();
         for (String library : libraries) {
-            chosen.add(known.find(library));
+            chosen.add(known.findLibrary(library));
         }
         depths.forEach(LoadLevel::parse);
         DiskProbe probe = new DiskProbe(directory);
-        System.out.printf(Locale.ROOT, "disk: %,.0f syncs/s%n", probe.syncsPerSecond());
+        System.out.printf(Locale.ROOT, "disk: %,.0f syncs/s%n", probe.measureSyncsPerSecond());
         List<EmbeddedResult> results = new ArrayList<>();
         for (int round = 1; round <= rounds; round++) {
             for (Variant variant : variants) {
@@ -116,17 +116,17 @@ public final class EmbeddedCommand implements Callable<Integer> {
         }
         new EmbeddedTable(results).print(System.out);
         if (out != null) {
-            write(out, results);
+            writeResultsAsJson(out, results);
         }
         return 0;
     }
 
     private List<EmbeddedResult> measureLibrary(Library peer, Variant variant, int size, int round, DiskProbe probe)
             throws IOException, InterruptedException {
-        probe.awaitRecovery(RECOVERY_MILLIS);
-        double before = probe.syncsPerSecond();
+        probe.awaitEndOfThrottling(RECOVERY_MILLIS);
+        double before = probe.measureSyncsPerSecond();
         List<Map<String, Double>> lines = runInNewJvm(peer, variant, size);
-        double after = probe.syncsPerSecond();
+        double after = probe.measureSyncsPerSecond();
         boolean throttled = variant != Variant.MEMORY && (probe.isThrottled(before) || probe.isThrottled(after));
         List<EmbeddedResult> results = new ArrayList<>();
         for (Map<String, Double> values : lines) {
@@ -143,17 +143,17 @@ public final class EmbeddedCommand implements Callable<Integer> {
                 "round %d %-10s %-24s %,9.0f/s %8.2f us CPU %,7.0f B  p50 %,7.0f us  p99 %,8.0f us  disk %,.0f/%,.0f%s%s%n",
                 result.round(),
                 result.library(),
-                result.key(),
-                result.value("commits_per_second"),
-                result.value("cpu_us_per_commit"),
-                result.value("allocated_bytes_per_commit"),
-                result.value("p50_us"),
-                result.value("p99_us"),
+                result.groupingKey(),
+                result.metricValue("commits_per_second"),
+                result.metricValue("cpu_us_per_commit"),
+                result.metricValue("allocated_bytes_per_commit"),
+                result.metricValue("p50_us"),
+                result.metricValue("p99_us"),
                 before,
                 after,
                 result.throttled() ? " throttled" : "",
-                result.value("failures") > 0
-                        ? String.format(Locale.ROOT, " FAILED %.0f", result.value("failures"))
+                result.metricValue("failures") > 0
+                        ? String.format(Locale.ROOT, " FAILED %.0f", result.metricValue("failures"))
                         : "");
         if (threads) {
             result.values().entrySet().stream()
@@ -171,7 +171,7 @@ public final class EmbeddedCommand implements Callable<Integer> {
     private List<Map<String, Double>> runInNewJvm(Library peer, Variant variant, int size)
             throws IOException, InterruptedException {
         Path data = directory.toAbsolutePath().resolve(peer.name());
-        ResultFiles.deleteAll(data);
+        ResultFiles.deleteRecursively(data);
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.add("-XX:+IgnoreUnrecognizedVMOptions");
@@ -195,7 +195,7 @@ public final class EmbeddedCommand implements Callable<Integer> {
         } finally {
             watchdog.interrupt();
             process.destroyForcibly().waitFor();
-            ResultFiles.deleteAll(data);
+            ResultFiles.deleteRecursively(data);
         }
     }
 
@@ -221,7 +221,7 @@ public final class EmbeddedCommand implements Callable<Integer> {
         try (BufferedReader reader = process.inputReader(StandardCharsets.UTF_8)) {
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                 if (line.startsWith(EmbeddedRunner.RESULT_PREFIX)) {
-                    lines.add(EmbeddedResult.parse(line.substring(EmbeddedRunner.RESULT_PREFIX.length())));
+                    lines.add(EmbeddedResult.parseMetricsLine(line.substring(EmbeddedRunner.RESULT_PREFIX.length())));
                 } else if (line.startsWith(EmbeddedRunner.DESCRIPTION)) {
                     descriptions.put(label, line.substring(EmbeddedRunner.DESCRIPTION.length()));
                 } else if (line.equals(EmbeddedRunner.UNSUPPORTED)) {
@@ -235,7 +235,7 @@ public final class EmbeddedCommand implements Callable<Integer> {
         return lines;
     }
 
-    private void write(Path file, List<EmbeddedResult> results) throws IOException {
+    private void writeResultsAsJson(Path file, List<EmbeddedResult> results) throws IOException {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("kind", "embedded");
         json.put("conditions", Conditions.captureEnvironment());

@@ -21,7 +21,7 @@ public interface EmbeddedGroup {
     }
 
     /** Returns whether the library supports the variant. */
-    boolean supports(Variant variant);
+    boolean supportsVariant(Variant variant);
 
     /** Describes the library's version and settings for the result file. */
     String describe(Variant variant);
@@ -45,7 +45,7 @@ public interface EmbeddedGroup {
     /** A callback that receives the outcome of a proposal exactly once. */
     interface ProposalListener {
         /** Called when the proposal is committed and applied on the leader. */
-        void appliedCounts();
+        void onApplied();
 
         /** Called when the proposal has failed. */
         void onFailed(Throwable cause);

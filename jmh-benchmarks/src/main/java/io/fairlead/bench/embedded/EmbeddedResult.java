@@ -19,7 +19,7 @@ record EmbeddedResult(
     }
 
     /** Parses a result line that {@link EmbeddedRunner} printed. */
-    static Map<String, Double> parse(String line) {
+    static Map<String, Double> parseMetricsLine(String line) {
         Map<String, Double> values = new LinkedHashMap<>();
         for (String pair : line.strip().split(" +", -1)) {
             int equals = pair.lastIndexOf('=');
@@ -28,13 +28,14 @@ record EmbeddedResult(
         return values;
     }
 
-    double value(String name) {
+    double metricValue(String name) {
         return values.getOrDefault(name, Double.NaN);
     }
 
     /** Returns a key that is equal for results with the same variant, command size and concurrency. */
-    String key() {
-        return variant + " " + Math.round(value("command_bytes")) + " B depth " + Math.round(value("depth"));
+    String groupingKey() {
+        return variant + " " + Math.round(metricValue("command_bytes")) + " B depth "
+                + Math.round(metricValue("depth"));
     }
 
     Map<String, Object> toJson() {

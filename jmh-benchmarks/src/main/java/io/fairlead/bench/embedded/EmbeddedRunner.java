@@ -43,7 +43,7 @@ public final class EmbeddedRunner {
         for (String depth : Arrays.asList(arguments).subList(4, arguments.length)) {
             depths.add(LoadLevel.parse(depth));
         }
-        if (!group.supports(variant)) {
+        if (!group.supportsVariant(variant)) {
             System.out.println(UNSUPPORTED);
             return;
         }
@@ -51,30 +51,31 @@ public final class EmbeddedRunner {
         System.out.println(DESCRIPTION + group.describe(variant));
         long proposed = 0;
         for (LoadLevel depth : depths) {
-            System.out.println(RESULT_PREFIX + measure(group, depth, commandBytes));
+            System.out.println(RESULT_PREFIX + measureLoadLevel(group, depth, commandBytes));
             proposed += depth.warmUp() + depth.measured();
         }
-        checkApplied(group, proposed);
+        awaitAllAppliedOrWarn(group, proposed);
         group.stop();
         System.exit(0);
     }
 
-    private static String measure(EmbeddedGroup group, LoadLevel depth, int commandBytes) throws InterruptedException {
+    private static String measureLoadLevel(EmbeddedGroup group, LoadLevel depth, int commandBytes)
+            throws InterruptedException {
         ProposalDriver driver = new ProposalDriver(group, depth, commandBytes, RETRY_EXECUTOR);
         driver.start();
         while (driver.completedCount() < depth.warmUp()) {
             TimeUnit.MICROSECONDS.sleep(500);
         }
         long countBefore = driver.completedCount();
-        ResourceUsage before = ResourceUsage.now();
+        ResourceUsage before = ResourceUsage.sampleCurrentUsage();
         // End the measurement while the full number of proposals is still in flight.
         long end = depth.warmUp() + depth.measured() - depth.inFlight();
         while (driver.completedCount() < end) {
             TimeUnit.MICROSECONDS.sleep(500);
         }
         long count = Math.max(1, driver.completedCount() - countBefore);
-        ResourceUsage after = ResourceUsage.now();
-        driver.await();
+        ResourceUsage after = ResourceUsage.sampleCurrentUsage();
+        driver.awaitAllProposals();
         Throwable failure = driver.lastFailure();
         if (failure != null) {
             System.err.println("the last failure: " + failure);
@@ -104,7 +105,7 @@ public final class EmbeddedRunner {
             String name = percent == 100 ? "max" : "p" + (percent == 99.9 ? "99.9" : Integer.toString((int) percent));
             appendMetric(line, name + "_us", ProposalDriver.percentile(sorted, percent) / 1e3);
         }
-        appendMetric(line, "failures", (double) driver.failures());
+        appendMetric(line, "failures", (double) driver.failureCount());
         for (Map.Entry<String, Long> thread : after.threadCpuNanosSince(before).entrySet()) {
             double micros = thread.getValue() / 1e3 / count;
             if (micros >= 0.01) {
@@ -122,7 +123,7 @@ public final class EmbeddedRunner {
     }
 
     /** Warns unless every member has applied all commands, because the measured throughput would then be misleading. */
-    private static void checkApplied(EmbeddedGroup group, long proposed) throws InterruptedException {
+    private static void awaitAllAppliedOrWarn(EmbeddedGroup group, long proposed) throws InterruptedException {
         long deadline = System.nanoTime() + CATCH_UP_NANOS;
         while (Arrays.stream(group.appliedCounts()).anyMatch(count -> count < proposed)) {
             if (System.nanoTime() > deadline) {

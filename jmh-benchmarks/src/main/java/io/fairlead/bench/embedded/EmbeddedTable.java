@@ -21,7 +21,10 @@ final class EmbeddedTable {
         List<EmbeddedResult> unthrottled =
                 all.stream().filter(result -> !result.throttled()).toList();
         double[] values = (unthrottled.isEmpty() ? all : unthrottled)
-                .stream().mapToDouble(result -> result.value(name)).sorted().toArray();
+                .stream()
+                        .mapToDouble(result -> result.metricValue(name))
+                        .sorted()
+                        .toArray();
         if (values.length == 0) {
             return Double.NaN;
         }
@@ -31,7 +34,8 @@ final class EmbeddedTable {
 
     private List<EmbeddedResult> resultsFor(String key, String library) {
         return results.stream()
-                .filter(result -> result.key().equals(key) && result.library().equals(library))
+                .filter(result ->
+                        result.groupingKey().equals(key) && result.library().equals(library))
                 .toList();
     }
 
@@ -42,7 +46,7 @@ final class EmbeddedTable {
         Set<String> keys = new LinkedHashSet<>();
         Set<String> libraries = new LinkedHashSet<>();
         for (EmbeddedResult result : results) {
-            keys.add(result.key());
+            keys.add(result.groupingKey());
             libraries.add(result.library());
         }
         for (String key : keys) {
@@ -67,7 +71,7 @@ final class EmbeddedTable {
     private String warningSuffix(String key, String library) {
         List<EmbeddedResult> all = resultsFor(key, library);
         double failures = Arrays.stream(
-                        all.stream().mapToDouble(r -> r.value("failures")).toArray())
+                        all.stream().mapToDouble(r -> r.metricValue("failures")).toArray())
                 .sum();
         return (all.stream().allMatch(EmbeddedResult::throttled) ? "  throttled disk" : "")
                 + (failures > 0 ? "  failures" : "");

@@ -32,7 +32,7 @@ final class LibraryCatalog {
      */
     record Library(String name, String className, String classPath, List<String> flags) {}
 
-    private static Map<String, String> classNames() {
+    private static Map<String, String> adapterClassNamesByLibrary() {
         Map<String, String> names = new LinkedHashMap<>();
         names.put("fairlead", "io.fairlead.bench.embedded.fairlead.FairleadGroup");
         names.put("jraft", PACKAGE + "jraft.JRaftGroup");
@@ -42,8 +42,8 @@ final class LibraryCatalog {
         return names;
     }
 
-    static List<String> names() {
-        return List.copyOf(classNames().keySet());
+    static List<String> libraryNames() {
+        return List.copyOf(adapterClassNamesByLibrary().keySet());
     }
 
     /**
@@ -52,10 +52,10 @@ final class LibraryCatalog {
      * @throws IllegalArgumentException if the name is unknown
      * @throws IOException if the library has not been built; the message gives the build command
      */
-    Library find(String name) throws IOException {
-        String className = classNames().get(name);
+    Library findLibrary(String name) throws IOException {
+        String className = adapterClassNamesByLibrary().get(name);
         if (className == null) {
-            throw new IllegalArgumentException("unknown library '" + name + "', expected one of " + names());
+            throw new IllegalArgumentException("unknown library '" + name + "', expected one of " + libraryNames());
         }
         Path own = home.resolve("target").resolve("classes");
         if (name.equals("fairlead")) {

@@ -64,7 +64,7 @@ final class ProposalDriver {
         }
 
         @Override
-        public void appliedCounts() {
+        public void onApplied() {
             long now = System.nanoTime();
             if (ticket >= firstMeasured) {
                 latencies[(int) recorded.getAndIncrement()] = now - startNanos;
@@ -92,7 +92,7 @@ final class ProposalDriver {
         return completed.get();
     }
 
-    long failures() {
+    long failureCount() {
         return failures.get();
     }
 
@@ -100,11 +100,11 @@ final class ProposalDriver {
         return lastFailure;
     }
 
-    void await() throws InterruptedException {
+    void awaitAllProposals() throws InterruptedException {
         slotsLeft.await();
     }
 
-    /** Returns the measured latencies in nanoseconds, in ascending order. Call this only after {@link #await}. */
+    /** Returns the measured latencies in nanoseconds, in ascending order. Call this only after {@link #awaitAllProposals}. */
     long[] sortedLatencies() {
         long[] sorted = Arrays.copyOf(latencies, (int) recorded.get());
         Arrays.sort(sorted);

@@ -20,7 +20,7 @@ import java.util.TreeMap;
  */
 record ResourceUsage(
         long nanoTime, long cpuNanos, long allocatedBytes, long gcMillis, Map<String, Long> threadCpuNanos) {
-    static ResourceUsage now() {
+    static ResourceUsage sampleCurrentUsage() {
         OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
         ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
         long cpu = system.getProcessCpuTime();

@@ -39,7 +39,7 @@ public final class HttpSession extends SimpleChannelInboundHandler<HttpObject> i
     }
 
     /** Opens sessions that are spread over {@code endpoints}. */
-    public static SessionFactory factory(
+    public static SessionFactory createSessionFactory(
             Class<? extends SocketChannel> channelType, List<InetSocketAddress> endpoints, HttpRequests requests) {
         return (loop, number) -> {
             CompletableFuture<Session> opened = new CompletableFuture<>();

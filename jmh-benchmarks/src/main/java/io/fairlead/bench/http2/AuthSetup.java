@@ -18,24 +18,24 @@ public final class AuthSetup {
     /** Enables authentication, and returns the token of a non-root user who may read and write the benchmark's keys. */
     public static String enableAuth(InetSocketAddress member) throws IOException {
         for (String name : List.of("root", USER)) {
-            call(member, "UserAdd", userRequest(name));
-            call(member, "RoleAdd", new ProtoWriter().writeBytes(1, bytes(name)));
-            call(member, "UserGrantRole", userRequest(name));
+            callAuthService(member, "UserAdd", userRequest(name));
+            callAuthService(member, "RoleAdd", new ProtoWriter().writeBytes(1, utf8Bytes(name)));
+            callAuthService(member, "UserGrantRole", userRequest(name));
         }
         ProtoWriter permission = new ProtoWriter()
                 .writeNumber(1, READ_AND_WRITE)
-                .writeBytes(2, bytes("k"))
-                .writeBytes(3, bytes("l"));
-        call(
+                .writeBytes(2, utf8Bytes("k"))
+                .writeBytes(3, utf8Bytes("l"));
+        callAuthService(
                 member,
                 "RoleGrantPermission",
-                new ProtoWriter().writeBytes(1, bytes(USER)).writeMessage(2, permission));
-        call(member, "AuthEnable", new ProtoWriter());
-        ByteBuf response = call(member, "Authenticate", userRequest(USER));
+                new ProtoWriter().writeBytes(1, utf8Bytes(USER)).writeMessage(2, permission));
+        callAuthService(member, "AuthEnable", new ProtoWriter());
+        ByteBuf response = callAuthService(member, "Authenticate", userRequest(USER));
         ProtoReader fields = new ProtoReader().wrap(response, response.readerIndex(), response.writerIndex());
-        while (fields.next()) {
-            if (fields.field() == TOKEN) {
-                return fields.text();
+        while (fields.nextField()) {
+            if (fields.fieldNumber() == TOKEN) {
+                return fields.fieldAsString();
             }
         }
         throw new IOException(member + " returned no token");
@@ -43,14 +43,15 @@ public final class AuthSetup {
 
     /** Builds a request with the name in both fields, because each user's password and role equal the user name. */
     private static ProtoWriter userRequest(String name) {
-        return new ProtoWriter().writeBytes(1, bytes(name)).writeBytes(2, bytes(name));
+        return new ProtoWriter().writeBytes(1, utf8Bytes(name)).writeBytes(2, utf8Bytes(name));
     }
 
-    private static byte[] bytes(String text) {
+    private static byte[] utf8Bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static ByteBuf call(InetSocketAddress member, String method, ProtoWriter request) throws IOException {
+    private static ByteBuf callAuthService(InetSocketAddress member, String method, ProtoWriter request)
+            throws IOException {
         return UnaryCall.call(member, "/etcdserverpb.Auth/" + method, request.toByteArray(), Duration.ofSeconds(30));
     }
 }

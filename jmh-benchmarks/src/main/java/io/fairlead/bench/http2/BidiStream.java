@@ -27,7 +27,7 @@ abstract class BidiStream {
     abstract void onEnd(String reason);
 
     /** Returns whether a request that was sent before {@code limit} is still waiting for its response. */
-    abstract boolean isOverdue(long limit);
+    abstract boolean hasOverdueRequest(long limit);
 
     /**
      * Handles the payload of a DATA frame. It can hold several messages, of which the first and last may be incomplete.
@@ -62,7 +62,7 @@ abstract class BidiStream {
     }
 
     /** Returns and resets the count of received bytes if it exceeds the threshold. Otherwise returns 0. */
-    final int takeReceivedBytes(int threshold) {
+    final int takeByteCountForWindowUpdate(int threshold) {
         int taken = received > threshold ? received : 0;
         received -= taken;
         return taken;

@@ -17,7 +17,7 @@ final class BidiStreamTable {
     private @Nullable WatchStream watches;
 
     /** Returns whether the operation uses a bidirectional stream. */
-    static boolean isStreaming(Operation operation) {
+    static boolean isStreamingOperation(Operation operation) {
         return switch (operation) {
             case RENEW, WATCH, WATCH_FROM -> true;
             default -> false;
@@ -30,7 +30,7 @@ final class BidiStreamTable {
     }
 
     /** Registers a new stream for this operation and client. */
-    BidiStream open(Operation operation, Call call, int stream) {
+    BidiStream registerStream(Operation operation, Call call, int stream) {
         BidiStream opened;
         if (operation == Operation.RENEW) {
             KeepAliveStream renewal = new KeepAliveStream(stream);
@@ -49,7 +49,7 @@ final class BidiStreamTable {
     }
 
     /** Removes a stream and fails its pending calls. */
-    void end(BidiStream bidiStream, String reason) {
+    void removeStreamAndFailCalls(BidiStream bidiStream, String reason) {
         byStream.remove(bidiStream.id);
         if (bidiStream == watches) {
             watches = null;

@@ -39,21 +39,21 @@ public final class BulkLoader {
     }
 
     /** Writes all keys and waits for completion. {@link #putsPerTransaction} must be positive for the given sizes. */
-    public static void write(InetSocketAddress member, int keyBytes, int valueBytes, long keys)
+    public static void writeAllKeys(InetSocketAddress member, int keyBytes, int valueBytes, long keys)
             throws IOException, InterruptedException {
         Workload workload = new Workload(Mix.ofSingleOperation(Operation.PUT), keyBytes, valueBytes, keys, true, 1);
         int putsPerTransaction = putsPerTransaction(keyBytes, valueBytes);
         AtomicLong next = new AtomicLong();
         Callable<Boolean> writer = () -> {
-            RequestTemplate put = EtcdRequests.template(Operation.PUT, workload);
+            RequestTemplate put = EtcdRequests.buildRequestTemplate(Operation.PUT, workload);
             for (long first = next.getAndAdd(putsPerTransaction);
                     first < keys;
                     first = next.getAndAdd(putsPerTransaction)) {
                 ProtoWriter txn = new ProtoWriter();
                 for (long key = first; key < Math.min(keys, first + putsPerTransaction); key++) {
-                    txn.writeMessage(SUCCESS, new ProtoWriter().writeBytes(REQUEST_PUT, put.fill(key)));
+                    txn.writeMessage(SUCCESS, new ProtoWriter().writeBytes(REQUEST_PUT, put.fillPlaceholders(key)));
                 }
-                UnaryCall.call(member, EtcdRequests.path(Operation.TXN), txn.toByteArray(), TIMEOUT);
+                UnaryCall.call(member, EtcdRequests.grpcMethodPath(Operation.TXN), txn.toByteArray(), TIMEOUT);
             }
             return true;
         };

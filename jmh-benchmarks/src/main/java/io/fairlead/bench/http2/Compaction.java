@@ -13,25 +13,25 @@ public final class Compaction {
     private Compaction() {}
 
     /** Compacts up to the latest revision, and waits until the old versions are physically deleted. */
-    public static void run(InetSocketAddress member) throws IOException {
-        run(member, newestRevision(member));
+    public static void compactHistory(InetSocketAddress member) throws IOException {
+        compactHistory(member, fetchLatestRevision(member));
     }
 
     /** Compacts up to the given revision, and waits until the old versions are physically deleted. */
-    public static void run(InetSocketAddress member, long revision) throws IOException {
+    public static void compactHistory(InetSocketAddress member, long revision) throws IOException {
         byte[] request =
                 new ProtoWriter().writeNumber(1, revision).writeNumber(2, 1).toByteArray();
         UnaryCall.call(member, "/etcdserverpb.KV/Compact", request, TIMEOUT);
     }
 
-    private static long newestRevision(InetSocketAddress member) throws IOException {
+    private static long fetchLatestRevision(InetSocketAddress member) throws IOException {
         var status = UnaryCall.call(member, LeaderProbe.STATUS, new byte[0], LeaderProbe.TIMEOUT);
         ProtoReader response = new ProtoReader().wrap(status, status.readerIndex(), status.writerIndex());
-        while (response.next()) {
-            if (response.field() == HEADER) {
+        while (response.nextField()) {
+            if (response.fieldNumber() == HEADER) {
                 ProtoReader header = new ProtoReader().wrapNestedMessage(response);
-                while (header.next()) {
-                    if (header.field() == HEADER_REVISION) {
+                while (header.nextField()) {
+                    if (header.fieldNumber() == HEADER_REVISION) {
                         return header.value();
                     }
                 }

@@ -17,7 +17,7 @@ final class EtcdRequests {
     private EtcdRequests() {}
 
     /** The HTTP/2 path of the method that serves an operation. */
-    static String path(Operation operation) {
+    static String grpcMethodPath(Operation operation) {
         return switch (operation) {
             case PUT, ATTACH, CREATE -> "/etcdserverpb.KV/Put";
             case LOCK -> "/v3lockpb.Lock/Lock";
@@ -31,25 +31,26 @@ final class EtcdRequests {
     }
 
     /** Returns the request template for an operation. */
-    static RequestTemplate template(Operation operation, Workload workload) {
+    static RequestTemplate buildRequestTemplate(Operation operation, Workload workload) {
         byte[] key = RequestTemplate.keyPlaceholder(workload.keyBytes());
         byte[] value = RequestTemplate.valuePlaceholder(workload.valueBytes());
         ProtoWriter message = switch (operation) {
-            case PUT, CREATE -> put(key, value);
-            case GET -> range(key);
-            case SGET -> range(key).writeNumber(7, 1);
-            case RANGE -> range(key).writeBytes(2, AFTER_ALL_KEYS).writeNumber(3, PAGE);
+            case PUT, CREATE -> buildPutRequest(key, value);
+            case GET -> buildRangeRequest(key);
+            case SGET -> buildRangeRequest(key).writeNumber(7, 1);
+            case RANGE -> buildRangeRequest(key).writeBytes(2, AFTER_ALL_KEYS).writeNumber(3, PAGE);
             case LOCK -> new ProtoWriter().writeBytes(1, key).writeNumber(2, RequestTemplate.FIRST_LEASE);
             case UNLOCK -> new ProtoWriter().writeBytes(1, lockOwnerKey(key));
-            case TXN -> txn(key, value);
+            case TXN -> buildTxnRequest(key, value);
             case GRANT ->
                 new ProtoWriter()
                         .writeNumber(1, workload.leases().ttlSeconds())
                         .writeNumber(2, RequestTemplate.LEASE_PLACEHOLDER);
-            case ATTACH -> put(key, value).writeNumber(3, RequestTemplate.LEASE_PLACEHOLDER);
+            case ATTACH -> buildPutRequest(key, value).writeNumber(3, RequestTemplate.LEASE_PLACEHOLDER);
             case RENEW -> new ProtoWriter().writeNumber(1, RequestTemplate.LEASE_PLACEHOLDER);
-            case WATCH -> watch(new ProtoWriter().writeBytes(1, key));
-            case WATCH_FROM -> watch(new ProtoWriter().writeBytes(1, key).writeBytes(2, AFTER_ALL_KEYS));
+            case WATCH -> buildWatchRequest(new ProtoWriter().writeBytes(1, key));
+            case WATCH_FROM ->
+                buildWatchRequest(new ProtoWriter().writeBytes(1, key).writeBytes(2, AFTER_ALL_KEYS));
         };
         return new RequestTemplate(
                 message.toByteArray(),
@@ -67,33 +68,33 @@ final class EtcdRequests {
                 .array();
     }
 
-    private static ProtoWriter put(byte[] key, byte[] value) {
+    private static ProtoWriter buildPutRequest(byte[] key, byte[] value) {
         ProtoWriter put = new ProtoWriter().writeBytes(1, key);
         return value.length == 0 ? put : put.writeBytes(2, value);
     }
 
-    private static ProtoWriter watch(ProtoWriter create) {
+    private static ProtoWriter buildWatchRequest(ProtoWriter create) {
         return new ProtoWriter().writeMessage(1, create);
     }
 
-    private static ProtoWriter range(byte[] key) {
+    private static ProtoWriter buildRangeRequest(byte[] key) {
         return new ProtoWriter().writeBytes(1, key);
     }
 
     /** Builds a transaction that writes the key if it is absent or has no lease, and reads it otherwise. */
-    private static ProtoWriter txn(byte[] key, byte[] value) {
+    private static ProtoWriter buildTxnRequest(byte[] key, byte[] value) {
         ProtoWriter noLease = new ProtoWriter()
                 .writeNumber(2, LEASE_TARGET)
                 .writeBytes(3, key)
                 .writeNumber(8, 0);
         return new ProtoWriter()
                 .writeMessage(1, noLease)
-                .writeMessage(2, new ProtoWriter().writeMessage(2, put(key, value)))
-                .writeMessage(3, new ProtoWriter().writeMessage(1, range(key)));
+                .writeMessage(2, new ProtoWriter().writeMessage(2, buildPutRequest(key, value)))
+                .writeMessage(3, new ProtoWriter().writeMessage(1, buildRangeRequest(key)));
     }
 
     /** Returns whether a range response contains a key-value pair after its header. */
-    static boolean hasKey(ByteBuf message, int from, int to) {
+    static boolean rangeResponseHasKey(ByteBuf message, int from, int to) {
         int at = from;
         if (at < to && message.getByte(at) == 0x0a) {
             int length = message.getByte(at + 1); // A header is always shorter than 128 bytes.

@@ -41,30 +41,30 @@ final class FlowController {
     }
 
     /** Sends a message with the five-byte gRPC prefix, and ends the stream. */
-    void send(int stream, byte[] message, int length, ByteBuf out) {
+    void sendAndEndStream(int stream, byte[] message, int length, ByteBuf out) {
         if (fitsInWindow(length, initialWindow)) {
-            write(stream, message, length, Frames.END_STREAM, out);
+            writeDataFrame(stream, message, length, Frames.END_STREAM, out);
         } else {
             waiting.add(new PendingMessage(
-                    stream, copyWithPrefix(message, length), new Window(initialWindow), Frames.END_STREAM));
-            drain(out);
+                    stream, copyWithGrpcPrefix(message, length), new Window(initialWindow), Frames.END_STREAM));
+            sendQueuedMessages(out);
         }
     }
 
     /** Starts tracking the window of a stream that will carry several messages. */
-    void keepOpen(int stream) {
+    void trackOpenStream(int stream) {
         open.put(stream, new Window(initialWindow));
     }
 
-    /** Sends one of the messages of a stream that is {@linkplain #keepOpen kept open}. */
+    /** Sends one of the messages of a stream that is {@linkplain #trackOpenStream kept open}. */
     void sendOnOpenStream(int stream, byte[] message, int length, ByteBuf out) {
         Window window = open.get(stream);
         if (fitsInWindow(length, window.bytes)) {
             window.bytes -= length + 5;
-            write(stream, message, length, 0, out);
+            writeDataFrame(stream, message, length, 0, out);
         } else {
-            waiting.add(new PendingMessage(stream, copyWithPrefix(message, length), window, 0));
-            drain(out);
+            waiting.add(new PendingMessage(stream, copyWithGrpcPrefix(message, length), window, 0));
+            sendQueuedMessages(out);
         }
     }
 
@@ -76,7 +76,7 @@ final class FlowController {
                 && totalBytes <= Frames.MAX_LENGTH;
     }
 
-    private void write(int stream, byte[] message, int length, int flags, ByteBuf out) {
+    private void writeDataFrame(int stream, byte[] message, int length, int flags, ByteBuf out) {
         connectionWindow -= length + 5;
         Frames.writeHeader(length + 5, Frames.DATA, flags, stream, out);
         out.writeByte(0);
@@ -84,7 +84,7 @@ final class FlowController {
         out.writeBytes(message, 0, length);
     }
 
-    private static byte[] copyWithPrefix(byte[] message, int length) {
+    private static byte[] copyWithGrpcPrefix(byte[] message, int length) {
         byte[] copy = new byte[length + 5];
         copy[1] = (byte) (length >>> 24);
         copy[2] = (byte) (length >>> 16);
@@ -107,7 +107,7 @@ final class FlowController {
                 }
             }
         }
-        drain(out);
+        sendQueuedMessages(out);
     }
 
     /** Handles a new initial window size, and adjusts the windows of open streams by the difference. */
@@ -121,7 +121,7 @@ final class FlowController {
             }
         }
         initialWindow = window;
-        drain(out);
+        sendQueuedMessages(out);
     }
 
     /** Discards the unsent messages of a stream that has ended. */
@@ -132,7 +132,7 @@ final class FlowController {
         }
     }
 
-    private void drain(ByteBuf out) {
+    private void sendQueuedMessages(ByteBuf out) {
         for (Iterator<PendingMessage> each = waiting.iterator(); each.hasNext() && connectionWindow > 0; ) {
             PendingMessage item = each.next();
             while (item.sent < item.message.length && item.window.bytes > 0 && connectionWindow > 0) {
@@ -153,7 +153,7 @@ final class FlowController {
     }
 
     /** Returns the number of messages that have not been sent completely. */
-    int waitingCount() {
+    int queuedMessageCount() {
         return waiting.size();
     }
 }

@@ -50,12 +50,12 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Returns a future that completes when the server's first SETTINGS frame arrives. */
-    CompletableFuture<GrpcConnection> ready() {
+    CompletableFuture<GrpcConnection> whenReady() {
         return ready;
     }
 
     /** Returns whether the connection is open and below the server's limit on concurrent streams. */
-    boolean hasCapacity() {
+    boolean canOpenStream() {
         return closeReason == null && streams.size() + bidiStreams.size() < maxStreams;
     }
 
@@ -64,23 +64,23 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
         return closeReason;
     }
 
-    /** Starts a call; {@link #hasCapacity} must be true and {@link #ready} complete. */
-    void start(Operation operation, byte[] message, Call call) {
-        if (BidiStreamTable.isStreaming(operation)) {
+    /** Starts a call; {@link #canOpenStream} must be true and {@link #ready} complete. */
+    void startCall(Operation operation, byte[] message, Call call) {
+        if (BidiStreamTable.isStreamingOperation(operation)) {
             sendOnBidiStream(operation, message, call);
             return;
         }
         int stream = openStream(operation);
         streams.add(stream, call, operation == Operation.GET || operation == Operation.SGET);
-        flowController.send(stream, message, message.length, outputBuffer());
+        flowController.sendAndEndStream(stream, message, message.length, outputBuffer());
     }
 
     private void sendOnBidiStream(Operation operation, byte[] message, Call call) {
         BidiStream bidiStream = bidiStreams.findStream(operation, call);
         if (bidiStream == null) {
             int stream = openStream(operation);
-            flowController.keepOpen(stream);
-            bidiStream = bidiStreams.open(operation, call, stream);
+            flowController.trackOpenStream(stream);
+            bidiStream = bidiStreams.registerStream(operation, call, stream);
         }
         bidiStream.registerCall(call);
         flowController.sendOnOpenStream(bidiStream.id, message, message.length, outputBuffer());
@@ -89,7 +89,7 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
     /** Opens a stream with the headers of a request. */
     private int openStream(Operation operation) {
         RequestHeaders headers = requestHeaders;
-        if (headers == null || !hasCapacity()) {
+        if (headers == null || !canOpenStream()) {
             throw new IllegalStateException("not ready for a call");
         }
         int stream = nextStream;
@@ -97,7 +97,7 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
         ByteBuf target = outputBuffer();
         int frame = target.writerIndex();
         Frames.writeHeader(0, Frames.HEADERS, Frames.END_HEADERS, stream, target);
-        headers.write(operation, target);
+        headers.writeHeaderBlock(operation, target);
         target.setMedium(frame, target.writerIndex() - frame - Frames.HEADER_BYTES);
         return stream;
     }
@@ -105,13 +105,13 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
     private ByteBuf outputBuffer() {
         ByteBuf present = out;
         if (present == null) {
-            present = context().alloc().ioBuffer(OUT_BYTES);
+            present = requireChannelContext().alloc().ioBuffer(OUT_BYTES);
             out = present;
         }
         return present;
     }
 
-    private ChannelHandlerContext context() {
+    private ChannelHandlerContext requireChannelContext() {
         ChannelHandlerContext present = context;
         if (present == null) {
             throw new IllegalStateException("not in a channel");
@@ -124,7 +124,7 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
         ByteBuf full = out;
         if (full != null && full.isReadable()) {
             out = null;
-            context().writeAndFlush(full, context().voidPromise());
+            requireChannelContext().writeAndFlush(full, requireChannelContext().voidPromise());
         }
     }
 
@@ -134,11 +134,11 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
             Call call = stream.call;
             if (call != null && call.sentNanos() - limit < 0) {
                 Frames.writeRstStream(stream.id, Frames.CANCEL, outputBuffer());
-                fail(stream, "timeout");
+                failCall(stream, "timeout");
             }
         });
         bidiStreams.forEach(bidiStream -> {
-            if (bidiStream.isOverdue(limit)) {
+            if (bidiStream.hasOverdueRequest(limit)) {
                 Frames.writeRstStream(bidiStream.id, Frames.CANCEL, outputBuffer());
                 endBidiStream(bidiStream, "timeout");
             }
@@ -148,10 +148,10 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
 
     private void endBidiStream(BidiStream bidiStream, String reason) {
         flowController.onStreamEnd(bidiStream.id);
-        bidiStreams.end(bidiStream, reason);
+        bidiStreams.removeStreamAndFailCalls(bidiStream, reason);
     }
 
-    private void fail(UnaryStreamTable.Stream stream, String error) {
+    private void failCall(UnaryStreamTable.Stream stream, String error) {
         flowController.onStreamEnd(stream.id);
         streams.remove(stream).onError(error);
     }
@@ -221,7 +221,7 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
             case Frames.DATA -> onData(flags, stream, in, from, to);
             case Frames.HEADERS -> onHeaders(flags, stream, in, from, to);
             case Frames.CONTINUATION -> onContinuation(flags, stream, in, from, to);
-            case Frames.RST_STREAM -> onReset(stream, in.getInt(from));
+            case Frames.RST_STREAM -> onStreamReset(stream, in.getInt(from));
             case Frames.SETTINGS -> onSettings(flags, in, from, to);
             case Frames.PING -> {
                 if ((flags & Frames.ACK) == 0) {
@@ -251,10 +251,10 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
         int start = (flags & Frames.PADDED) != 0 ? from + 1 : from;
         if (!stream.messageSeen && to - start >= 5) {
             stream.messageSeen = true;
-            stream.found = !stream.read || EtcdRequests.hasKey(in, start + 5, to);
+            stream.found = !stream.read || EtcdRequests.rangeResponseHasKey(in, start + 5, to);
         }
         if ((flags & Frames.END_STREAM) != 0) {
-            fail(stream, "ended without a status");
+            failCall(stream, "ended without a status");
         }
     }
 
@@ -265,7 +265,7 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
         }
         boolean padded = (flags & Frames.PADDED) != 0;
         bidiStream.onData(in, padded ? from + 1 : from, padded ? to - in.getUnsignedByte(from) : to);
-        int taken = bidiStream.takeReceivedBytes(WINDOW / 2);
+        int taken = bidiStream.takeByteCountForWindowUpdate(WINDOW / 2);
         if (taken > 0) {
             Frames.writeWindowUpdate(id, taken, outputBuffer());
         }
@@ -286,10 +286,10 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
         }
         if ((flags & Frames.END_HEADERS) == 0) {
             unfinishedFlags = flags;
-            unfinishedBlock = context().alloc().buffer().writeBytes(in, start, end - start);
+            unfinishedBlock = requireChannelContext().alloc().buffer().writeBytes(in, start, end - start);
             return;
         }
-        onHeaderBlock(id, responseHeaders.read(in, start, end), (flags & Frames.END_STREAM) != 0);
+        onHeaderBlock(id, responseHeaders.readStatus(in, start, end), (flags & Frames.END_STREAM) != 0);
     }
 
     private void onContinuation(int flags, int id, ByteBuf in, int from, int to) throws Http2Exception {
@@ -300,7 +300,7 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
         block.writeBytes(in, from, to - from);
         if ((flags & Frames.END_HEADERS) != 0) {
             unfinishedBlock = null;
-            ResponseHeaders.Status status = responseHeaders.read(block, 0, block.writerIndex());
+            ResponseHeaders.Status status = responseHeaders.readStatus(block, 0, block.writerIndex());
             block.release();
             onHeaderBlock(id, status, (unfinishedFlags & Frames.END_STREAM) != 0);
         }
@@ -311,7 +311,7 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
         if (stream == null) {
             BidiStream bidiStream = bidiStreams.get(id);
             if (bidiStream != null && end) {
-                endBidiStream(bidiStream, GrpcStatus.name(status.grpcStatus()) + " " + status.message());
+                endBidiStream(bidiStream, GrpcStatus.statusCodeName(status.grpcStatus()) + " " + status.message());
             }
             return;
         }
@@ -328,16 +328,16 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
         } else if (status.message().endsWith(LEASE_EXISTS)) {
             streams.remove(stream).onResponse(true);
         } else if (status.grpcStatus() > 0) {
-            fail(stream, GrpcStatus.name(status.grpcStatus()) + " " + status.message());
+            failCall(stream, GrpcStatus.statusCodeName(status.grpcStatus()) + " " + status.message());
         } else {
-            fail(stream, "HTTP status " + stream.httpStatus + " without a response message");
+            failCall(stream, "HTTP status " + stream.httpStatus + " without a response message");
         }
     }
 
-    private void onReset(int id, int error) {
+    private void onStreamReset(int id, int error) {
         UnaryStreamTable.Stream stream = streams.get(id);
         if (stream != null) {
-            fail(stream, "reset by the server, error " + error);
+            failCall(stream, "reset by the server, error " + error);
         }
         BidiStream bidiStream = bidiStreams.get(id);
         if (bidiStream != null) {
@@ -372,7 +372,7 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
         String reason = in.toString(from + 8, to - from - 8, StandardCharsets.US_ASCII);
         closeReason = "goaway " + in.getInt(from + 4) + " " + reason;
         if (streams.size() + bidiStreams.size() == 0) {
-            context().close();
+            requireChannelContext().close();
         }
     }
 
@@ -391,7 +391,7 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
             out = null;
         }
         ready.completeExceptionally(new IOException(closeReason));
-        streams.forEach(stream -> fail(stream, "connection lost"));
+        streams.forEach(stream -> failCall(stream, "connection lost"));
         bidiStreams.forEach(bidiStream -> endBidiStream(bidiStream, "connection lost"));
     }
 

@@ -59,9 +59,9 @@ final class GrpcSession implements Session {
         this.endpoints = endpoints;
         this.endpoint = firstEndpoint % endpoints.size();
         this.callTimeoutNanos = callTimeoutNanos;
-        this.templates = new RequestTemplate[Operation.count()];
+        this.templates = new RequestTemplate[Operation.typeCount()];
         for (Operation operation : Operation.values()) {
-            templates[operation.number()] = EtcdRequests.template(operation, workload);
+            templates[operation.arrayIndex()] = EtcdRequests.buildRequestTemplate(operation, workload);
         }
     }
 
@@ -86,10 +86,10 @@ final class GrpcSession implements Session {
         channel = connecting.channel();
         connecting.addListener(future -> {
             if (!future.isSuccess()) {
-                onFailure(future.cause());
+                onConnectionFailure(future.cause());
             }
         });
-        fresh.ready().whenComplete((ready, failure) -> {
+        fresh.whenReady().whenComplete((ready, failure) -> {
             if (ready != null) {
                 connection = ready;
                 opened.complete(this);
@@ -98,7 +98,7 @@ final class GrpcSession implements Session {
         connecting.channel().closeFuture().addListener(future -> {
             if (connecting.isSuccess()) {
                 connection = null;
-                onFailure(new IOException("closed"));
+                onConnectionFailure(new IOException("closed"));
             }
         });
     }
@@ -122,7 +122,7 @@ final class GrpcSession implements Session {
         }
     }
 
-    private void onFailure(Throwable cause) {
+    private void onConnectionFailure(Throwable cause) {
         if (endpoints.size() == 1 && !opened.isDone()) {
             opened.completeExceptionally(cause);
             return;
@@ -151,7 +151,7 @@ final class GrpcSession implements Session {
 
     @Override
     public void sendRequest(Operation operation, long key, Call call) {
-        send(operation, key, operation == Operation.LOCK ? new LockCall(key, call) : call);
+        startOrQueueCall(operation, key, operation == Operation.LOCK ? new LockCall(key, call) : call);
     }
 
     /** Releases a lock as soon as it is acquired, and then completes the original call. */
@@ -167,7 +167,7 @@ final class GrpcSession implements Session {
 
         @Override
         public void onResponse(boolean found) {
-            send(Operation.UNLOCK, key, original);
+            startOrQueueCall(Operation.UNLOCK, key, original);
         }
 
         @Override
@@ -176,26 +176,27 @@ final class GrpcSession implements Session {
         }
     }
 
-    private void send(Operation operation, long key, Call call) {
+    private void startOrQueueCall(Operation operation, long key, Call call) {
         GrpcConnection present = connection;
         if (present == null) {
             call.onError("not connected");
         } else if (present.closeReason() != null) {
             call.onError("connection lost");
-        } else if (!waiting.isEmpty() || !present.hasCapacity()) {
+        } else if (!waiting.isEmpty() || !present.canOpenStream()) {
             waiting.add(new QueuedCall(operation, key, call));
-            drain(present);
+            startQueuedCalls(present);
         } else {
-            present.start(operation, templates[operation.number()].fill(key, call.sentNanos()), call);
+            present.startCall(
+                    operation, templates[operation.arrayIndex()].fillPlaceholders(key, call.sentNanos()), call);
         }
     }
 
-    private void drain(GrpcConnection present) {
-        while (!waiting.isEmpty() && present.hasCapacity()) {
+    private void startQueuedCalls(GrpcConnection present) {
+        while (!waiting.isEmpty() && present.canOpenStream()) {
             QueuedCall next = waiting.remove();
-            present.start(
+            present.startCall(
                     next.operation,
-                    templates[next.operation.number()].fill(next.key, next.call.sentNanos()),
+                    templates[next.operation.arrayIndex()].fillPlaceholders(next.key, next.call.sentNanos()),
                     next.call);
         }
     }

@@ -24,7 +24,7 @@ final class GrpcStatus {
 
     private GrpcStatus() {}
 
-    static String name(int code) {
+    static String statusCodeName(int code) {
         return code >= 0 && code < NAMES.length ? NAMES[code] : "status " + code;
     }
 }

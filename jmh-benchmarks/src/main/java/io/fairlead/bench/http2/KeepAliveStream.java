@@ -24,8 +24,8 @@ final class KeepAliveStream extends BidiStream {
     void onMessage(ByteBuf in, int from, int to) {
         long ttl = 0;
         response.wrap(in, from, to);
-        while (response.next()) {
-            if (response.field() == TTL) {
+        while (response.nextField()) {
+            if (response.fieldNumber() == TTL) {
                 ttl = response.value();
             }
         }
@@ -48,7 +48,7 @@ final class KeepAliveStream extends BidiStream {
     }
 
     @Override
-    boolean isOverdue(long limit) {
+    boolean hasOverdueRequest(long limit) {
         Call call = inFlight;
         return call != null && call.sentNanos() - limit < 0;
     }

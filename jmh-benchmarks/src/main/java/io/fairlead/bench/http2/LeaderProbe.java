@@ -30,13 +30,13 @@ public final class LeaderProbe {
         long member = 0;
         long leader = 0;
         ProtoReader response = new ProtoReader().wrap(status, status.readerIndex(), status.writerIndex());
-        while (response.next()) {
-            if (response.field() == HEADER) {
+        while (response.nextField()) {
+            if (response.fieldNumber() == HEADER) {
                 ProtoReader header = new ProtoReader().wrapNestedMessage(response);
-                while (header.next()) {
-                    member = header.field() == HEADER_MEMBER ? header.value() : member;
+                while (header.nextField()) {
+                    member = header.fieldNumber() == HEADER_MEMBER ? header.value() : member;
                 }
-            } else if (response.field() == LEADER) {
+            } else if (response.fieldNumber() == LEADER) {
                 leader = response.value();
             }
         }

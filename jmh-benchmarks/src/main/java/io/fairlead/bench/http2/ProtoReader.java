@@ -30,7 +30,7 @@ final class ProtoReader {
      *
      * @throws IllegalArgumentException if the wire type is invalid
      */
-    boolean next() {
+    boolean nextField() {
         if (position >= end) {
             return false;
         }
@@ -49,7 +49,7 @@ final class ProtoReader {
     }
 
     /** Returns the number of the current field. */
-    int field() {
+    int fieldNumber() {
         return tag >>> 3;
     }
 
@@ -59,12 +59,12 @@ final class ProtoReader {
     }
 
     /** Returns the first eight bytes of the current field, which must be at least that long. */
-    long firstLong() {
+    long firstEightBytesAsLong() {
         return in.getLong(position - (int) value);
     }
 
     /** Returns the current field as a UTF-8 string. */
-    String text() {
+    String fieldAsString() {
         return in.toString(position - (int) value, (int) value, StandardCharsets.UTF_8);
     }
 

@@ -25,8 +25,8 @@ final class RequestHeaders {
     private final String authority;
     private final String token;
     private final List<String> table = new ArrayList<>();
-    private final byte[][] blocks = new byte[Operation.count()][];
-    private final int[] blockTableSizes = new int[Operation.count()];
+    private final byte[][] blocks = new byte[Operation.typeCount()][];
+    private final int[] blockTableSizes = new int[Operation.typeCount()];
     private int freeTableBytes;
 
     /**
@@ -43,15 +43,15 @@ final class RequestHeaders {
     }
 
     /** Appends the header block for the gRPC method that serves {@code operation}. */
-    void write(Operation operation, ByteBuf out) {
-        int slot = operation.number();
+    void writeHeaderBlock(Operation operation, ByteBuf out) {
+        int slot = operation.arrayIndex();
         if (blockTableSizes[slot] == table.size()) {
             out.writeBytes(blocks[slot]);
             return;
         }
         int sizeBefore = table.size();
         int from = out.writerIndex();
-        write(EtcdRequests.path(operation), out);
+        writeHeaderBlock(EtcdRequests.grpcMethodPath(operation), out);
         if (table.size() == sizeBefore) {
             byte[] block = new byte[out.writerIndex() - from];
             out.getBytes(from, block);
@@ -61,7 +61,7 @@ final class RequestHeaders {
     }
 
     /** Appends the header block for a call to {@code path}. */
-    void write(String path, ByteBuf out) {
+    void writeHeaderBlock(String path, ByteBuf out) {
         out.writeByte(POST);
         out.writeByte(SCHEME_HTTP);
         writeField(":path", NAME_PATH, path, out);

@@ -34,7 +34,7 @@ final class ResponseHeaders {
     record Status(int httpStatus, int grpcStatus, String message) {}
 
     /** Reads the header block between the given buffer offsets. */
-    Status read(ByteBuf buffer, int from, int to) throws Http2Exception {
+    Status readStatus(ByteBuf buffer, int from, int to) throws Http2Exception {
         long key = cacheKey(buffer, from, to);
         if (key != 0) {
             for (int i = 0; i < SLOTS; i++) {
@@ -56,7 +56,7 @@ final class ResponseHeaders {
     }
 
     /** Returns the number of header blocks that missed the cache and were decoded. */
-    int decodedCount() {
+    int cacheMissCount() {
         return decoded;
     }
 

@@ -34,7 +34,7 @@ final class UnaryCall {
         ByteBuf out = Unpooled.buffer();
         Frames.writePreface(1 << 20, out);
         ByteBuf block = Unpooled.buffer();
-        new RequestHeaders(authority, "", 0).write(path, block);
+        new RequestHeaders(authority, "", 0).writeHeaderBlock(path, block);
         Frames.writeHeader(block.readableBytes(), Frames.HEADERS, Frames.END_HEADERS, 1, out);
         out.writeBytes(block);
         Frames.writeHeader(GRPC_PREFIX_BYTES + message.length, Frames.DATA, Frames.END_STREAM, 1, out);

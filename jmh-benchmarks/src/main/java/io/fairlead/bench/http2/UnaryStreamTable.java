@@ -21,10 +21,10 @@ final class UnaryStreamTable {
         int httpStatus;
     }
 
-    private Stream[] ring = newRing(64);
+    private Stream[] ring = createRingBuffer(64);
     private int size;
 
-    private static Stream[] newRing(int length) {
+    private static Stream[] createRingBuffer(int length) {
         Stream[] ring = new Stream[length];
         for (int i = 0; i < length; i++) {
             ring[i] = new Stream();
@@ -34,10 +34,10 @@ final class UnaryStreamTable {
 
     /** Adds a stream. */
     Stream add(int id, Call call, boolean read) {
-        Stream slot = slot(id);
+        Stream slot = slotForStreamId(id);
         while (slot.call != null) {
             grow();
-            slot = slot(id);
+            slot = slotForStreamId(id);
         }
         slot.id = id;
         slot.call = call;
@@ -51,7 +51,7 @@ final class UnaryStreamTable {
 
     private void grow() {
         Stream[] old = ring;
-        ring = newRing(old.length * 2);
+        ring = createRingBuffer(old.length * 2);
         for (Stream stream : old) {
             if (stream.call != null) {
                 ring[(stream.id >>> 1) & (ring.length - 1)] = stream;
@@ -59,13 +59,13 @@ final class UnaryStreamTable {
         }
     }
 
-    private Stream slot(int id) {
+    private Stream slotForStreamId(int id) {
         return ring[(id >>> 1) & (ring.length - 1)];
     }
 
     /** Returns the stream with this ID, or null if it has ended. */
     @Nullable Stream get(int id) {
-        Stream stream = slot(id);
+        Stream stream = slotForStreamId(id);
         return stream.call != null && stream.id == id ? stream : null;
     }
 

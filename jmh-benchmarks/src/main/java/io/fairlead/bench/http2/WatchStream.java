@@ -36,15 +36,15 @@ final class WatchStream extends BidiStream {
         boolean canceled = false;
         Call call = null;
         response.wrap(in, from, to);
-        while (response.next()) {
-            switch (response.field()) {
+        while (response.nextField()) {
+            switch (response.fieldNumber()) {
                 case WATCH_ID -> watch = response.value();
                 case CREATED -> created = response.value() != 0;
                 case CANCELED -> canceled = response.value() != 0;
                 case EVENTS -> {
                     call = call == null ? watching.get(watch) : call;
                     if (call != null) {
-                        call.onEvent(readWriteTimestamp());
+                        call.onEvent(readTimestampFromEventValue());
                     }
                 }
                 default -> {
@@ -64,14 +64,14 @@ final class WatchStream extends BidiStream {
         }
     }
 
-    private long readWriteTimestamp() {
+    private long readTimestampFromEventValue() {
         event.wrapNestedMessage(response);
-        while (event.next()) {
-            if (event.field() == EVENT_KV) {
+        while (event.nextField()) {
+            if (event.fieldNumber() == EVENT_KV) {
                 pair.wrapNestedMessage(event);
-                while (pair.next()) {
-                    if (pair.field() == KV_VALUE && pair.value() >= Long.BYTES) {
-                        return pair.firstLong();
+                while (pair.nextField()) {
+                    if (pair.fieldNumber() == KV_VALUE && pair.value() >= Long.BYTES) {
+                        return pair.firstEightBytesAsLong();
                     }
                 }
             }
@@ -92,7 +92,7 @@ final class WatchStream extends BidiStream {
     }
 
     @Override
-    boolean isOverdue(long limit) {
+    boolean hasOverdueRequest(long limit) {
         Call oldest = creating.peek();
         return oldest != null && oldest.sentNanos() - limit < 0;
     }

@@ -45,7 +45,7 @@ final class ClosedLoop extends Driver {
     }
 
     private void sendNextRequest(DriverCall call) {
-        if (refreshPhase()) {
+        if (refreshRunPhase()) {
             long now = timer.nanoTime();
             send(call, now, now);
         }

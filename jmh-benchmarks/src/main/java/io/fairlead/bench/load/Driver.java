@@ -42,14 +42,14 @@ abstract class Driver {
     }
 
     /** Applies any change of the run's phase, and returns whether new requests may be sent. */
-    final boolean refreshPhase() {
+    final boolean refreshRunPhase() {
         Phase phase = control.phase();
         if (phase != Phase.WARM_UP && !measuring) {
             measuring = true;
             recorder.start(control.measureStartNanos());
         }
         if (phase == Phase.STOP) {
-            checkDrained();
+            signalIfDrained();
             return false;
         }
         return true;
@@ -59,13 +59,13 @@ abstract class Driver {
         return inFlight;
     }
 
-    private void checkDrained() {
+    private void signalIfDrained() {
         if (inFlight == 0) {
             drained.complete(null);
         }
     }
 
-    private boolean isMeasured(DriverCall call) {
+    private boolean isInMeasurementPeriod(DriverCall call) {
         return measuring && call.dueNanos >= control.measureStartNanos();
     }
 
@@ -77,7 +77,7 @@ abstract class Driver {
         }
         onCallCompleted(call, failed);
         if (control.phase() == Phase.STOP) {
-            checkDrained();
+            signalIfDrained();
         }
     }
 
@@ -87,14 +87,14 @@ abstract class Driver {
     }
 
     /** Returns the number of requests that succeeded during the measurement, including those sent before it started. */
-    final long measuredCount() {
+    final long measuredSuccessCount() {
         return measuredCount.get();
     }
 
     /** Ends the measurement and returns the recorder. The time since the last success is recorded as a gap. */
-    final Recorder finish(long end) {
-        refreshPhase();
-        recorder.end(end);
+    final Recorder finishRecording(long end) {
+        refreshRunPhase();
+        recorder.endRecording(end);
         return recorder;
     }
 
@@ -113,8 +113,8 @@ abstract class Driver {
 
         @Override
         public void onResponse(boolean found) {
-            refreshPhase();
-            if (isMeasured(this)) {
+            refreshRunPhase();
+            if (isInMeasurementPeriod(this)) {
                 recorder.recordSuccess(operation, dueNanos, sentNanos, timer.nanoTime(), found);
             }
             completeCall(this, false);
@@ -122,8 +122,8 @@ abstract class Driver {
 
         @Override
         public void onError(String error) {
-            refreshPhase();
-            if (isMeasured(this)) {
+            refreshRunPhase();
+            if (isInMeasurementPeriod(this)) {
                 recorder.recordError(operation.label() + ": " + error);
             }
             completeCall(this, true);

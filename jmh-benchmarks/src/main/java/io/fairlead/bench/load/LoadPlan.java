@@ -93,7 +93,7 @@ public record LoadPlan(
         return rate > 0;
     }
 
-    LoadPlan preloadPlan() {
+    LoadPlan buildPreloadPlan() {
         boolean leases = workload.mix().contains(Operation.RENEW)
                 || workload.mix().contains(Operation.ATTACH)
                 || workload.mix().contains(Operation.LOCK);

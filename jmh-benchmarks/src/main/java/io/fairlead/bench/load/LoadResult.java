@@ -34,11 +34,12 @@ public record LoadResult(
 
     /** Returns the total CPU time of the measured processes per successful request, in microseconds. */
     public double cpuMicrosPerOp() {
-        return perOp(processes.stream().mapToLong(ProcessSample::cpuMicros).sum());
+        return averagePerOperation(
+                processes.stream().mapToLong(ProcessSample::cpuMicros).sum());
     }
 
     /** Divides a total by the number of successful requests. Returns NaN if none succeeded. */
-    public double perOp(long micros) {
+    public double averagePerOperation(long micros) {
         return completed == 0 ? Double.NaN : (double) micros / completed;
     }
 }

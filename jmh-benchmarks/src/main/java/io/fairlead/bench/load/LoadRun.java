@@ -71,15 +71,16 @@ public final class LoadRun {
     /** Runs a plan and blocks until it has finished or the stop condition is true. */
     public LoadResult run(LoadPlan plan, BooleanSupplier stopCondition) throws IOException, InterruptedException {
         if (plan.fill()) {
-            measure(plan.preloadPlan(), () -> false);
+            runAndMeasureLoad(plan.buildPreloadPlan(), () -> false);
         }
-        return measure(plan, stopCondition);
+        return runAndMeasureLoad(plan, stopCondition);
     }
 
-    private LoadResult measure(LoadPlan plan, BooleanSupplier stopCondition) throws IOException, InterruptedException {
+    private LoadResult runAndMeasureLoad(LoadPlan plan, BooleanSupplier stopCondition)
+            throws IOException, InterruptedException {
         WatchSettings watchSettings = plan.watchSettings();
         if (watchSettings.watchers() == 0) {
-            return measure(plan, stopCondition, null);
+            return runAndMeasureLoad(plan, stopCondition, null);
         }
         Workload watched = plan.workload().withOperation(Operation.WATCH, true);
         if (watchSettings.watchesIdleKeys()) {
@@ -91,11 +92,11 @@ public final class LoadRun {
                 watched,
                 watchSettings.watchers(),
                 watchSettings.connections())) {
-            return measure(plan, stopCondition, watchers);
+            return runAndMeasureLoad(plan, stopCondition, watchers);
         }
     }
 
-    private LoadResult measure(LoadPlan plan, BooleanSupplier stopCondition, @Nullable Watchers watchers)
+    private LoadResult runAndMeasureLoad(LoadPlan plan, BooleanSupplier stopCondition, @Nullable Watchers watchers)
             throws IOException, InterruptedException {
         RunControl control = new RunControl();
         SessionFactory factory = factories.apply(plan.workload());
@@ -138,7 +139,7 @@ public final class LoadRun {
 
     private static Driver createDriver(
             LoadPlan plan, RunControl control, EventLoop loop, List<Session> sessions, int part) {
-        Workload.Source source = plan.workload().source(part, plan.threads());
+        Workload.Source source = plan.workload().createRequestGenerator(part, plan.threads());
         Timer timer = Timer.of(loop);
         if (plan.isOpenLoop()) {
             long seed = plan.workload().seed() + part;
@@ -160,14 +161,14 @@ public final class LoadRun {
             List<LoadWorker> workers,
             @Nullable Watchers watchers)
             throws IOException, InterruptedException {
-        while (sum(workers, Driver::completedCount) < plan.warmUpOps()) {
+        while (sumOverDrivers(workers, Driver::completedCount) < plan.warmUpOps()) {
             TimeUnit.MILLISECONDS.sleep(1);
         }
         List<Map<String, Long>> threadsBefore = ThreadUsage.readUsages(plan.pids());
         List<ProcessUsage> before = ProcessSample.readUsages(plan.pids());
         long ownBefore = ownCpuMicros();
         if (watchers != null) {
-            watchers.reset();
+            watchers.resetStats();
         }
         long start = System.nanoTime();
         control.startMeasuring(start);
@@ -176,15 +177,16 @@ public final class LoadRun {
                 : start + plan.duration().toNanos();
         long targetOps = plan.ops() > 0 ? plan.ops() : Long.MAX_VALUE;
         long abortThreshold = plan.duration().isZero()
-                ? sum(workers, Driver::completedCount) + MAX_FAILURES * plan.clients()
+                ? sumOverDrivers(workers, Driver::completedCount) + MAX_FAILURES * plan.clients()
                 : Long.MAX_VALUE;
-        while (sum(workers, Driver::measuredCount) < targetOps
-                && (sum(workers, Driver::measuredCount) > 0 || sum(workers, Driver::completedCount) < abortThreshold)
+        while (sumOverDrivers(workers, Driver::measuredSuccessCount) < targetOps
+                && (sumOverDrivers(workers, Driver::measuredSuccessCount) > 0
+                        || sumOverDrivers(workers, Driver::completedCount) < abortThreshold)
                 && System.nanoTime() < deadline
                 && !stopCondition.getAsBoolean()) {
             TimeUnit.MILLISECONDS.sleep(1);
         }
-        long completed = sum(workers, Driver::measuredCount);
+        long completed = sumOverDrivers(workers, Driver::measuredSuccessCount);
         long end = System.nanoTime();
         List<ProcessUsage> after = ProcessSample.readUsages(plan.pids());
         Watchers.WatchStats watchStats = watchers == null ? Watchers.WatchStats.EMPTY : watchers.stats();
@@ -192,15 +194,16 @@ public final class LoadRun {
         List<Map<String, Long>> threads = new ArrayList<>();
         for (int i = 0; i < plan.pids().size(); i++) {
             threads.add(ThreadUsage.usageBetween(
-                    threadsBefore.get(i), ThreadUsage.of(plan.pids().get(i))));
+                    threadsBefore.get(i),
+                    ThreadUsage.readCpuTimeByThreadName(plan.pids().get(i))));
         }
         control.stop();
-        boolean undrained = !drain(workers);
+        boolean undrained = !awaitInFlightRequests(workers);
         return new LoadResult(
                 plan,
                 completed,
                 end - start,
-                merge(workers, end),
+                mergeRecorders(workers, end),
                 ProcessSample.usageBetween(plan.pids(), before, after),
                 threads,
                 own,
@@ -208,7 +211,7 @@ public final class LoadRun {
                 undrained);
     }
 
-    private static long sum(List<LoadWorker> workers, ToLongFunction<Driver> count) {
+    private static long sumOverDrivers(List<LoadWorker> workers, ToLongFunction<Driver> count) {
         long sum = 0;
         for (LoadWorker worker : workers) {
             sum += count.applyAsLong(worker.driver);
@@ -216,7 +219,7 @@ public final class LoadRun {
         return sum;
     }
 
-    private static boolean drain(List<LoadWorker> workers) throws InterruptedException {
+    private static boolean awaitInFlightRequests(List<LoadWorker> workers) throws InterruptedException {
         CompletableFuture<?>[] all =
                 workers.stream().map(worker -> worker.driver.whenDrained()).toArray(CompletableFuture<?>[]::new);
         try {
@@ -229,28 +232,28 @@ public final class LoadRun {
         }
     }
 
-    private static Recorder merge(List<LoadWorker> workers, long end) throws InterruptedException {
+    private static Recorder mergeRecorders(List<LoadWorker> workers, long end) throws InterruptedException {
         Recorder total = null;
         for (LoadWorker worker : workers) {
-            Recorder recorder = finish(worker, end);
+            Recorder recorder = finishRecording(worker, end);
             if (total == null) {
                 total = recorder;
             } else {
-                total.add(recorder);
+                total.mergeFrom(recorder);
             }
         }
         return Objects.requireNonNull(total, "a run has at least one driver");
     }
 
-    private static Recorder finish(LoadWorker worker, long end) throws InterruptedException {
+    private static Recorder finishRecording(LoadWorker worker, long end) throws InterruptedException {
         try {
-            return worker.loop.submit(() -> worker.driver.finish(end)).get();
+            return worker.loop.submit(() -> worker.driver.finishRecording(end)).get();
         } catch (ExecutionException e) {
             throw new IllegalStateException("a driver failed", e.getCause());
         }
     }
 
     private static long ownCpuMicros() throws IOException {
-        return ProcessUsage.of(ProcessHandle.current().pid()).cpuMicros();
+        return ProcessUsage.readForPid(ProcessHandle.current().pid()).cpuMicros();
     }
 }

@@ -24,8 +24,8 @@ public final class Mix {
 
     /** Returns a mix that consists of a single operation. */
     public static Mix ofSingleOperation(Operation operation) {
-        int[] weights = new int[Operation.count()];
-        weights[operation.number()] = 1;
+        int[] weights = new int[Operation.typeCount()];
+        weights[operation.arrayIndex()] = 1;
         return new Mix(weights);
     }
 
@@ -35,7 +35,7 @@ public final class Mix {
      * @throws IllegalArgumentException if the text is invalid
      */
     public static Mix parse(String text) {
-        int[] weights = new int[Operation.count()];
+        int[] weights = new int[Operation.typeCount()];
         for (String part : text.split(",", -1)) {
             int equals = part.indexOf('=');
             if (equals < 0) {
@@ -43,7 +43,7 @@ public final class Mix {
             }
             Operation operation = Operation.of(part.substring(0, equals).strip());
             int weight = parseWeight(part.substring(equals + 1).strip());
-            weights[operation.number()] = weight;
+            weights[operation.arrayIndex()] = weight;
         }
         return new Mix(weights);
     }
@@ -64,7 +64,7 @@ public final class Mix {
     public Operation pickOperation(SplittableRandom random) {
         int left = random.nextInt(total);
         for (Operation operation : Operation.values()) {
-            left -= weights[operation.number()];
+            left -= weights[operation.arrayIndex()];
             if (left < 0) {
                 return operation;
             }
@@ -74,7 +74,7 @@ public final class Mix {
 
     /** Returns whether the operation has a positive weight. */
     public boolean contains(Operation operation) {
-        return weights[operation.number()] > 0;
+        return weights[operation.arrayIndex()] > 0;
     }
 
     /** Returns the operations that have a positive weight, with their weights. */
@@ -82,7 +82,7 @@ public final class Mix {
         Map<Operation, Integer> result = new LinkedHashMap<>();
         for (Operation operation : Operation.values()) {
             if (contains(operation)) {
-                result.put(operation, weights[operation.number()]);
+                result.put(operation, weights[operation.arrayIndex()]);
             }
         }
         return result;

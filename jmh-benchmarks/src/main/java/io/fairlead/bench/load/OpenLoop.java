@@ -52,18 +52,18 @@ final class OpenLoop extends Driver {
     private boolean sendDueRequests() {
         boolean sentAny = false;
         while (!ended && inFlight() < maxInFlight && arrivals.nextDueNanos() <= timer.nanoTime()) {
-            if (!refreshPhase()) {
+            if (!refreshRunPhase()) {
                 ended = true;
                 break;
             }
-            send(acquireCall(), arrivals.nextDueNanos(), timer.nanoTime());
+            send(reuseOrCreateCall(), arrivals.nextDueNanos(), timer.nanoTime());
             arrivals.advance();
             sentAny = true;
         }
         return sentAny;
     }
 
-    private DriverCall acquireCall() {
+    private DriverCall reuseOrCreateCall() {
         DriverCall call = idle.pollFirst();
         return call != null ? call : new DriverCall(sessions.get(created++ % sessions.size()));
     }

@@ -48,12 +48,12 @@ public enum Operation {
     }
 
     /** Returns the operation's zero-based index, for use in arrays. */
-    public int number() {
+    public int arrayIndex() {
         return number;
     }
 
     /** Returns the number of operation types. */
-    public static int count() {
+    public static int typeCount() {
         return ALL.length;
     }
 

@@ -16,7 +16,7 @@ public final class Recorder {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_INTERVALS = 3600;
 
-    private final Histogram[] byOperation = new Histogram[Operation.count()];
+    private final Histogram[] byOperation = new Histogram[Operation.typeCount()];
     private final Histogram sendDelays = newHistogram(3);
     private final List<Histogram> intervals = new ArrayList<>();
     private final Map<String, Long> errors = new TreeMap<>();
@@ -38,7 +38,7 @@ public final class Recorder {
     /** Clears all data and starts recording at {@code now}. */
     public final void start(long now) {
         for (Operation operation : Operation.values()) {
-            byOperation[operation.number()] = newHistogram(3);
+            byOperation[operation.arrayIndex()] = newHistogram(3);
         }
         sendDelays.reset();
         intervals.clear();
@@ -56,10 +56,10 @@ public final class Recorder {
      * @param sent the actual start time
      */
     public void recordSuccess(Operation operation, long due, long sent, long now, boolean found) {
-        long latency = clamp(now - due);
-        byOperation[operation.number()].recordValue(latency);
-        sendDelays.recordValue(clamp(sent - due));
-        intervalAt(now).recordValue(latency);
+        long latency = clampToHistogramRange(now - due);
+        byOperation[operation.arrayIndex()].recordValue(latency);
+        sendDelays.recordValue(clampToHistogramRange(sent - due));
+        histogramForSecondAt(now).recordValue(latency);
         longestGapNanos = Math.max(longestGapNanos, now - lastSuccessNanos);
         lastSuccessNanos = Math.max(lastSuccessNanos, now);
         if (!found) {
@@ -73,11 +73,11 @@ public final class Recorder {
     }
 
     /** Ends the recording. The time since the last success is considered for the longest gap. */
-    public void end(long now) {
+    public void endRecording(long now) {
         longestGapNanos = Math.max(longestGapNanos, now - lastSuccessNanos);
     }
 
-    private Histogram intervalAt(long now) {
+    private Histogram histogramForSecondAt(long now) {
         int number = (int) Math.min(Math.max(0, now - startNanos) / INTERVAL_NANOS, MAX_INTERVALS - 1);
         while (intervals.size() <= number) {
             intervals.add(newHistogram(2));
@@ -85,18 +85,18 @@ public final class Recorder {
         return intervals.get(number);
     }
 
-    private static long clamp(long nanos) {
+    private static long clampToHistogramRange(long nanos) {
         return Math.max(0, Math.min(nanos, MAX_NANOS));
     }
 
     /** Merges the data that another driver recorded during the same period. */
-    public void add(Recorder other) {
+    public void mergeFrom(Recorder other) {
         for (int i = 0; i < byOperation.length; i++) {
             byOperation[i].add(other.byOperation[i]);
         }
         sendDelays.add(other.sendDelays);
         for (int i = 0; i < other.intervals.size(); i++) {
-            intervalAt(startNanos + i * INTERVAL_NANOS).add(other.intervals.get(i));
+            histogramForSecondAt(startNanos + i * INTERVAL_NANOS).add(other.intervals.get(i));
         }
         other.errors.forEach((error, count) -> errors.merge(error, count, Long::sum));
         longestGapNanos = Math.min(longestGapNanos, other.longestGapNanos);
@@ -104,12 +104,12 @@ public final class Recorder {
     }
 
     /** Latencies of one operation. */
-    public Histogram histogram(Operation operation) {
-        return byOperation[operation.number()];
+    public Histogram latencyHistogram(Operation operation) {
+        return byOperation[operation.arrayIndex()];
     }
 
     /** Latencies of all operations together. */
-    public Histogram total() {
+    public Histogram combinedLatencyHistogram() {
         Histogram total = newHistogram(3);
         for (Histogram histogram : byOperation) {
             total.add(histogram);
@@ -123,7 +123,7 @@ public final class Recorder {
     }
 
     /** Returns one latency histogram for each second of the run, by response time. */
-    public List<Histogram> intervals() {
+    public List<Histogram> perSecondHistograms() {
         return intervals;
     }
 
@@ -139,7 +139,7 @@ public final class Recorder {
     }
 
     /** How often each error occurred. */
-    public Map<String, Long> errors() {
+    public Map<String, Long> errorCountsByMessage() {
         return errors;
     }
 

@@ -52,11 +52,12 @@ public final class RequestTemplate {
         this.bytes = encoded.clone();
         this.keyBytes = keyBytes;
         this.valueBytes = valueBytes;
-        this.keyOffsets = findOffsets(encoded, keyPlaceholder(keyBytes));
-        this.valueOffsets = valueBytes == 0 ? new int[0] : findOffsets(encoded, valuePlaceholder(valueBytes));
+        this.keyOffsets = findPlaceholderOffsets(encoded, keyPlaceholder(keyBytes));
+        this.valueOffsets =
+                valueBytes == 0 ? new int[0] : findPlaceholderOffsets(encoded, valuePlaceholder(valueBytes));
         this.pool = createValuePool(valueBytes);
         this.keysPerLease = keysPerLease;
-        this.leaseOffsets = findOffsets(encoded, encodeLeaseId(LEASE_PLACEHOLDER));
+        this.leaseOffsets = findPlaceholderOffsets(encoded, encodeLeaseId(LEASE_PLACEHOLDER));
         for (int offset : keyOffsets) {
             Arrays.fill(bytes, offset, offset + keyBytes, (byte) '0');
             bytes[offset] = 'k';
@@ -79,18 +80,18 @@ public final class RequestTemplate {
 
     private static byte[] encodeLeaseId(long number) {
         byte[] varint = new byte[LEASE_BYTES];
-        putLease(number, varint, 0);
+        writeLeaseId(number, varint, 0);
         return varint;
     }
 
-    private static void putLease(long number, byte[] target, int offset) {
+    private static void writeLeaseId(long number, byte[] target, int offset) {
         for (int i = 0; i < LEASE_BYTES; i++) {
             target[offset + i] = (byte) (number >>> (7 * i) | 0x80);
         }
         target[offset + LEASE_BYTES - 1] &= 0x7f;
     }
 
-    private static int[] findOffsets(byte[] encoded, byte[] placeholder) {
+    private static int[] findPlaceholderOffsets(byte[] encoded, byte[] placeholder) {
         int[] offsets = new int[8];
         int count = 0;
         int at = 0;
@@ -118,7 +119,7 @@ public final class RequestTemplate {
     }
 
     /** Fills in the key, its lease ID and a new value. The returned request is valid until the next call. */
-    public byte[] fill(long key) {
+    public byte[] fillPlaceholders(long key) {
         for (int offset : keyOffsets) {
             long left = key;
             for (int at = offset + keyBytes - 1; at > offset; at--) {
@@ -127,7 +128,7 @@ public final class RequestTemplate {
             }
         }
         for (int offset : leaseOffsets) {
-            putLease(FIRST_LEASE + key - key % keysPerLease, bytes, offset);
+            writeLeaseId(FIRST_LEASE + key - key % keysPerLease, bytes, offset);
         }
         if (valueOffsets.length > 0) {
             poolPosition = (poolPosition + 7919) & (POOL_BYTES - 1);
@@ -142,8 +143,8 @@ public final class RequestTemplate {
      * Fills in the template, and stores {@code sentNanos} at the start of each value of at least eight bytes, so that
      * watchers can measure the delivery delay.
      */
-    public byte[] fill(long key, long sentNanos) {
-        fill(key);
+    public byte[] fillPlaceholders(long key, long sentNanos) {
+        fillPlaceholders(key);
         if (valueBytes >= Long.BYTES) {
             for (int offset : valueOffsets) {
                 LONG.set(bytes, offset, sentNanos);

@@ -35,7 +35,7 @@ public final class Watchers implements AutoCloseable {
 
     private Watchers(EventLoop loop, Workload workload) {
         this.loop = loop;
-        this.keys = workload.source(0, 1);
+        this.keys = workload.createRequestGenerator(0, 1);
     }
 
     /**
@@ -57,7 +57,7 @@ public final class Watchers implements AutoCloseable {
                 watchers.sessions.add(future.get());
             }
             Operation watches = workload.mix().contains(Operation.WATCH_FROM) ? Operation.WATCH_FROM : Operation.WATCH;
-            loop.execute(() -> watchers.begin(watches, count));
+            loop.execute(() -> watchers.startCreatingWatches(watches, count));
             watchers.created.get();
             return watchers;
         } catch (ExecutionException e) {
@@ -66,7 +66,7 @@ public final class Watchers implements AutoCloseable {
         }
     }
 
-    private void begin(Operation watches, int count) {
+    private void startCreatingWatches(Operation watches, int count) {
         operation = watches;
         targetCount = count;
         for (int i = 0; i < CREATES_IN_FLIGHT; i++) {
@@ -78,12 +78,12 @@ public final class Watchers implements AutoCloseable {
     private void createNextWatch(Session session) {
         if (requestedCount < targetCount && !closing) {
             requestedCount++;
-            new Watch(session).begin();
+            new Watch(session).sendWatchRequest();
         }
     }
 
     /** Resets the event count and the delays. */
-    public void reset() {
+    public void resetStats() {
         runOnEventLoop(() -> {
             fromNanos = System.nanoTime();
             events = 0;
@@ -93,7 +93,7 @@ public final class Watchers implements AutoCloseable {
         });
     }
 
-    /** Returns the event statistics since the last {@link #reset}. */
+    /** Returns the event statistics since the last {@link #resetStats}. */
     public WatchStats stats() {
         WatchStats[] stats = new WatchStats[1];
         runOnEventLoop(() -> stats[0] = new WatchStats(events, firstNanos, lastNanos, lost, delays.copy()));
@@ -133,7 +133,7 @@ public final class Watchers implements AutoCloseable {
             this.session = session;
         }
 
-        void begin() {
+        void sendWatchRequest() {
             operation = Watchers.this.operation;
             sentNanos = System.nanoTime();
             session.sendRequest(operation, keys.nextKey(), this);

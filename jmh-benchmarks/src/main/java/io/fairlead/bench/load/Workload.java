@@ -94,7 +94,7 @@ public record Workload(
     }
 
     /** Returns the request generator for driver number {@code part} out of {@code parts} drivers. */
-    public Source source(int part, int parts) {
+    public Source createRequestGenerator(int part, int parts) {
         return new Source(part, parts);
     }
 }

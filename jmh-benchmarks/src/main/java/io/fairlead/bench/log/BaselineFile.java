@@ -26,7 +26,7 @@ final class BaselineFile implements AutoCloseable {
         channel.force(true);
     }
 
-    void append() throws IOException {
+    void appendAndSyncBatch() throws IOException {
         if (position + batch.capacity() > bytes) {
             position = 0;
         }

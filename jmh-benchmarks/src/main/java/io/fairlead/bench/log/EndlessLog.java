@@ -48,7 +48,7 @@ final class EndlessLog implements AutoCloseable {
         log.prepareNextSegment();
     }
 
-    void append() throws IOException {
+    void appendAndSyncBatch() throws IOException {
         log.append(writes.get(next));
         log.sync();
         next = (next + 1) % BATCHES;

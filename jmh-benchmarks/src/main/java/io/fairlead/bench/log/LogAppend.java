@@ -67,7 +67,7 @@ public class LogAppend {
     @Setup
     public void setUp() throws IOException {
         Path root = Path.of(directory);
-        delete(root);
+        deleteRecursively(root);
         Files.createDirectories(root);
         log = new EndlessLog(root, BATCH_BYTES, entryBytes);
         plainFile = new BaselineFile(root.resolve("bare"), EndlessLog.SEGMENT_BYTES, BATCH_BYTES);
@@ -76,20 +76,20 @@ public class LogAppend {
     /** Deletes the log and the plain file. */
     @TearDown
     public void tearDown() throws IOException {
-        log().close();
-        plainFile().close();
-        delete(Path.of(directory));
+        requireLog().close();
+        requirePlainFile().close();
+        deleteRecursively(Path.of(directory));
     }
 
-    private EndlessLog log() {
+    private EndlessLog requireLog() {
         return java.util.Objects.requireNonNull(log);
     }
 
-    private BaselineFile plainFile() {
+    private BaselineFile requirePlainFile() {
         return java.util.Objects.requireNonNull(plainFile);
     }
 
-    private static void delete(Path root) throws IOException {
+    private static void deleteRecursively(Path root) throws IOException {
         if (Files.exists(root)) {
             try (Stream<Path> paths = Files.walk(root)) {
                 for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
@@ -102,7 +102,7 @@ public class LogAppend {
     /** Appends one batch to the log. Use {@code -prof gc} to see its allocations. */
     @Benchmark
     public void append() throws IOException {
-        log().append();
+        requireLog().appendAndSyncBatch();
     }
 
     /**
@@ -113,11 +113,11 @@ public class LogAppend {
     public void byTurns(WriteTimes times) throws IOException {
         long begin = System.nanoTime();
         for (int i = 0; i < TURN; i++) {
-            plainFile().append();
+            requirePlainFile().appendAndSyncBatch();
         }
         long middle = System.nanoTime();
         for (int i = 0; i < TURN; i++) {
-            log().append();
+            requireLog().appendAndSyncBatch();
         }
         times.bareNanos += middle - begin;
         times.logNanos += System.nanoTime() - middle;

@@ -32,13 +32,16 @@ public final class LogRecoveryCost {
             throw new IllegalArgumentException("write DIRECTORY GIGABYTES [ENTRY-BYTES], or open DIRECTORY");
         }
         if (args[0].equals("write")) {
-            write(Path.of(args[1]), Long.parseLong(args[2]) << 30, args.length > 3 ? Integer.parseInt(args[3]) : 1024);
+            writeLargeLog(
+                    Path.of(args[1]),
+                    Long.parseLong(args[2]) << 30,
+                    args.length > 3 ? Integer.parseInt(args[3]) : 1024);
         } else {
-            open(Path.of(args[1]));
+            measureLogRecovery(Path.of(args[1]));
         }
     }
 
-    private static void write(Path directory, long bytes, int entryBytes) throws IOException {
+    private static void writeLargeLog(Path directory, long bytes, int entryBytes) throws IOException {
         try (SegmentedLog log = SegmentedLog.open(new NioDisk(directory), "log", SETTINGS)) {
             long index = log.recovered().last().index();
             for (long written = 0; written < bytes; written += BATCH_BYTES) {
@@ -60,7 +63,7 @@ public final class LogRecoveryCost {
         }
     }
 
-    private static void open(Path directory) throws IOException {
+    private static void measureLogRecovery(Path directory) throws IOException {
         long begin = System.nanoTime();
         try (SegmentedLog log = SegmentedLog.open(new NioDisk(directory), "log", SETTINGS)) {
             double seconds = (System.nanoTime() - begin) / 1e9;

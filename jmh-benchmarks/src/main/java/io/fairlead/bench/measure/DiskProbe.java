@@ -36,7 +36,7 @@ public final class DiskProbe {
      * Measures the sync rate as the best of three bursts, so that a brief disturbance is not mistaken for throttling.
      * Takes 30 ms on a fast disk and 500 ms on a slow one.
      */
-    public double syncsPerSecond() throws IOException {
+    public double measureSyncsPerSecond() throws IOException {
         Files.createDirectories(directory);
         Path file = Files.createTempFile(directory, "probe", ".tmp");
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -49,7 +49,7 @@ public final class DiskProbe {
             for (int burst = 0; burst < BURSTS; burst++) {
                 rate = Math.max(rate, 1e9 / median(timeSyncs(channel, block)));
             }
-            recordRate(rate);
+            updateBestSyncRate(rate);
             return rate;
         } finally {
             Files.deleteIfExists(file);
@@ -68,7 +68,7 @@ public final class DiskProbe {
     }
 
     /** Updates the best observed sync rate. */
-    void recordRate(double syncsPerSecond) {
+    void updateBestSyncRate(double syncsPerSecond) {
         best = Math.max(best, syncsPerSecond);
     }
 
@@ -82,9 +82,9 @@ public final class DiskProbe {
      *
      * @return false if it is still throttled after the timeout
      */
-    public boolean awaitRecovery(long timeoutMillis) throws IOException, InterruptedException {
+    public boolean awaitEndOfThrottling(long timeoutMillis) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + timeoutMillis * 1_000_000;
-        while (isThrottled(syncsPerSecond())) {
+        while (isThrottled(measureSyncsPerSecond())) {
             if (System.nanoTime() >= deadline) {
                 return false;
             }

@@ -14,7 +14,7 @@ public final class JvmMemory {
     private JvmMemory() {}
 
     /** The pauses in the output of {@code -Xlog:gc}, in microseconds. */
-    public static long[] pauseMicros(String log) {
+    public static long[] parseGcPauseMicros(String log) {
         return PAUSE.matcher(log)
                 .results()
                 .mapToLong(pause ->
@@ -23,7 +23,7 @@ public final class JvmMemory {
     }
 
     /** The size of the reachable objects. This pauses the process for a full collection. */
-    public static long liveBytes(long pid) throws IOException {
+    public static long measureLiveHeapBytes(long pid) throws IOException {
         Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
         Process process = new ProcessBuilder(jcmd.toString(), Long.toString(pid), "GC.class_histogram")
                 .redirectErrorStream(true)

@@ -37,23 +37,24 @@ public final class MetricsScraper {
     }
 
     /** The number of leader changes that a member has seen, including the first election. */
-    public static long leaderChanges(InetSocketAddress member) throws IOException, InterruptedException {
-        return (long) sum(fetchMetrics(member), Pattern.compile("etcd_server_leader_changes_seen_total .*"));
+    public static long fetchLeaderChangeCount(InetSocketAddress member) throws IOException, InterruptedException {
+        return (long)
+                sumMatchingMetrics(fetchMetrics(member), Pattern.compile("etcd_server_leader_changes_seen_total .*"));
     }
 
     /**
      * Returns the bytes in use in a JVM member's old generation, or in the whole heap for Go and Shenandoah. The value
      * can include garbage.
      */
-    public static long heapBytes(InetSocketAddress member) throws IOException, InterruptedException {
-        return heapBytes(fetchMetrics(member));
+    public static long readHeapUsageBytes(InetSocketAddress member) throws IOException, InterruptedException {
+        return readHeapUsageBytes(fetchMetrics(member));
     }
 
-    static long heapBytes(String page) {
-        return (long) sum(page, HEAP);
+    static long readHeapUsageBytes(String page) {
+        return (long) sumMatchingMetrics(page, HEAP);
     }
 
-    private static double sum(String page, Pattern samples) {
+    private static double sumMatchingMetrics(String page, Pattern samples) {
         return page.lines()
                 .filter(line -> samples.matcher(line).matches())
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))

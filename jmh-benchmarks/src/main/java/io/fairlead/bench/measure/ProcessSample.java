@@ -23,7 +23,7 @@ public record ProcessSample(long pid, long userMicros, long systemMicros, long r
     public static List<ProcessUsage> readUsages(List<Long> pids) throws IOException {
         List<ProcessUsage> usages = new ArrayList<>(pids.size());
         for (long pid : pids) {
-            usages.add(ProcessUsage.of(pid));
+            usages.add(ProcessUsage.readForPid(pid));
         }
         return usages;
     }

@@ -29,12 +29,12 @@ public record ProcessUsage(long userMicros, long systemMicros, long residentByte
      *
      * @throws IOException if there is no such process
      */
-    public static ProcessUsage of(long pid) throws IOException {
+    public static ProcessUsage readForPid(long pid) throws IOException {
         Path directory = PROC.resolve(Long.toString(pid));
-        return parse(read(directory.resolve("stat")), read(directory.resolve("status")));
+        return parse(readProcFile(directory.resolve("stat")), readProcFile(directory.resolve("status")));
     }
 
-    private static String read(Path file) throws IOException {
+    private static String readProcFile(Path file) throws IOException {
         return new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
     }
 

@@ -62,7 +62,7 @@ public final class StageTimes {
     }
 
     /** Fetches the stage histograms of the member at this address. */
-    public static StageTimes of(InetSocketAddress member) throws IOException, InterruptedException {
+    public static StageTimes fetchFromMember(InetSocketAddress member) throws IOException, InterruptedException {
         return parse(MetricsScraper.fetchMetrics(member));
     }
 

@@ -19,7 +19,7 @@ public final class ThreadUsage {
      * Returns the CPU time in microseconds by thread name, ignoring numbers in the names. The kernel has a resolution
      * of 10 ms and truncates names to 15 characters.
      */
-    public static Map<String, Long> of(long pid) throws IOException {
+    public static Map<String, Long> readCpuTimeByThreadName(long pid) throws IOException {
         Map<String, Long> byKind = new TreeMap<>();
         try (Stream<Path> tasks = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
             for (Path task : tasks.toList()) {
@@ -50,7 +50,7 @@ public final class ThreadUsage {
     public static List<Map<String, Long>> readUsages(List<Long> pids) throws IOException {
         Map<Long, Map<String, Long>> all = new LinkedHashMap<>();
         for (long pid : pids) {
-            all.put(pid, of(pid));
+            all.put(pid, readCpuTimeByThreadName(pid));
         }
         return List.copyOf(all.values());
     }

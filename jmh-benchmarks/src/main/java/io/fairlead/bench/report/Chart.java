@@ -57,17 +57,17 @@ public final class Chart {
 
     /** Renders the chart as an SVG document. */
     public String toSvg() {
-        Scale horizontal = scale(x, true, LEFT, WIDTH - RIGHT);
-        Scale vertical = scale(y, false, HEIGHT - BOTTOM, TOP);
+        Scale horizontal = computeAxisScale(x, true, LEFT, WIDTH - RIGHT);
+        Scale vertical = computeAxisScale(y, false, HEIGHT - BOTTOM, TOP);
         StringBuilder out = new StringBuilder();
         Svg.startDocument(WIDTH, HEIGHT, out);
         Svg.drawText(WIDTH / 2.0, 18, "middle", "bold", title, out);
-        for (double tick : horizontal.ticks()) {
+        for (double tick : horizontal.tickValues()) {
             double at = horizontal.coordinateOf(tick);
             Svg.drawGridLine(at, TOP, at, HEIGHT - BOTTOM, out);
             Svg.drawText(at, HEIGHT - BOTTOM + 16.0, "middle", "normal", Svg.formatNumber(tick), out);
         }
-        for (double tick : vertical.ticks()) {
+        for (double tick : vertical.tickValues()) {
             double at = vertical.coordinateOf(tick);
             Svg.drawGridLine(LEFT, at, WIDTH - RIGHT, at, out);
             Svg.drawText(LEFT - 6.0, at + 4, "end", "normal", Svg.formatNumber(tick), out);
@@ -75,7 +75,7 @@ public final class Chart {
         Svg.drawText((LEFT + WIDTH - RIGHT) / 2.0, HEIGHT - 10.0, "middle", "normal", x.label, out);
         Svg.drawText(8, TOP - 10.0, "start", "normal", y.label, out);
         for (int i = 0; i < lines.size(); i++) {
-            draw(lines.get(i), COLOURS[i % COLOURS.length], horizontal, vertical, out);
+            drawLine(lines.get(i), COLOURS[i % COLOURS.length], horizontal, vertical, out);
             double top = TOP + 14.0 + 15 * i;
             Svg.drawBar(LEFT + 10.0, top - 8, 14, 4, COLOURS[i % COLOURS.length], out);
             Svg.drawText(LEFT + 30.0, top - 2, "start", "normal", lines.get(i).name, out);
@@ -83,7 +83,7 @@ public final class Chart {
         return out.append("</svg>\n").toString();
     }
 
-    private static void draw(Line line, String colour, Scale horizontal, Scale vertical, StringBuilder out) {
+    private static void drawLine(Line line, String colour, Scale horizontal, Scale vertical, StringBuilder out) {
         out.append("<polyline fill=\"none\" stroke-width=\"2\" stroke=\"")
                 .append(colour)
                 .append("\" points=\"");
@@ -94,7 +94,7 @@ public final class Chart {
         out.append("\"/>\n");
     }
 
-    private Scale scale(Axis axis, boolean horizontal, double from, double to) {
+    private Scale computeAxisScale(Axis axis, boolean horizontal, double from, double to) {
         double min = Double.POSITIVE_INFINITY;
         double max = Double.NEGATIVE_INFINITY;
         for (Line line : lines) {

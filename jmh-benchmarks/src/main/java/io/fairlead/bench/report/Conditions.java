@@ -37,15 +37,16 @@ public final class Conditions {
     }
 
     private static String cpuModel() {
-        return readField(Path.of("/proc/cpuinfo"), "model name");
+        return readProcFileField(Path.of("/proc/cpuinfo"), "model name");
     }
 
     private static long memoryMebibytes() {
-        String kibibytes = readField(Path.of("/proc/meminfo"), "MemTotal").replaceAll("[^0-9]", "");
+        String kibibytes =
+                readProcFileField(Path.of("/proc/meminfo"), "MemTotal").replaceAll("[^0-9]", "");
         return kibibytes.isEmpty() ? 0 : Long.parseLong(kibibytes) >> 10;
     }
 
-    private static String readField(Path file, String name) {
+    private static String readProcFileField(Path file, String name) {
         try {
             for (String line : Files.readAllLines(file, StandardCharsets.ISO_8859_1)) {
                 if (line.startsWith(name)) {

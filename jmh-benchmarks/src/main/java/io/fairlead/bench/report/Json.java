@@ -35,7 +35,7 @@ public final class Json {
         } else if (value instanceof Number || value instanceof Boolean || value == null) {
             out.append(value);
         } else {
-            quote(value.toString(), out);
+            writeQuotedString(value.toString(), out);
         }
     }
 
@@ -55,7 +55,7 @@ public final class Json {
         String separator = "{\n";
         for (Map.Entry<?, ?> entry : map.entrySet()) {
             out.append(separator).append(inner);
-            quote(String.valueOf(entry.getKey()), out);
+            writeQuotedString(String.valueOf(entry.getKey()), out);
             out.append(": ");
             write(entry.getValue(), inner, out);
             separator = ",\n";
@@ -75,7 +75,7 @@ public final class Json {
         out.append(list.isEmpty() ? "[" : flat ? "" : "\n" + indent).append(']');
     }
 
-    private static void quote(String string, StringBuilder out) {
+    private static void writeQuotedString(String string, StringBuilder out) {
         out.append('"');
         for (int i = 0; i < string.length(); i++) {
             char c = string.charAt(i);
@@ -155,7 +155,7 @@ public final class Json {
         while (peek() != '}') {
             String key = parseString();
             skipWhitespace();
-            expect(':');
+            consumeExpectedChar(':');
             map.put(key, parseValue());
             skipWhitespace();
             if (peek() == ',') {
@@ -188,7 +188,7 @@ public final class Json {
     }
 
     private String parseString() {
-        expect('"');
+        consumeExpectedChar('"');
         StringBuilder out = new StringBuilder();
         while (peek() != '"') {
             char c = text.charAt(position++);
@@ -215,7 +215,7 @@ public final class Json {
         };
     }
 
-    private void expect(char c) {
+    private void consumeExpectedChar(char c) {
         if (peek() != c) {
             throw syntaxError("expected " + c);
         }

@@ -30,7 +30,7 @@ public final class LoadReport {
     }
 
     /** Returns a one-line description of a load plan. */
-    public static String describe(LoadPlan plan) {
+    public static String describeLoadPlan(LoadPlan plan) {
         String loop = plan.isOpenLoop()
                 ? String.format(
                         Locale.ROOT,
@@ -52,20 +52,21 @@ public final class LoadReport {
     /** Prints a human-readable summary. */
     public void print(PrintStream out) {
         Recorder recorder = result.recorder();
-        Histogram total = recorder.total();
-        out.println(describe(result.plan()));
+        Histogram total = recorder.combinedLatencyHistogram();
+        out.println(describeLoadPlan(result.plan()));
         printLine(
                 out,
                 "throughput",
                 "%,.0f ops/s, %,d ops in %.2f s",
                 result.opsPerSecond(),
                 result.completed(),
-                seconds());
+                measuredSeconds());
         printLine(out, "latency", "%s", formatLatencies(total));
         Map<Operation, Integer> mix = result.plan().workload().mix().weights();
         if (mix.size() > 1) {
             mix.keySet()
-                    .forEach(op -> printLine(out, "  " + op.label(), "%s", formatLatencies(recorder.histogram(op))));
+                    .forEach(op ->
+                            printLine(out, "  " + op.label(), "%s", formatLatencies(recorder.latencyHistogram(op))));
         }
         printLine(out, "longest gap", "%s", formatDuration(recorder.longestGapNanos()));
         printLine(
@@ -74,24 +75,25 @@ public final class LoadReport {
                 "%,d%s",
                 recorder.errorCount(),
                 result.drainTimedOut() ? ", and some requests never completed" : "");
-        recorder.errors().forEach((error, count) -> out.printf(Locale.ROOT, "    %,d x %s%n", count, error));
+        recorder.errorCountsByMessage()
+                .forEach((error, count) -> out.printf(Locale.ROOT, "    %,d x %s%n", count, error));
         if (recorder.notFoundCount() > 0) {
             printLine(
                     out, "not found", "%,d reads found no key; --fill writes them all first", recorder.notFoundCount());
         }
         if (result.plan().watchSettings().watchers() > 0) {
-            printEvents(out);
+            printWatchEventStats(out);
         }
         if (!result.processes().isEmpty()) {
             printCpu(out);
         }
-        printLine(out, "client CPU", "%.2f us/op", result.perOp(result.ownCpuMicros()));
+        printLine(out, "client CPU", "%.2f us/op", result.averagePerOperation(result.ownCpuMicros()));
         if (result.plan().isOpenLoop()) {
             printLine(out, "send delay", "%s", formatLatencies(recorder.sendDelays()));
         }
     }
 
-    private void printEvents(PrintStream out) {
+    private void printWatchEventStats(PrintStream out) {
         Watchers.WatchStats stats = result.watchStats();
         printLine(
                 out,
@@ -117,16 +119,16 @@ public final class LoadReport {
                 "server CPU",
                 "%.1f us/op (%.1f user + %.1f system)",
                 result.cpuMicrosPerOp(),
-                result.perOp(user),
-                result.perOp(system));
+                result.averagePerOperation(user),
+                result.averagePerOperation(system));
         for (ProcessSample process : result.processes()) {
             printLine(
                     out,
                     "  pid " + process.pid(),
                     "%.1f us/op (%.1f + %.1f), %,d MiB resident, %,d MiB peak",
-                    result.perOp(process.cpuMicros()),
-                    result.perOp(process.userMicros()),
-                    result.perOp(process.systemMicros()),
+                    result.averagePerOperation(process.cpuMicros()),
+                    result.averagePerOperation(process.userMicros()),
+                    result.averagePerOperation(process.systemMicros()),
                     process.residentBytes() >> 20,
                     process.peakResidentBytes() >> 20);
         }
@@ -140,11 +142,14 @@ public final class LoadReport {
             result.threads().get(i).entrySet().stream()
                     .limit(12)
                     .forEach(entry -> out.printf(
-                            Locale.ROOT, "    %8.2f us/op  %s%n", result.perOp(entry.getValue()), entry.getKey()));
+                            Locale.ROOT,
+                            "    %8.2f us/op  %s%n",
+                            result.averagePerOperation(entry.getValue()),
+                            entry.getKey()));
         }
     }
 
-    private double seconds() {
+    private double measuredSeconds() {
         return result.measuredNanos() / 1e9;
     }
 
@@ -171,7 +176,7 @@ public final class LoadReport {
         Recorder recorder = result.recorder();
         LoadPlan plan = result.plan();
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("load", describe(plan));
+        json.put("load", describeLoadPlan(plan));
         json.put("mix", plan.workload().mix().toString());
         json.put("key_bytes", plan.workload().keyBytes());
         json.put("value_bytes", plan.workload().valueBytes());
@@ -180,17 +185,17 @@ public final class LoadReport {
         json.put(plan.isOpenLoop() ? "rate" : "clients", plan.isOpenLoop() ? plan.rate() : plan.clients());
         json.put("warm_up_ops", plan.warmUpOps());
         json.put("ops", result.completed());
-        json.put("seconds", seconds());
+        json.put("seconds", measuredSeconds());
         json.put("ops_per_second", result.opsPerSecond());
-        json.put("latency_us", latenciesToJson(recorder.total()));
+        json.put("latency_us", latenciesToJson(recorder.combinedLatencyHistogram()));
         for (Operation operation : plan.workload().mix().weights().keySet()) {
-            json.put("latency_us_" + operation.label(), latenciesToJson(recorder.histogram(operation)));
+            json.put("latency_us_" + operation.label(), latenciesToJson(recorder.latencyHistogram(operation)));
         }
         json.put("sent_late_us", latenciesToJson(recorder.sendDelays()));
         json.put("longest_gap_us", recorder.longestGapNanos() / NANOS_PER_MICRO);
-        json.put("errors", new LinkedHashMap<>(recorder.errors()));
+        json.put("errors", new LinkedHashMap<>(recorder.errorCountsByMessage()));
         json.put("not_found", recorder.notFoundCount());
-        json.put("load_cpu_us_per_op", result.perOp(result.ownCpuMicros()));
+        json.put("load_cpu_us_per_op", result.averagePerOperation(result.ownCpuMicros()));
         if (plan.watchSettings().watchers() > 0) {
             json.put("watchers", plan.watchSettings().watchers());
             json.put("events", result.watchStats().events());
@@ -199,17 +204,17 @@ public final class LoadReport {
         }
         if (!result.processes().isEmpty()) {
             json.put("server_cpu_us_per_op", result.cpuMicrosPerOp());
-            json.put("servers", processes());
+            json.put("servers", processUsageToJson());
         }
         return json;
     }
 
-    private List<Map<String, Object>> processes() {
+    private List<Map<String, Object>> processUsageToJson() {
         List<Map<String, Object>> list = new ArrayList<>();
         for (ProcessSample process : result.processes()) {
             Map<String, Object> row = new LinkedHashMap<>();
-            row.put("user_us_per_op", result.perOp(process.userMicros()));
-            row.put("system_us_per_op", result.perOp(process.systemMicros()));
+            row.put("user_us_per_op", result.averagePerOperation(process.userMicros()));
+            row.put("system_us_per_op", result.averagePerOperation(process.systemMicros()));
             row.put("resident_mib", process.residentBytes() >> 20);
             row.put("peak_resident_mib", process.peakResidentBytes() >> 20);
             list.add(row);
@@ -244,7 +249,7 @@ public final class LoadReport {
         Files.writeString(directory.resolve("result.json"), Json.write(whole));
         try (PrintStream out = new PrintStream(
                 Files.newOutputStream(directory.resolve("latency.hgrm")), false, StandardCharsets.UTF_8)) {
-            result.recorder().total().outputPercentileDistribution(out, NANOS_PER_MICRO);
+            result.recorder().combinedLatencyHistogram().outputPercentileDistribution(out, NANOS_PER_MICRO);
         }
         try (PrintStream out = new PrintStream(
                 Files.newOutputStream(directory.resolve("latency.hlog")), false, StandardCharsets.UTF_8)) {
@@ -252,7 +257,7 @@ public final class LoadReport {
             log.outputComment("latencies in nanoseconds, one histogram per second, by response time");
             log.outputLogFormatVersion();
             log.outputLegend();
-            List<Histogram> intervals = result.recorder().intervals();
+            List<Histogram> intervals = result.recorder().perSecondHistograms();
             for (int i = 0; i < intervals.size(); i++) {
                 log.outputIntervalHistogram(i, i + 1.0, intervals.get(i));
             }
@@ -263,12 +268,12 @@ public final class LoadReport {
     private String renderHtml(Map<String, Object> conditions) {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("throughput", String.format(Locale.ROOT, "%,.0f ops/s", result.opsPerSecond()));
-        facts.put("latency", formatLatencies(result.recorder().total()));
+        facts.put("latency", formatLatencies(result.recorder().combinedLatencyHistogram()));
         facts.put("errors", result.recorder().errorCount());
         if (!result.processes().isEmpty()) {
             facts.put("server CPU", String.format(Locale.ROOT, "%.1f us/op", result.cpuMicrosPerOp()));
         }
-        return new HtmlPage(describe(result.plan()))
+        return new HtmlPage(describeLoadPlan(result.plan()))
                 .addKeyValueTable(facts)
                 .addHeading("Latency by percentile")
                 .addSvg(percentileChart().toSvg())
@@ -286,7 +291,7 @@ public final class LoadReport {
                 new Chart.Axis("1 / (1 - percentile): 10 is p90, 100 is p99, 1000 is p99.9", true),
                 new Chart.Axis("microseconds", true));
         for (Operation operation : result.plan().workload().mix().weights().keySet()) {
-            Histogram histogram = result.recorder().histogram(operation);
+            Histogram histogram = result.recorder().latencyHistogram(operation);
             if (histogram.getTotalCount() > 0) {
                 addPercentiles(chart, operation.label(), histogram);
             }
@@ -307,7 +312,7 @@ public final class LoadReport {
     }
 
     private Chart throughputChart() {
-        List<Histogram> intervals = result.recorder().intervals();
+        List<Histogram> intervals = result.recorder().perSecondHistograms();
         double[] seconds = new double[intervals.size()];
         double[] counts = new double[intervals.size()];
         for (int i = 0; i < seconds.length; i++) {
@@ -321,7 +326,7 @@ public final class LoadReport {
     private Chart latencyOverTimeChart() {
         Chart chart =
                 new Chart("latency over time", new Chart.Axis("seconds", false), new Chart.Axis("microseconds", true));
-        List<Histogram> intervals = result.recorder().intervals();
+        List<Histogram> intervals = result.recorder().perSecondHistograms();
         for (double percentile : new double[] {50, 99, 100}) {
             double[] seconds = new double[intervals.size()];
             double[] values = new double[intervals.size()];

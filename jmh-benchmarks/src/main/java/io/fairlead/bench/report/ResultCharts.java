@@ -20,25 +20,27 @@ public final class ResultCharts {
      *
      * @throws IllegalArgumentException if the file has an unknown kind
      */
-    public static String draw(Map<String, @Nullable Object> results) {
+    public static String drawSvgChart(Map<String, @Nullable Object> results) {
         String kind = String.valueOf(results.get("kind"));
         return switch (kind) {
-            case "compare" -> drawBarChart(CPU, runs(results), List.of("case"), "product", "server_cpu_us_per_op");
-            case "registry" -> drawBarChart(CPU, runs(results), List.of("case"), "registry", "server_cpu_us_per_op");
+            case "compare" ->
+                drawBarChart(CPU, extractRuns(results), List.of("case"), "product", "server_cpu_us_per_op");
+            case "registry" ->
+                drawBarChart(CPU, extractRuns(results), List.of("case"), "registry", "server_cpu_us_per_op");
             case "fleet" ->
                 drawBarChart(
                         CPU,
-                        runs(results).stream()
+                        extractRuns(results).stream()
                                 .filter(run -> run.containsKey("cpu_us_each"))
                                 .toList(),
                         List.of("requests"),
                         "case",
                         "cpu_us_each");
-            case "many" -> drawBarChart(P99, runs(results), List.of("case"), "product", "p99_us");
+            case "many" -> drawBarChart(P99, extractRuns(results), List.of("case"), "product", "p99_us");
             case "embedded" ->
                 drawBarChart(
                         CPU,
-                        runs(results),
+                        extractRuns(results),
                         List.of("variant", "command_bytes", "depth"),
                         "library",
                         "cpu_us_per_commit");
@@ -52,10 +54,10 @@ public final class ResultCharts {
         Map<String, Map<String, List<Double>>> groups = new LinkedHashMap<>();
         for (Map<?, ?> run : runs) {
             List<String> name = new ArrayList<>();
-            groupFields.forEach(part -> name.add(text(run, part)));
+            groupFields.forEach(part -> name.add(getFieldAsText(run, part)));
             if (run.get(value) instanceof Number number && Double.isFinite(number.doubleValue())) {
                 groups.computeIfAbsent(String.join(" / ", name), ignored -> new LinkedHashMap<>())
-                        .computeIfAbsent(text(run, system), ignored -> new ArrayList<>())
+                        .computeIfAbsent(getFieldAsText(run, system), ignored -> new ArrayList<>())
                         .add(number.doubleValue());
             }
         }
@@ -68,7 +70,7 @@ public final class ResultCharts {
     }
 
     private static String drawFailoverChart(Map<String, @Nullable Object> results) {
-        double[] gaps = list(results, "gaps_ms").stream()
+        double[] gaps = getListField(results, "gaps_ms").stream()
                 .filter(Number.class::isInstance)
                 .mapToDouble(gap -> ((Number) gap).doubleValue())
                 .sorted()
@@ -83,9 +85,9 @@ public final class ResultCharts {
                 .toSvg();
     }
 
-    private static List<Map<?, ?>> runs(Map<String, @Nullable Object> results) {
+    private static List<Map<?, ?>> extractRuns(Map<String, @Nullable Object> results) {
         List<Map<?, ?>> runs = new ArrayList<>();
-        for (Object run : list(results, "runs")) {
+        for (Object run : getListField(results, "runs")) {
             if (run instanceof Map<?, ?> map) {
                 runs.add(map);
             }
@@ -93,11 +95,11 @@ public final class ResultCharts {
         return runs;
     }
 
-    private static List<?> list(Map<String, @Nullable Object> results, String name) {
+    private static List<?> getListField(Map<String, @Nullable Object> results, String name) {
         return results.get(name) instanceof List<?> list ? list : List.of();
     }
 
-    private static String text(Map<?, ?> run, String name) {
+    private static String getFieldAsText(Map<?, ?> run, String name) {
         Object value = run.get(name);
         return value instanceof Double number && number == Math.rint(number)
                 ? String.valueOf(number.longValue())

@@ -21,7 +21,7 @@ public final class ResultFiles {
     }
 
     /** Deletes a directory recursively, if it exists. */
-    public static void deleteAll(Path directory) throws IOException {
+    public static void deleteRecursively(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             return;
         }

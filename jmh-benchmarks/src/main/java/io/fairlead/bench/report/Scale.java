@@ -17,16 +17,18 @@ record Scale(double min, double max, double from, double to, boolean logarithmic
 
     /** Returns the coordinate of a value. */
     double coordinateOf(double value) {
-        double span = applyScale(max) - applyScale(min);
-        return span == 0 ? from : from + (applyScale(Math.max(value, min)) - applyScale(min)) / span * (to - from);
+        double span = log10IfLogarithmic(max) - log10IfLogarithmic(min);
+        return span == 0
+                ? from
+                : from + (log10IfLogarithmic(Math.max(value, min)) - log10IfLogarithmic(min)) / span * (to - from);
     }
 
-    private double applyScale(double value) {
+    private double log10IfLogarithmic(double value) {
         return logarithmic ? Math.log10(value) : value;
     }
 
     /** Returns round values for the axis ticks. */
-    List<Double> ticks() {
+    List<Double> tickValues() {
         List<Double> ticks = new ArrayList<>();
         if (logarithmic) {
             for (double tick = min; tick <= max * 1.0001; tick *= 10) {
@@ -34,7 +36,7 @@ record Scale(double min, double max, double from, double to, boolean logarithmic
             }
             return ticks;
         }
-        double step = roundStep((max - min) / TICKS);
+        double step = roundUpTickStep((max - min) / TICKS);
         for (double tick = Math.ceil(min / step) * step; tick <= max + step / 1000; tick += step) {
             ticks.add(tick);
         }
@@ -42,7 +44,7 @@ record Scale(double min, double max, double from, double to, boolean logarithmic
     }
 
     /** Rounds a step up to 1, 2 or 5 times a power of ten. */
-    static double roundStep(double step) {
+    static double roundUpTickStep(double step) {
         if (!(step > 0)) {
             return 1;
         }

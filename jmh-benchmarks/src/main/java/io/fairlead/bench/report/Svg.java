@@ -54,14 +54,14 @@ final class Svg {
     static String formatNumber(double value) {
         double size = Math.abs(value);
         if (size >= 1e6) {
-            return trim(value / 1e6) + " M";
+            return formatWithoutTrailingZeros(value / 1e6) + " M";
         } else if (size >= 1e4) {
-            return trim(value / 1e3) + " k";
+            return formatWithoutTrailingZeros(value / 1e3) + " k";
         }
-        return trim(value);
+        return formatWithoutTrailingZeros(value);
     }
 
-    private static String trim(double value) {
+    private static String formatWithoutTrailingZeros(double value) {
         double size = Math.abs(value);
         String text = String.format(Locale.ROOT, size >= 100 ? "%.0f" : size >= 1 ? "%.1f" : "%.3f", value);
         return text.indexOf('.') < 0 ? text : text.replaceAll("0+$", "").replaceAll("\\.$", "");

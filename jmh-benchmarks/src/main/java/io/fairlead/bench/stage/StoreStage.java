@@ -54,7 +54,7 @@ public class StoreStage {
 
     /** Opens a store and writes every key once. */
     @Setup
-    public void open() throws IOException {
+    public void openAndFillStore() throws IOException {
         directory = Files.createTempDirectory(Path.of("").toAbsolutePath(), "store-stage");
         KvStateMachine opened = KvStateMachine.open(directory, KvOptions.defaults());
         machine = opened;
@@ -64,24 +64,24 @@ public class StoreStage {
         for (int from = 0; from < KEYS; from += BATCH) {
             List<Command> batch = new ArrayList<>();
             for (int key = from; key < Math.min(KEYS, from + BATCH); key++) {
-                batch.add(put(key));
+                batch.add(buildPutCommand(key));
             }
             opened.applyAll(batch, (position, result) -> {});
         }
     }
 
-    private KvStateMachine machine() {
+    private KvStateMachine requireStateMachine() {
         return Objects.requireNonNull(machine);
     }
 
     /** Closes the store and deletes its files. */
     @TearDown
     public void close() throws IOException {
-        machine().close();
-        ResultFiles.deleteAll(directory);
+        requireStateMachine().close();
+        ResultFiles.deleteRecursively(directory);
     }
 
-    private Command put(int key) {
+    private Command buildPutCommand(int key) {
         PutRequest request =
                 PutRequest.newBuilder().setKey(keys[key]).setValue(value).build();
         return new Command(++index, 1, KvCommand.encode(KvCommand.Kind.PUT, KvCommand.Origin.NONE, request), true);
@@ -93,16 +93,16 @@ public class StoreStage {
     public List<Command> put() {
         List<Command> batch = new ArrayList<>(BATCH);
         for (int i = 0; i < BATCH; i++) {
-            batch.add(put(random.nextInt(KEYS)));
+            batch.add(buildPutCommand(random.nextInt(KEYS)));
         }
-        machine().applyAll(batch, (position, result) -> {});
+        requireStateMachine().applyAll(batch, (position, result) -> {});
         return batch;
     }
 
     /** Reads one random key. */
     @Benchmark
     public KvResult get() {
-        return machine()
+        return requireStateMachine()
                 .store()
                 .range(RangeRequest.newBuilder()
                         .setKey(keys[random.nextInt(KEYS)])
@@ -112,7 +112,7 @@ public class StoreStage {
     /** Reads the first 100 keys of a range with thousands of keys. */
     @Benchmark
     public KvResult range() {
-        return machine()
+        return requireStateMachine()
                 .store()
                 .range(RangeRequest.newBuilder()
                         .setKey(keys[random.nextInt(KEYS / 2)])
@@ -125,8 +125,8 @@ public class StoreStage {
     @Benchmark
     public int changes() {
         int[] events = new int[1];
-        long from = machine().store().currentRevision() - RANGE + 1;
-        machine().store().changes(KeyRange.all(), from, false, event -> events[0]++);
+        long from = requireStateMachine().store().currentRevision() - RANGE + 1;
+        requireStateMachine().store().changes(KeyRange.all(), from, false, event -> events[0]++);
         return events[0];
     }
 }

@@ -65,7 +65,7 @@ public class FrameCodec {
         }
         ByteBuf magic = ByteBufAllocator.DEFAULT.directBuffer().writeInt(Wire.MAGIC);
         encoder.encode(1, message, MAX_FRAME_BYTES, frame);
-        assembler.read(magic, ignored -> {});
+        assembler.readFrames(magic, ignored -> {});
         magic.release();
     }
 
@@ -88,7 +88,7 @@ public class FrameCodec {
     @Benchmark
     public @Nullable RaftMessage decode() {
         frame.readerIndex(0);
-        assembler.read(frame, whole -> decoded = decoder.decode(whole));
+        assembler.readFrames(frame, whole -> decoded = decoder.decode(whole));
         return decoded;
     }
 }

@@ -56,14 +56,14 @@ public final class TransportCost {
                 "%-7s %6s %12s %12s %9s %9s %9s %12s%n",
                 "sender", "depth", "pairs/s", "cpu us/pair", "p50 us", "p99 us", "p99.9 us", "frames/flush");
         for (int depth : DEPTHS) {
-            measure("loop", depth, new LoopSender(depth));
-            measure("thread", depth, new ThreadSender(depth));
+            measureAndPrintRow("loop", depth, new LoopSender(depth));
+            measureAndPrintRow("thread", depth, new ThreadSender(depth));
         }
     }
 
-    private void measure(String name, int depth, Sender sender) throws InterruptedException {
-        try (NettyTransport leader = transport(1);
-                NettyTransport follower = transport(2)) {
+    private void measureAndPrintRow(String name, int depth, Sender sender) throws InterruptedException {
+        try (NettyTransport leader = createTransport(1);
+                NettyTransport follower = createTransport(2)) {
             leader.start(sender);
             follower.start(new Follower(follower));
             leader.addPeer(2, follower.boundAddress());
@@ -72,11 +72,11 @@ public final class TransportCost {
                 LockSupport.parkNanos(1_000_000);
             }
             sender.start(leader);
-            sender.measure(seconds); // Warm up and discard the result.
+            sender.recordRoundTripTimes(seconds); // Warm up and discard the result.
             OperatingSystemMXBean process = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
             NettyTransportStats before = leader.stats();
             long cpu = process.getProcessCpuTime();
-            Histogram histogram = sender.measure(seconds);
+            Histogram histogram = sender.recordRoundTripTimes(seconds);
             cpu = process.getProcessCpuTime() - cpu;
             NettyTransportStats after = leader.stats();
             sender.stop();
@@ -93,7 +93,7 @@ public final class TransportCost {
         }
     }
 
-    private static NettyTransport transport(long memberId) {
+    private static NettyTransport createTransport(long memberId) {
         return new NettyTransport(
                 NettyTransportConfig.builder(1, memberId, "127.0.0.1:0").build());
     }
@@ -141,7 +141,7 @@ public final class TransportCost {
         }
 
         /** Records round-trip times for the given number of seconds. */
-        final Histogram measure(int forSeconds) throws InterruptedException {
+        final Histogram recordRoundTripTimes(int forSeconds) throws InterruptedException {
             histogram = newHistogram();
             Thread.sleep(forSeconds * 1000L);
             Histogram measured = histogram;

@@ -59,7 +59,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
         value = new RequestTemplate(RequestTemplate.valuePlaceholder(valueBytes), 1, valueBytes);
     }
 
-    CompletableFuture<ZooKeeperConnection> ready() {
+    CompletableFuture<ZooKeeperConnection> whenReady() {
         return ready;
     }
 
@@ -67,7 +67,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
         return closed;
     }
 
-    void start(Operation operation, long key, Call call) {
+    void startCall(Operation operation, long key, Call call) {
         switch (operation) {
             case PUT -> writeRequest(SET_DATA, key, operation, call);
             case CREATE -> writeRequest(CREATE, key, operation, call);
@@ -84,14 +84,14 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
         ByteBuf target = outputBuffer();
         int start = target.writerIndex();
         target.writeInt(0).writeInt(++xid).writeInt(type);
-        writeLengthPrefixed(path.fill(key), target);
+        writeLengthPrefixed(path.fillPlaceholders(key), target);
         switch (type) {
             case SET_DATA -> {
-                writeLengthPrefixed(value.fill(key), target);
+                writeLengthPrefixed(value.fillPlaceholders(key), target);
                 target.writeInt(-1);
             }
             case CREATE -> {
-                writeLengthPrefixed(value.fill(key), target);
+                writeLengthPrefixed(value.fillPlaceholders(key), target);
                 target.writeInt(1).writeInt(ALL_PERMISSIONS);
                 writeLengthPrefixed("world".getBytes(StandardCharsets.US_ASCII), target);
                 writeLengthPrefixed("anyone".getBytes(StandardCharsets.US_ASCII), target);
@@ -113,13 +113,13 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private ByteBuf outputBuffer() {
         ByteBuf present = out;
         if (present == null) {
-            present = context().alloc().ioBuffer(1 << 16);
+            present = requireChannelContext().alloc().ioBuffer(1 << 16);
             out = present;
         }
         return present;
     }
 
-    private ChannelHandlerContext context() {
+    private ChannelHandlerContext requireChannelContext() {
         ChannelHandlerContext present = context;
         if (present == null) {
             throw new IllegalStateException("not in a channel");
@@ -131,7 +131,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
         ByteBuf full = out;
         if (full != null && full.isReadable()) {
             out = null;
-            context().writeAndFlush(full, context().voidPromise());
+            requireChannelContext().writeAndFlush(full, requireChannelContext().voidPromise());
         }
     }
 
@@ -152,14 +152,16 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
         writeLengthPrefixed(new byte[16], outputBuffer());
         outputBuffer().writeBoolean(false);
         flush();
-        ctx.executor().schedule(this::ping, TIMEOUT_MILLIS / 3, TimeUnit.MILLISECONDS);
+        ctx.executor().schedule(this::sendPingAndReschedule, TIMEOUT_MILLIS / 3, TimeUnit.MILLISECONDS);
     }
 
-    private void ping() {
+    private void sendPingAndReschedule() {
         if (!closed) {
             outputBuffer().writeInt(8).writeInt(PING_XID).writeInt(PING);
             flush();
-            context().executor().schedule(this::ping, TIMEOUT_MILLIS / 3, TimeUnit.MILLISECONDS);
+            requireChannelContext()
+                    .executor()
+                    .schedule(this::sendPingAndReschedule, TIMEOUT_MILLIS / 3, TimeUnit.MILLISECONDS);
         }
     }
 

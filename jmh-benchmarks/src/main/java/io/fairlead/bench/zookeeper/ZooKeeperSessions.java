@@ -63,7 +63,7 @@ public final class ZooKeeperSessions implements SessionFactory {
                 opened.completeExceptionally(future.cause());
             }
         });
-        connection.ready().whenComplete((ready, failure) -> {
+        connection.whenReady().whenComplete((ready, failure) -> {
             if (failure == null) {
                 opened.complete(new ZooKeeperSession(connecting.channel(), connection));
             } else {
@@ -80,7 +80,7 @@ public final class ZooKeeperSessions implements SessionFactory {
             if (connection.isClosed()) {
                 call.onError("connection lost");
             } else {
-                connection.start(operation, key, call);
+                connection.startCall(operation, key, call);
             }
         }
 

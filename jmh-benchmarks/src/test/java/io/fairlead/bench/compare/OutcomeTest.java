@@ -17,39 +17,41 @@ class OutcomeTest {
                 Map.of(Outcome.OPS, 400.0, Outcome.CPU, 1600.0, "events_per_op", 100.0, "delivery_p99_us", 900.0),
                 false);
 
-        Outcome event = watched.perEvent(unwatched);
+        Outcome event = watched.toPerWatchEventMetrics(unwatched);
 
-        assertThat(event.value(Outcome.CPU)).isEqualTo(11);
-        assertThat(event.value(Outcome.OPS)).isEqualTo(40_000);
-        assertThat(event.value(Outcome.P99)).isEqualTo(900);
-        assertThat(event.value("put_" + Outcome.CPU)).isEqualTo(1600);
+        assertThat(event.metricValue(Outcome.CPU)).isEqualTo(11);
+        assertThat(event.metricValue(Outcome.OPS)).isEqualTo(40_000);
+        assertThat(event.metricValue(Outcome.P99)).isEqualTo(900);
+        assertThat(event.metricValue("put_" + Outcome.CPU)).isEqualTo(1600);
     }
 
     @Test
     void watch_cost_uses_median_pair_and_ignores_outliers() {
         WatchCostEstimator turns = new WatchCostEstimator();
-        turns.add(outcomeWithCpu(1000), outcomeWithCpu(1900));
-        turns.add(outcomeWithCpu(1600), outcomeWithCpu(1200));
-        turns.add(outcomeWithCpu(1500), outcomeWithCpu(1700));
+        turns.addMeasurementPair(outcomeWithCpu(1000), outcomeWithCpu(1900));
+        turns.addMeasurementPair(outcomeWithCpu(1600), outcomeWithCpu(1200));
+        turns.addMeasurementPair(outcomeWithCpu(1500), outcomeWithCpu(1700));
 
-        assertThat(turns.costPerEvent().value(Outcome.CPU)).isEqualTo(2);
-        assertThat(turns.costPerRequest().value(Outcome.CPU)).isEqualTo(1700);
-        assertThat(turns.costPerRequest().value(WatchCostEstimator.UNWATCHED_CPU))
+        assertThat(turns.costPerEvent().metricValue(Outcome.CPU)).isEqualTo(2);
+        assertThat(turns.costPerRequest().metricValue(Outcome.CPU)).isEqualTo(1700);
+        assertThat(turns.costPerRequest().metricValue(WatchCostEstimator.UNWATCHED_CPU))
                 .isEqualTo(1500);
     }
 
     @Test
     void merged_result_includes_cpu_and_errors_of_all_measurements() {
-        Outcome all = Outcome.merge(
-                List.of(measurement(400, 10, 1, 0), measurement(400, 10, 2, 1), measurement(200, 60, 9, 2)));
+        Outcome all = Outcome.merge(List.of(
+                outcomeWithMetrics(400, 10, 1, 0),
+                outcomeWithMetrics(400, 10, 2, 1),
+                outcomeWithMetrics(200, 60, 9, 2)));
 
-        assertThat(all.value(Outcome.CPU)).isEqualTo(20);
-        assertThat(all.value(Outcome.OPS)).isEqualTo(1000 / 3.0);
-        assertThat(all.value(Outcome.P50)).isEqualTo(2);
-        assertThat(all.value("errors")).isEqualTo(3);
+        assertThat(all.metricValue(Outcome.CPU)).isEqualTo(20);
+        assertThat(all.metricValue(Outcome.OPS)).isEqualTo(1000 / 3.0);
+        assertThat(all.metricValue(Outcome.P50)).isEqualTo(2);
+        assertThat(all.metricValue("errors")).isEqualTo(3);
     }
 
-    private static Outcome measurement(double ops, double cpu, double p50, double errors) {
+    private static Outcome outcomeWithMetrics(double ops, double cpu, double p50, double errors) {
         Map<String, Double> values = Map.of(Outcome.OPS, ops, Outcome.CPU, cpu, Outcome.P50, p50, "errors", errors);
         return new Outcome("etcd", "put-100", 1, values, false);
     }

@@ -23,18 +23,18 @@ class WritersTest {
 
     @Test
     void failed_write_is_retried_and_extends_gap_between_successes() throws Exception {
-        writers.add(new ManualSession());
+        writers.startWriter(new ManualSession());
         Call first = issued.take();
-        writers.reset();
+        writers.resetLongestGap();
         long before = System.nanoTime();
         loop.execute(() -> first.onError("no leader"));
         Call second = issued.take();
-        assertThat(writers.successes()).isZero();
+        assertThat(writers.successCount()).isZero();
         long gap = System.nanoTime() - before;
         loop.execute(() -> second.onResponse(true));
         Call third = issued.take();
 
-        assertThat(writers.successes()).isEqualTo(1);
+        assertThat(writers.successCount()).isEqualTo(1);
         assertThat(writers.longestGapNanos()).isGreaterThanOrEqualTo(gap);
 
         writers.stop();

@@ -22,7 +22,7 @@ class EmbeddedTest {
         int proposed;
 
         @Override
-        public boolean supports(Variant variant) {
+        public boolean supportsVariant(Variant variant) {
             return true;
         }
 
@@ -58,9 +58,9 @@ class EmbeddedTest {
         assertThat(group.waiting).hasSize(4);
         while (!group.waiting.isEmpty()) {
             assertThat(group.waiting.size()).isLessThanOrEqualTo(4);
-            group.waiting.remove().appliedCounts();
+            group.waiting.remove().onApplied();
         }
-        driver.await();
+        driver.awaitAllProposals();
 
         assertThat(group.proposed).isEqualTo(30);
         assertThat(driver.completedCount()).isEqualTo(30);
@@ -74,10 +74,10 @@ class EmbeddedTest {
 
         driver.start();
         group.waiting.remove().onFailed(new IOException("no"));
-        group.waiting.remove().appliedCounts();
-        driver.await();
+        group.waiting.remove().onApplied();
+        driver.awaitAllProposals();
 
-        assertThat(driver.failures()).isEqualTo(1);
+        assertThat(driver.failureCount()).isEqualTo(1);
         assertThat(driver.sortedLatencies()).hasSize(1);
         assertThat(driver.lastFailure()).hasMessage("no");
     }
@@ -94,23 +94,27 @@ class EmbeddedTest {
 
     @Test
     void result_line_is_parsed_into_metrics() {
-        Map<String, Double> values = EmbeddedResult.parse("depth=64.000 command_bytes=16.000 cpu_us/raft-io-N=1.250");
+        Map<String, Double> values =
+                EmbeddedResult.parseMetricsLine("depth=64.000 command_bytes=16.000 cpu_us/raft-io-N=1.250");
 
         EmbeddedResult result = new EmbeddedResult("a", Variant.LOG, 1, false, values);
 
-        assertThat(result.key()).isEqualTo("LOG 16 B depth 64");
-        assertThat(result.value("cpu_us/raft-io-N")).isEqualTo(1.25);
-        assertThat(result.value("other")).isNaN();
+        assertThat(result.groupingKey()).isEqualTo("LOG 16 B depth 64");
+        assertThat(result.metricValue("cpu_us/raft-io-N")).isEqualTo(1.25);
+        assertThat(result.metricValue("other")).isNaN();
     }
 
     @Test
     void table_excludes_runs_on_throttled_disk() {
-        EmbeddedTable table = new EmbeddedTable(List.of(result(10, true), result(30, false), result(50, false)));
+        EmbeddedTable table = new EmbeddedTable(List.of(
+                resultWithMedianLatency(10, true),
+                resultWithMedianLatency(30, false),
+                resultWithMedianLatency(50, false)));
 
         assertThat(table.median("LOG 16 B depth 1", "a", "p50_us")).isEqualTo(40);
     }
 
-    private static EmbeddedResult result(double p50, boolean throttled) {
+    private static EmbeddedResult resultWithMedianLatency(double p50, boolean throttled) {
         Map<String, Double> values = Map.of("depth", 1.0, "command_bytes", 16.0, "p50_us", p50);
         return new EmbeddedResult("a", Variant.LOG, 1, throttled, values);
     }
@@ -126,10 +130,10 @@ class EmbeddedTest {
                 .isThrownBy(() -> LoadLevel.parse("64"))
                 .withMessageContaining("'64'");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new LibraryCatalog(home).find("paxos"))
+                .isThrownBy(() -> new LibraryCatalog(home).findLibrary("paxos"))
                 .withMessageContaining("fairlead");
         assertThatExceptionOfType(IOException.class)
-                .isThrownBy(() -> new LibraryCatalog(home).find("jraft"))
+                .isThrownBy(() -> new LibraryCatalog(home).findLibrary("jraft"))
                 .withMessageContaining("-Ppeers");
     }
 
@@ -142,9 +146,9 @@ class EmbeddedTest {
             ProposalDriver driver = new ProposalDriver(group, new LoadLevel(16, 100, 400), 16, Runnable::run);
 
             driver.start();
-            driver.await();
+            driver.awaitAllProposals();
 
-            assertThat(driver.failures()).isZero();
+            assertThat(driver.failureCount()).isZero();
             assertThat(driver.sortedLatencies()).hasSize(400);
             assertThat(group.appliedCounts()).contains(500);
         } finally {

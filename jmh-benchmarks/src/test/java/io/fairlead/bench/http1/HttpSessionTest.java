@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class HttpSessionTest {
     private final EmbeddedChannel channel = new EmbeddedChannel(new HttpResponseDecoder());
-    private final HttpSession session = new HttpSession(channel, HttpRequests.eureka());
+    private final HttpSession session = new HttpSession(channel, HttpRequests.forEureka());
     private final List<String> results = new ArrayList<>();
 
     @Test

@@ -23,15 +23,15 @@ class FlowControllerTest {
 
     @Test
     void message_within_window_is_sent_immediately() {
-        flowController.send(1, new byte[100], 100, out);
+        flowController.sendAndEndStream(1, new byte[100], 100, out);
 
         assertThat(countSentBytes()).isEqualTo(105);
-        assertThat(flowController.waitingCount()).isZero();
+        assertThat(flowController.queuedMessageCount()).isZero();
     }
 
     @Test
     void sent_bytes_are_limited_by_stream_and_connection_windows() {
-        flowController.send(1, new byte[100_000], 100_000, out);
+        flowController.sendAndEndStream(1, new byte[100_000], 100_000, out);
         assertThat(countSentBytes()).isEqualTo(65_535);
 
         flowController.onWindowUpdate(0, 50_000, out);
@@ -39,13 +39,13 @@ class FlowControllerTest {
 
         flowController.onWindowUpdate(1, 50_000, out);
         assertThat(countSentBytes()).isEqualTo(100_005 - 65_535);
-        assertThat(flowController.waitingCount()).isZero();
+        assertThat(flowController.queuedMessageCount()).isZero();
     }
 
     @Test
     void larger_initial_window_releases_queued_messages() {
         flowController.onWindowUpdate(0, 1_000_000, out);
-        flowController.send(1, new byte[100_000], 100_000, out);
+        flowController.sendAndEndStream(1, new byte[100_000], 100_000, out);
         countSentBytes();
 
         flowController.onInitialWindow(200_000, out);
@@ -55,7 +55,7 @@ class FlowControllerTest {
 
     @Test
     void messages_of_an_open_stream_share_its_window() {
-        flowController.keepOpen(1);
+        flowController.trackOpenStream(1);
         flowController.onWindowUpdate(0, 1_000_000, out);
         for (int i = 0; i < 10; i++) {
             flowController.sendOnOpenStream(1, new byte[9_995], 9_995, out);
@@ -65,12 +65,12 @@ class FlowControllerTest {
         flowController.onWindowUpdate(1, 1_000_000, out);
 
         assertThat(countSentBytes()).isEqualTo(100_000 - 65_535);
-        assertThat(flowController.waitingCount()).isZero();
+        assertThat(flowController.queuedMessageCount()).isZero();
     }
 
     @Test
     void ended_stream_discards_unsent_data() {
-        flowController.send(1, new byte[100_000], 100_000, out);
+        flowController.sendAndEndStream(1, new byte[100_000], 100_000, out);
         countSentBytes();
 
         flowController.onStreamEnd(1);

@@ -59,7 +59,7 @@ class GrpcConnectionTest {
     @BeforeEach
     void completeHandshake() {
         readSentBytes();
-        receive(Frames.SETTINGS, 0, 0, Unpooled.EMPTY_BUFFER);
+        deliverInboundFrame(Frames.SETTINGS, 0, 0, Unpooled.EMPTY_BUFFER);
         readSentBytes();
     }
 
@@ -72,12 +72,12 @@ class GrpcConnectionTest {
         return all;
     }
 
-    private static ByteBuf message(ProtoWriter message) {
+    private static ByteBuf encodeGrpcMessage(ProtoWriter message) {
         byte[] bytes = message.toByteArray();
         return Unpooled.buffer().writeByte(0).writeInt(bytes.length).writeBytes(bytes);
     }
 
-    private static List<Frame> frames(ByteBuf bytes) {
+    private static List<Frame> parseFrames(ByteBuf bytes) {
         List<Frame> frames = new ArrayList<>();
         while (bytes.isReadable()) {
             int length = bytes.readUnsignedMedium();
@@ -89,17 +89,17 @@ class GrpcConnectionTest {
         return frames;
     }
 
-    private void receive(int type, int flags, int stream, ByteBuf payload) {
-        channel.writeInbound(frame(type, flags, stream, payload));
+    private void deliverInboundFrame(int type, int flags, int stream, ByteBuf payload) {
+        channel.writeInbound(encodeFrame(type, flags, stream, payload));
     }
 
-    private static ByteBuf frame(int type, int flags, int stream, ByteBuf payload) {
+    private static ByteBuf encodeFrame(int type, int flags, int stream, ByteBuf payload) {
         ByteBuf frame = Unpooled.buffer();
         Frames.writeHeader(payload.readableBytes(), type, flags, stream, frame);
         return frame.writeBytes(payload);
     }
 
-    private ByteBuf headers(String... namesAndValues) throws Http2Exception {
+    private ByteBuf encodeHeaderBlock(String... namesAndValues) throws Http2Exception {
         Http2Headers headers = new DefaultHttp2Headers(false);
         for (int i = 0; i < namesAndValues.length; i += 2) {
             headers.add(namesAndValues[i], namesAndValues[i + 1]);
@@ -109,34 +109,37 @@ class GrpcConnectionTest {
         return block;
     }
 
-    private void start(Operation operation, long key, String name) {
-        connection.start(operation, EtcdRequests.template(operation, WORKLOAD).fill(key), new RecordingCall(name));
+    private void startCall(Operation operation, long key, String name) {
+        connection.startCall(
+                operation,
+                EtcdRequests.buildRequestTemplate(operation, WORKLOAD).fillPlaceholders(key),
+                new RecordingCall(name));
     }
 
     private ByteBuf encodeResponse(int stream, byte... message) throws Http2Exception {
         ByteBuf data = Unpooled.buffer().writeByte(0).writeInt(message.length).writeBytes(message);
         return Unpooled.wrappedBuffer(
-                frame(
+                encodeFrame(
                         Frames.HEADERS,
                         Frames.END_HEADERS,
                         stream,
-                        headers(":status", "200", "content-type", "application/grpc")),
-                frame(Frames.DATA, 0, stream, data),
-                frame(
+                        encodeHeaderBlock(":status", "200", "content-type", "application/grpc")),
+                encodeFrame(Frames.DATA, 0, stream, data),
+                encodeFrame(
                         Frames.HEADERS,
                         Frames.END_HEADERS | Frames.END_STREAM,
                         stream,
-                        headers("grpc-status", "0", "grpc-message", "")));
+                        encodeHeaderBlock("grpc-status", "0", "grpc-message", "")));
     }
 
     @Test
     void request_headers_are_readable_by_standard_hpack_decoder() throws Http2Exception {
-        start(Operation.PUT, 7, "a");
-        start(Operation.GET, 8, "b");
-        start(Operation.PUT, 9, "c");
+        startCall(Operation.PUT, 7, "a");
+        startCall(Operation.GET, 8, "b");
+        startCall(Operation.PUT, 9, "c");
         connection.flush();
 
-        List<Frame> frames = frames(readSentBytes());
+        List<Frame> frames = parseFrames(readSentBytes());
 
         assertThat(frames).extracting(Frame::type).containsExactly(1, 0, 1, 0, 1, 0);
         assertThat(frames).extracting(Frame::stream).containsExactly(1, 1, 3, 3, 5, 5);
@@ -155,11 +158,11 @@ class GrpcConnectionTest {
 
     @Test
     void request_messages_use_etcd_wire_format() {
-        start(Operation.PUT, 7, "a");
-        start(Operation.SGET, 8, "b");
+        startCall(Operation.PUT, 7, "a");
+        startCall(Operation.SGET, 8, "b");
         connection.flush();
 
-        List<Frame> frames = frames(readSentBytes());
+        List<Frame> frames = parseFrames(readSentBytes());
 
         String put = frames.get(1).payload.toString(US_ASCII);
         assertThat(put).startsWith("\0\0\0\0\013\n\4k007\22\3");
@@ -168,9 +171,9 @@ class GrpcConnectionTest {
 
     @Test
     void response_completes_matching_call() throws Http2Exception {
-        start(Operation.PUT, 1, "put");
-        start(Operation.GET, 2, "empty");
-        start(Operation.GET, 3, "found");
+        startCall(Operation.PUT, 1, "put");
+        startCall(Operation.GET, 2, "empty");
+        startCall(Operation.GET, 3, "found");
 
         channel.writeInbound(encodeResponse(5, (byte) 0x0a, (byte) 1, (byte) 0, (byte) 0x12, (byte) 0));
         channel.writeInbound(encodeResponse(3, (byte) 0x0a, (byte) 1, (byte) 0));
@@ -181,7 +184,7 @@ class GrpcConnectionTest {
 
     @Test
     void fragmented_response_is_reassembled() throws Http2Exception {
-        start(Operation.PUT, 1, "put");
+        startCall(Operation.PUT, 1, "put");
         ByteBuf response = encodeResponse(1, (byte) 0x0a, (byte) 0);
 
         while (response.isReadable()) {
@@ -193,33 +196,33 @@ class GrpcConnectionTest {
 
     @Test
     void error_includes_server_message() throws Http2Exception {
-        start(Operation.PUT, 1, "put");
+        startCall(Operation.PUT, 1, "put");
 
-        receive(
+        deliverInboundFrame(
                 Frames.HEADERS,
                 Frames.END_HEADERS | Frames.END_STREAM,
                 1,
-                headers(":status", "200", "grpc-status", "14", "grpc-message", "etcdserver: no leader"));
+                encodeHeaderBlock(":status", "200", "grpc-status", "14", "grpc-message", "etcdserver: no leader"));
 
         assertThat(results).containsExactly("put UNAVAILABLE etcdserver: no leader");
     }
 
     @Test
     void lost_connection_fails_all_calls() {
-        start(Operation.PUT, 1, "a");
-        start(Operation.PUT, 1, "b");
+        startCall(Operation.PUT, 1, "a");
+        startCall(Operation.PUT, 1, "b");
 
         channel.close().syncUninterruptibly();
 
         assertThat(results).containsExactlyInAnyOrder("a connection lost", "b connection lost");
-        assertThat(connection.hasCapacity()).isFalse();
+        assertThat(connection.canOpenStream()).isFalse();
     }
 
     @Test
     void ping_is_acknowledged_with_same_payload() {
-        receive(Frames.PING, 0, 0, Unpooled.buffer().writeLong(42));
+        deliverInboundFrame(Frames.PING, 0, 0, Unpooled.buffer().writeLong(42));
 
-        Frame ping = frames(readSentBytes()).get(0);
+        Frame ping = parseFrames(readSentBytes()).get(0);
 
         assertThat(ping.flags).isEqualTo(Frames.ACK);
         assertThat(ping.payload.getLong(ping.payload.readerIndex())).isEqualTo(42);
@@ -227,35 +230,41 @@ class GrpcConnectionTest {
 
     @Test
     void timed_out_call_fails_and_resets_stream() {
-        start(Operation.PUT, 1, "slow");
+        startCall(Operation.PUT, 1, "slow");
 
         connection.expireCalls(1);
 
         assertThat(results).containsExactly("slow timeout");
-        assertThat(frames(readSentBytes())).last().extracting(Frame::type).isEqualTo(Frames.RST_STREAM);
+        assertThat(parseFrames(readSentBytes())).last().extracting(Frame::type).isEqualTo(Frames.RST_STREAM);
     }
 
     @Test
     void server_limit_on_concurrent_streams_is_respected() {
-        receive(Frames.SETTINGS, 0, 0, Unpooled.buffer().writeShort(3).writeInt(1));
-        assertThat(connection.hasCapacity()).isTrue();
+        deliverInboundFrame(
+                Frames.SETTINGS, 0, 0, Unpooled.buffer().writeShort(3).writeInt(1));
+        assertThat(connection.canOpenStream()).isTrue();
 
-        start(Operation.PUT, 1, "a");
+        startCall(Operation.PUT, 1, "a");
 
-        assertThat(connection.hasCapacity()).isFalse();
+        assertThat(connection.canOpenStream()).isFalse();
     }
 
     @Test
     void lease_renewals_of_one_client_share_stream() {
         RecordingCall client = new RecordingCall("client");
-        byte[] renewal = EtcdRequests.template(Operation.RENEW, WORKLOAD).fill(7);
-        connection.start(Operation.RENEW, renewal, client);
-        receive(Frames.DATA, 0, 1, message(new ProtoWriter().writeNumber(2, 7).writeNumber(3, 60)));
-        connection.start(Operation.RENEW, renewal, client);
-        receive(Frames.DATA, 0, 1, message(new ProtoWriter().writeNumber(2, 7)));
+        byte[] renewal =
+                EtcdRequests.buildRequestTemplate(Operation.RENEW, WORKLOAD).fillPlaceholders(7);
+        connection.startCall(Operation.RENEW, renewal, client);
+        deliverInboundFrame(
+                Frames.DATA,
+                0,
+                1,
+                encodeGrpcMessage(new ProtoWriter().writeNumber(2, 7).writeNumber(3, 60)));
+        connection.startCall(Operation.RENEW, renewal, client);
+        deliverInboundFrame(Frames.DATA, 0, 1, encodeGrpcMessage(new ProtoWriter().writeNumber(2, 7)));
         connection.flush();
 
-        assertThat(frames(readSentBytes()))
+        assertThat(parseFrames(readSentBytes()))
                 .extracting(Frame::type, Frame::flags, Frame::stream)
                 .containsExactly(
                         tuple(Frames.HEADERS, Frames.END_HEADERS, 1),
@@ -266,8 +275,8 @@ class GrpcConnectionTest {
 
     @Test
     void watches_share_a_stream_and_get_their_own_events() {
-        start(Operation.WATCH, 1, "a");
-        start(Operation.WATCH, 2, "b");
+        startCall(Operation.WATCH, 1, "a");
+        startCall(Operation.WATCH, 2, "b");
         ProtoWriter pair = new ProtoWriter()
                 .writeBytes(1, new byte[4])
                 .writeNumber(3, 9)
@@ -276,15 +285,15 @@ class GrpcConnectionTest {
         ProtoWriter deleted =
                 new ProtoWriter().writeNumber(1, 1).writeMessage(2, new ProtoWriter().writeBytes(1, new byte[4]));
         ByteBuf all = Unpooled.wrappedBuffer(
-                message(new ProtoWriter().writeNumber(3, 1)),
-                message(new ProtoWriter().writeNumber(2, 1).writeNumber(3, 1)),
-                message(new ProtoWriter()
+                encodeGrpcMessage(new ProtoWriter().writeNumber(3, 1)),
+                encodeGrpcMessage(new ProtoWriter().writeNumber(2, 1).writeNumber(3, 1)),
+                encodeGrpcMessage(new ProtoWriter()
                         .writeNumber(2, 1)
                         .writeMessage(11, written)
                         .writeMessage(11, deleted)));
 
         while (all.isReadable()) { // A frame boundary can fall anywhere in a message.
-            receive(Frames.DATA, 0, 1, all.readRetainedSlice(Math.min(7, all.readableBytes())));
+            deliverInboundFrame(Frames.DATA, 0, 1, all.readRetainedSlice(Math.min(7, all.readableBytes())));
         }
         channel.close().syncUninterruptibly();
 
@@ -295,13 +304,14 @@ class GrpcConnectionTest {
 
     @Test
     void granting_existing_lease_counts_as_success() throws Http2Exception {
-        start(Operation.GRANT, 1, "lease");
+        startCall(Operation.GRANT, 1, "lease");
 
-        receive(
+        deliverInboundFrame(
                 Frames.HEADERS,
                 Frames.END_HEADERS | Frames.END_STREAM,
                 1,
-                headers(":status", "200", "grpc-status", "9", "grpc-message", "etcdserver: lease already exists"));
+                encodeHeaderBlock(
+                        ":status", "200", "grpc-status", "9", "grpc-message", "etcdserver: lease already exists"));
 
         assertThat(results).containsExactly("lease true");
     }
@@ -309,7 +319,7 @@ class GrpcConnectionTest {
     @Test
     void out_of_order_responses_match_their_calls() throws Http2Exception {
         for (int i = 0; i < 1000; i++) {
-            start(Operation.PUT, 1, "c" + i);
+            startCall(Operation.PUT, 1, "c" + i);
         }
         for (int i = 999; i >= 0; i--) {
             channel.writeInbound(encodeResponse(2 * i + 1, (byte) 0x0a, (byte) 0));

@@ -14,26 +14,27 @@ class ResponseHeadersTest {
     private final DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder();
     private final ResponseHeaders headers = new ResponseHeaders();
 
-    private ResponseHeaders.Status read(String... namesAndValues) throws Http2Exception {
+    private ResponseHeaders.Status encodeHeadersAndReadStatus(String... namesAndValues) throws Http2Exception {
         DefaultHttp2Headers all = new DefaultHttp2Headers(false);
         for (int i = 0; i < namesAndValues.length; i += 2) {
             all.add(namesAndValues[i], namesAndValues[i + 1]);
         }
         ByteBuf block = Unpooled.buffer();
         encoder.encodeHeaders(1, all, block);
-        return headers.read(block, 0, block.writerIndex());
+        return headers.readStatus(block, 0, block.writerIndex());
     }
 
     @Test
     void repeated_header_blocks_are_cached() throws Http2Exception {
         for (int i = 0; i < 100; i++) {
-            assertThat(read(":status", "200", "content-type", "application/grpc")
+            assertThat(encodeHeadersAndReadStatus(":status", "200", "content-type", "application/grpc")
                             .httpStatus())
                     .isEqualTo(200);
-            assertThat(read("grpc-status", "0").grpcStatus()).isZero();
+            assertThat(encodeHeadersAndReadStatus("grpc-status", "0").grpcStatus())
+                    .isZero();
         }
 
-        assertThat(headers.decodedCount()).isLessThan(10);
+        assertThat(headers.cacheMissCount()).isLessThan(10);
     }
 
     @Test
@@ -43,7 +44,8 @@ class ResponseHeadersTest {
             int status = random.nextInt(17);
             String message = random.nextInt(3) == 0 ? "m" + random.nextInt(200) : "";
 
-            ResponseHeaders.Status facts = read("grpc-status", Integer.toString(status), "grpc-message", message);
+            ResponseHeaders.Status facts =
+                    encodeHeadersAndReadStatus("grpc-status", Integer.toString(status), "grpc-message", message);
 
             assertThat(facts).isEqualTo(new ResponseHeaders.Status(ResponseHeaders.ABSENT, status, message));
         }

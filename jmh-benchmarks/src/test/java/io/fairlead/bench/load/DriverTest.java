@@ -17,21 +17,26 @@ class DriverTest {
     private final RunControl control = new RunControl();
     private final FakeServer server = new FakeServer(timer, MS);
 
-    private static Workload.Source source() {
-        return new Workload(Mix.ofSingleOperation(Operation.PUT), 16, 8, 100, false, 1).source(0, 1);
+    private static Workload.Source createRequestGenerator() {
+        return new Workload(Mix.ofSingleOperation(Operation.PUT), 16, 8, 100, false, 1).createRequestGenerator(0, 1);
     }
 
     @Nested
     class OpenLoops {
-        private OpenLoop loop(double rate, int maxInFlight) {
+        private OpenLoop createOpenLoopDriver(double rate, int maxInFlight) {
             return new OpenLoop(
-                    control, timer, source(), List.of(server), new ArrivalSchedule(rate, false, 1), maxInFlight);
+                    control,
+                    timer,
+                    createRequestGenerator(),
+                    List.of(server),
+                    new ArrivalSchedule(rate, false, 1),
+                    maxInFlight);
         }
 
         @Test
         void open_loop_keeps_rate_during_server_stall() {
-            OpenLoop loop = loop(1000, 1000);
-            server.stall(100 * MS, 600 * MS);
+            OpenLoop loop = createOpenLoopDriver(1000, 1000);
+            server.scheduleStall(100 * MS, 600 * MS);
 
             loop.start();
             timer.runUntil(SECOND - 1);
@@ -42,29 +47,29 @@ class DriverTest {
 
         @Test
         void open_loop_measures_latency_from_scheduled_time() {
-            OpenLoop loop = loop(1000, 10);
+            OpenLoop loop = createOpenLoopDriver(1000, 10);
             control.startMeasuring(0);
-            server.stall(0, 500 * MS);
+            server.scheduleStall(0, 500 * MS);
 
             loop.start();
             timer.runUntil(2 * SECOND);
             control.stop();
             timer.runUntil(3 * SECOND);
-            Recorder recorder = loop.finish(3 * SECOND);
+            Recorder recorder = loop.finishRecording(3 * SECOND);
 
-            Histogram latencies = recorder.histogram(Operation.PUT);
+            Histogram latencies = recorder.latencyHistogram(Operation.PUT);
             // Only 10 requests were sent during the stall, but every request that was due in it waited for its end, 250
             // ms on average.
             assertThat(latencies.getMaxValue()).isCloseTo(500 * MS, withPercentage(1));
-            assertThat(countAbove(latencies, 100 * MS)).isGreaterThan(390);
+            assertThat(countLatenciesAbove(latencies, 100 * MS)).isGreaterThan(390);
             assertThat(recorder.sendDelays().getMaxValue()).isGreaterThan(450 * MS);
             assertThat(loop.whenDrained()).isCompleted();
         }
 
         @Test
         void open_loop_respects_in_flight_limit() {
-            OpenLoop loop = loop(1000, 10);
-            server.stall(0, 500 * MS);
+            OpenLoop loop = createOpenLoopDriver(1000, 10);
+            server.scheduleStall(0, 500 * MS);
 
             loop.start();
             timer.runUntil(2 * SECOND);
@@ -72,20 +77,20 @@ class DriverTest {
             assertThat(server.peakInFlight).isEqualTo(10);
         }
 
-        private long countAbove(Histogram histogram, long nanos) {
+        private long countLatenciesAbove(Histogram histogram, long nanos) {
             return histogram.getTotalCount() - histogram.getCountBetweenValues(0, nanos);
         }
     }
 
     @Nested
     class ClosedLoops {
-        private ClosedLoop loop(int clients) {
-            return new ClosedLoop(control, timer, source(), List.of(server), clients);
+        private ClosedLoop createClosedLoopDriver(int clients) {
+            return new ClosedLoop(control, timer, createRequestGenerator(), List.of(server), clients);
         }
 
         @Test
         void closed_loop_keeps_one_request_in_flight_per_client() {
-            ClosedLoop loop = loop(7);
+            ClosedLoop loop = createClosedLoopDriver(7);
 
             loop.start();
             timer.runUntil(100 * MS);
@@ -96,7 +101,7 @@ class DriverTest {
 
         @Test
         void closed_loop_records_only_requests_sent_during_measurement() {
-            ClosedLoop loop = loop(1);
+            ClosedLoop loop = createClosedLoopDriver(1);
 
             loop.start();
             timer.runUntil(10 * MS);
@@ -104,16 +109,16 @@ class DriverTest {
             timer.runUntil(30 * MS);
             control.stop();
             timer.runUntil(40 * MS);
-            Recorder recorder = loop.finish(40 * MS);
+            Recorder recorder = loop.finishRecording(40 * MS);
 
-            assertThat(recorder.histogram(Operation.PUT).getTotalCount()).isEqualTo(21);
-            assertThat(loop.measuredCount()).isEqualTo(20);
+            assertThat(recorder.latencyHistogram(Operation.PUT).getTotalCount()).isEqualTo(21);
+            assertThat(loop.measuredSuccessCount()).isEqualTo(20);
             assertThat(loop.whenDrained()).isCompleted();
         }
 
         @Test
         void closed_loop_counts_errors_and_backs_off() {
-            ClosedLoop loop = loop(1);
+            ClosedLoop loop = createClosedLoopDriver(1);
             server.failing = true;
             control.startMeasuring(0);
 
@@ -121,8 +126,8 @@ class DriverTest {
             timer.runUntil(SECOND);
 
             assertThat(server.issued).isEqualTo(1 + (int) (SECOND / ClosedLoop.BACK_OFF_NANOS));
-            assertThat(loop.finish(SECOND).errors()).containsOnlyKeys("put: refused");
-            assertThat(loop.measuredCount()).isZero();
+            assertThat(loop.finishRecording(SECOND).errorCountsByMessage()).containsOnlyKeys("put: refused");
+            assertThat(loop.measuredSuccessCount()).isZero();
         }
     }
 }

@@ -19,7 +19,7 @@ final class FakeServer implements Session {
         this.serviceNanos = serviceNanos;
     }
 
-    void stall(long from, long to) {
+    void scheduleStall(long from, long to) {
         stallFrom = from;
         stallTo = to;
     }

@@ -28,7 +28,7 @@ class LoadRunTest {
         LoadResult result = new LoadRun(loop, any -> refusing).run(plan);
 
         assertThat(result.completed()).isZero();
-        assertThat(result.recorder().errors()).containsOnlyKeys("renew: no such lease");
+        assertThat(result.recorder().errorCountsByMessage()).containsOnlyKeys("renew: no such lease");
     }
 
     private final class FailingSession implements Session {

@@ -19,12 +19,12 @@ class RecorderTest {
             recorder.recordSuccess(Operation.GET, 0, 0, i * MS, true);
         }
 
-        Histogram total = recorder.total();
+        Histogram total = recorder.combinedLatencyHistogram();
 
         assertThat(total.getValueAtPercentile(50)).isCloseTo(500 * MS, withPercentage(0.2));
         assertThat(total.getValueAtPercentile(99.9)).isCloseTo(999 * MS, withPercentage(0.2));
         assertThat(total.getMaxValue()).isCloseTo(1000 * MS, withPercentage(0.2));
-        assertThat(recorder.histogram(Operation.PUT).getTotalCount()).isZero();
+        assertThat(recorder.latencyHistogram(Operation.PUT).getTotalCount()).isZero();
     }
 
     @Test
@@ -33,7 +33,9 @@ class RecorderTest {
         recorder.recordSuccess(Operation.PUT, 5000 * MS, 5000 * MS, 5999 * MS, true);
         recorder.recordSuccess(Operation.PUT, 5000 * MS, 5000 * MS, 8000 * MS, true);
 
-        assertThat(recorder.intervals()).extracting(Histogram::getTotalCount).containsExactly(1L, 0L, 0L, 1L);
+        assertThat(recorder.perSecondHistograms())
+                .extracting(Histogram::getTotalCount)
+                .containsExactly(1L, 0L, 0L, 1L);
     }
 
     @Test
@@ -44,7 +46,7 @@ class RecorderTest {
         recorder.recordSuccess(Operation.PUT, 0, 0, 210 * MS, true);
 
         assertThat(recorder.longestGapNanos()).isEqualTo(190 * MS);
-        recorder.end(1000 * MS);
+        recorder.endRecording(1000 * MS);
         assertThat(recorder.longestGapNanos()).isEqualTo(790 * MS);
     }
 
@@ -56,11 +58,11 @@ class RecorderTest {
         other.recordSuccess(Operation.PUT, 0, 0, 1500 * MS, false);
         other.recordError("put: late");
 
-        recorder.add(other);
+        recorder.mergeFrom(other);
 
-        assertThat(recorder.total().getTotalCount()).isEqualTo(2);
-        assertThat(recorder.errors()).containsEntry("put: late", 2L);
+        assertThat(recorder.combinedLatencyHistogram().getTotalCount()).isEqualTo(2);
+        assertThat(recorder.errorCountsByMessage()).containsEntry("put: late", 2L);
         assertThat(recorder.notFoundCount()).isEqualTo(1);
-        assertThat(recorder.intervals()).hasSize(2);
+        assertThat(recorder.perSecondHistograms()).hasSize(2);
     }
 }

@@ -26,7 +26,7 @@ class WatchersTest {
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
-    private Watchers open(int count, int connections) throws Exception {
+    private Watchers openWatchers(int count, int connections) throws Exception {
         return Watchers.open(
                 loop,
                 (any, number) -> CompletableFuture.completedFuture(new FakeWatchSession()),
@@ -37,7 +37,7 @@ class WatchersTest {
 
     @Test
     void open_waits_until_all_watches_are_created() throws Exception {
-        try (Watchers watchers = open(100, 3)) {
+        try (Watchers watchers = openWatchers(100, 3)) {
             assertThat(keys).hasSize(100).doesNotHaveDuplicates();
             assertThat(watchers.stats().events()).isZero();
         }
@@ -45,9 +45,9 @@ class WatchersTest {
 
     @Test
     void event_count_and_delays_start_at_last_reset() throws Exception {
-        try (Watchers watchers = open(2, 1)) {
+        try (Watchers watchers = openWatchers(2, 1)) {
             deliverEvent(watches.get(0), System.nanoTime());
-            watchers.reset();
+            watchers.resetStats();
             long written = System.nanoTime();
             deliverEvent(watches.get(0), written);
             deliverEvent(watches.get(1), 0);
@@ -64,7 +64,7 @@ class WatchersTest {
 
     @Test
     void failed_watch_is_counted_as_lost() throws Exception {
-        try (Watchers watchers = open(2, 1)) {
+        try (Watchers watchers = openWatchers(2, 1)) {
             loop.submit(() -> watches.get(0).onError("connection lost")).sync();
 
             assertThat(watchers.stats().lost()).isEqualTo(1);
@@ -75,7 +75,9 @@ class WatchersTest {
     void rejected_watch_makes_open_fail() {
         refusing = true;
 
-        assertThatThrownBy(() -> open(2, 1)).isInstanceOf(IOException.class).hasMessageContaining("too many");
+        assertThatThrownBy(() -> openWatchers(2, 1))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("too many");
     }
 
     private void deliverEvent(Call watch, long writtenNanos) throws InterruptedException {

@@ -43,8 +43,8 @@ class WorkloadTest {
     @Test
     void drivers_share_sequential_keys_without_overlap() {
         Workload workload = new Workload(Mix.ofSingleOperation(Operation.PUT), 8, 1, 5, true, 1);
-        Workload.Source first = workload.source(0, 2);
-        Workload.Source second = workload.source(1, 2);
+        Workload.Source first = workload.createRequestGenerator(0, 2);
+        Workload.Source second = workload.createRequestGenerator(1, 2);
 
         assertThat(new long[] {first.nextKey(), first.nextKey(), first.nextKey()})
                 .containsExactly(0, 2, 4);
@@ -62,7 +62,7 @@ class WorkloadTest {
     @Test
     void key_range_can_start_at_non_zero_key() {
         Workload workload = new Workload(Mix.ofSingleOperation(Operation.PUT), 8, 1, 5, true, 1).withKeyRange(100, 2);
-        Workload.Source source = workload.source(0, 1);
+        Workload.Source source = workload.createRequestGenerator(0, 1);
 
         assertThat(new long[] {source.nextKey(), source.nextKey(), source.nextKey()})
                 .containsExactly(100, 101, 100);
@@ -80,9 +80,14 @@ class WorkloadTest {
         RequestTemplate own = new RequestTemplate(encoded, 4, 0, 1);
         RequestTemplate shared = new RequestTemplate(encoded, 4, 0, 10);
 
-        assertThat(own.fill(21).clone()).isNotEqualTo(own.fill(22));
-        assertThat(shared.fill(21).clone()).isEqualTo(shared.fill(29)).isNotEqualTo(shared.fill(30));
-        assertThat(shared.fill(29)).isEqualTo(own.fill(20)).startsWith(0, 0).endsWith(9);
+        assertThat(own.fillPlaceholders(21).clone()).isNotEqualTo(own.fillPlaceholders(22));
+        assertThat(shared.fillPlaceholders(21).clone())
+                .isEqualTo(shared.fillPlaceholders(29))
+                .isNotEqualTo(shared.fillPlaceholders(30));
+        assertThat(shared.fillPlaceholders(29))
+                .isEqualTo(own.fillPlaceholders(20))
+                .startsWith(0, 0)
+                .endsWith(9);
     }
 
     @Test
@@ -90,7 +95,7 @@ class WorkloadTest {
         byte[] encoded = new byte[12];
         System.arraycopy(RequestTemplate.valuePlaceholder(10), 0, encoded, 1, 10);
 
-        byte[] filled = new RequestTemplate(encoded, 4, 10).fill(1, 0x0102030405060708L);
+        byte[] filled = new RequestTemplate(encoded, 4, 10).fillPlaceholders(1, 0x0102030405060708L);
 
         assertThat(filled).startsWith(0, 1, 2, 3, 4, 5, 6, 7, 8);
     }
@@ -103,8 +108,8 @@ class WorkloadTest {
         System.arraycopy(RequestTemplate.keyPlaceholder(4), 0, encoded, 10, 4);
         RequestTemplate template = new RequestTemplate(encoded, 4, 3);
 
-        byte[] first = template.fill(42).clone();
-        byte[] second = template.fill(7).clone();
+        byte[] first = template.fillPlaceholders(42).clone();
+        byte[] second = template.fillPlaceholders(7).clone();
 
         assertThat(new String(first, 2, 4, US_ASCII)).isEqualTo("k042");
         assertThat(new String(first, 10, 4, US_ASCII)).isEqualTo("k042");

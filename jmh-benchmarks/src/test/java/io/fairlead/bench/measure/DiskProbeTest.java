@@ -11,8 +11,8 @@ class DiskProbeTest {
     void sync_rate_far_below_best_counts_as_throttled(@TempDir Path directory) {
         DiskProbe probe = new DiskProbe(directory);
 
-        probe.recordRate(5500);
-        probe.recordRate(500);
+        probe.updateBestSyncRate(5500);
+        probe.updateBestSyncRate(500);
 
         assertThat(probe.isThrottled(500)).isTrue();
         assertThat(probe.isThrottled(3000)).isFalse();
@@ -20,7 +20,7 @@ class DiskProbeTest {
 
     @Test
     void probe_deletes_its_temporary_file(@TempDir Path directory) throws Exception {
-        assertThat(new DiskProbe(directory).syncsPerSecond()).isPositive();
+        assertThat(new DiskProbe(directory).measureSyncsPerSecond()).isPositive();
 
         assertThat(directory).isEmptyDirectory();
     }

@@ -13,6 +13,6 @@ class JvmMemoryTest {
                 [9,1s][info][gc] GC(1) Pause Young (Allocation Failure) 139M->84M(395M) 95,022ms
                 """;
 
-        assertThat(JvmMemory.pauseMicros(log)).containsExactly(45, 95_022);
+        assertThat(JvmMemory.parseGcPauseMicros(log)).containsExactly(45, 95_022);
     }
 }

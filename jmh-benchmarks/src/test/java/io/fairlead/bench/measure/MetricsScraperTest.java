@@ -13,12 +13,13 @@ class MetricsScraperTest {
             jvm_memory_pool_used_bytes{pool="Tenured Gen"} 9.9E7
             """;
 
-        assertThat(MetricsScraper.heapBytes(page)).isEqualTo(99_000_000);
+        assertThat(MetricsScraper.readHeapUsageBytes(page)).isEqualTo(99_000_000);
     }
 
     @Test
     void go_heap_size_uses_allocated_bytes() {
-        assertThat(MetricsScraper.heapBytes("go_memstats_heap_alloc_bytes 1.5e+07\ngo_memstats_heap_sys_bytes 3e+07\n"))
+        assertThat(MetricsScraper.readHeapUsageBytes(
+                        "go_memstats_heap_alloc_bytes 1.5e+07\ngo_memstats_heap_sys_bytes 3e+07\n"))
                 .isEqualTo(15_000_000);
     }
 }

@@ -7,8 +7,8 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class StageTimesTest {
-    private static final String BEFORE = page(10, 0.001, 2, 10);
-    private static final String AFTER = page(110, 0.011, 62, 110);
+    private static final String BEFORE = buildMetricsPage(10, 0.001, 2, 10);
+    private static final String AFTER = buildMetricsPage(110, 0.011, 62, 110);
 
     @Test
     void stage_histogram_is_difference_between_two_scrapes() {
@@ -34,7 +34,7 @@ class StageTimesTest {
         assertThat(StageTimes.parse(page).deltaSince(StageTimes.parse(""))).containsOnlyKeys("log-sync");
     }
 
-    private static String page(int count, double sum, int first, int second) {
+    private static String buildMetricsPage(int count, double sum, int first, int second) {
         String name = "fairlead_stage_seconds";
         return name + "_bucket{stage=\"quorum\",le=\"1.0E-5\"} " + first + "\n"
                 + name + "_bucket{stage=\"quorum\",le=\"2.0E-5\"} " + second + "\n"

@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 class ChartTest {
     @Test
     void axis_ticks_are_round_numbers() {
-        assertThat(new Scale(0, 98, 0, 100, false).ticks()).containsExactly(0.0, 20.0, 40.0, 60.0, 80.0);
-        assertThat(new Scale(1, 1000, 0, 100, true).ticks()).containsExactly(1.0, 10.0, 100.0, 1000.0);
+        assertThat(new Scale(0, 98, 0, 100, false).tickValues()).containsExactly(0.0, 20.0, 40.0, 60.0, 80.0);
+        assertThat(new Scale(1, 1000, 0, 100, true).tickValues()).containsExactly(1.0, 10.0, 100.0, 1000.0);
     }
 
     @Test

@@ -10,18 +10,22 @@ import org.junit.jupiter.api.Test;
 class ResultChartsTest {
     @Test
     void comparison_chart_shows_median_bar_per_product() {
-        String svg = ResultCharts.draw(Map.of(
+        String svg = ResultCharts.drawSvgChart(Map.of(
                 "kind",
                 "compare",
                 "runs",
-                List.of(run("fairlead", 70.0), run("fairlead", 71.5), run("fairlead", 90.0), run("etcd", 150.0))));
+                List.of(
+                        resultRow("fairlead", 70.0),
+                        resultRow("fairlead", 71.5),
+                        resultRow("fairlead", 90.0),
+                        resultRow("etcd", 150.0))));
 
         assertThat(svg).contains("put-100", "fairlead", "71.5", "etcd", "150").doesNotContain(">90<");
     }
 
     @Test
     void embedded_results_are_grouped_by_variant_size_and_depth() {
-        String svg = ResultCharts.draw(Map.of(
+        String svg = ResultCharts.drawSvgChart(Map.of(
                 "kind",
                 "embedded",
                 "runs",
@@ -42,17 +46,18 @@ class ResultChartsTest {
 
     @Test
     void failover_results_are_drawn_as_line_chart() {
-        assertThat(ResultCharts.draw(
+        assertThat(ResultCharts.drawSvgChart(
                         Map.of("kind", "failover", "product", "fairlead", "gaps_ms", List.of(250.0, 190.0, 310.0))))
                 .contains("polyline", "fairlead");
     }
 
     @Test
     void unknown_result_kind_is_rejected() {
-        assertThatThrownBy(() -> ResultCharts.draw(Map.of("kind", "cake"))).hasMessageContaining("cake");
+        assertThatThrownBy(() -> ResultCharts.drawSvgChart(Map.of("kind", "cake")))
+                .hasMessageContaining("cake");
     }
 
-    private static Map<String, Object> run(String product, double cpu) {
+    private static Map<String, Object> resultRow(String product, double cpu) {
         return Map.of("product", product, "case", "put-100", "server_cpu_us_per_op", cpu);
     }
 }

@@ -39,7 +39,7 @@ class ZooKeeperConnectionTest {
         assertThat(hello.readInt()).isEqualTo(45);
         hello.release();
         channel.writeInbound(Unpooled.buffer().writeZero(37));
-        assertThat(connection.ready()).isCompleted();
+        assertThat(connection.whenReady()).isCompleted();
     }
 
     private void receiveResponse(int xid, int error) {
@@ -66,7 +66,7 @@ class ZooKeeperConnectionTest {
 
     @Test
     void write_of_an_absent_node_creates_it() {
-        connection.start(Operation.PUT, 7, new RecordingCall());
+        connection.startCall(Operation.PUT, 7, new RecordingCall());
         assertThat(readSentRequests()).isEqualTo("5 /k007 ");
 
         receiveResponse(1, NO_NODE);
@@ -78,7 +78,7 @@ class ZooKeeperConnectionTest {
 
     @Test
     void linearizable_read_syncs_first() {
-        connection.start(Operation.GET, 7, new RecordingCall());
+        connection.startCall(Operation.GET, 7, new RecordingCall());
         assertThat(readSentRequests()).isEqualTo("9 /k007 4 /k007 ");
 
         receiveResponse(1, 0);
@@ -90,7 +90,7 @@ class ZooKeeperConnectionTest {
 
     @Test
     void lost_connection_fails_all_calls() {
-        connection.start(Operation.SGET, 7, new RecordingCall());
+        connection.startCall(Operation.SGET, 7, new RecordingCall());
 
         channel.close().syncUninterruptibly();
 

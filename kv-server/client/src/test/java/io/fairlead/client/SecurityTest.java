@@ -74,7 +74,7 @@ class SecurityTest {
             assertThat(client.instances("billing")).hasSize(1);
             assertThat(client.status().isStale()).isFalse();
 
-            teams.grant("shop", "read document bank.yml");
+            teams.addGrant("shop", "read document bank.yml");
             await().ignoreException(FairleadException.class)
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> client.document("bank.yml").content().equals("pin: 1"));
@@ -111,7 +111,7 @@ class SecurityTest {
     @Test
     void tls_verifies_the_member() throws Exception {
         Certificates certificates = new Certificates(directory, "authority");
-        certificates.sign("member");
+        certificates.issueCertificate("member");
         String address = "127.0.0.1:" + FreePort.next();
         try (Cluster cluster = new Cluster(
                 1,

@@ -26,9 +26,9 @@ class LaunchersTest {
     private record Result(int status, String output) {}
 
     @BeforeEach
-    void install() throws IOException {
+    void installScripts() throws IOException {
         Files.createDirectory(home.resolve("bin"));
-        for (Path command : commands()) {
+        for (Path command : listLauncherScripts()) {
             Files.copy(command, home.resolve(SOURCES.relativize(command)), StandardCopyOption.COPY_ATTRIBUTES);
         }
         Files.createDirectory(home.resolve("lib"));
@@ -37,7 +37,7 @@ class LaunchersTest {
 
     @Test
     void bin_contains_only_commands() throws IOException {
-        assertThat(commands())
+        assertThat(listLauncherScripts())
                 .isNotEmpty()
                 .allSatisfy(
                         command -> assertThat(command).isExecutable().content().startsWith("#!/bin/sh\n"));
@@ -54,7 +54,7 @@ class LaunchersTest {
     @ValueSource(strings = {"kv-server", "etcd", "kv-backup", "force-new-cluster", "faster-start"})
     void platform_mismatch_error_names_both_platforms(String command) throws Exception {
         Files.writeString(home.resolve("lib/platform"), "macos-x86_64\n");
-        fakePlatform("Darwin", "arm64");
+        installFakeUname("Darwin", "arm64");
 
         Result result = runShell("bin/" + command, ".");
 
@@ -67,19 +67,19 @@ class LaunchersTest {
     @CsvSource({"Darwin, arm64, macos-aarch64", "Darwin, x86_64, macos-x86_64"})
     void installation_for_this_platform_is_accepted(String system, String processor, String platform) throws Exception {
         Files.writeString(home.resolve("lib/platform"), platform + "\n");
-        fakePlatform(system, processor);
+        installFakeUname(system, processor);
 
         assertThat(runShell(". lib/scripts/check-platform.sh", ".")).isEqualTo(new Result(0, ""));
     }
 
-    private static List<Path> commands() throws IOException {
+    private static List<Path> listLauncherScripts() throws IOException {
         try (Stream<Path> files = Files.list(SOURCES.resolve("bin"))) {
             return files.toList();
         }
     }
 
     /** Replaces {@code uname} for the scripts. */
-    private void fakePlatform(String system, String processor) throws IOException {
+    private void installFakeUname(String system, String processor) throws IOException {
         Path uname = home.resolve("uname");
         Files.writeString(
                 uname, "#!/bin/sh\nif [ \"$1\" = -s ]; then echo %s; else echo %s; fi\n".formatted(system, processor));

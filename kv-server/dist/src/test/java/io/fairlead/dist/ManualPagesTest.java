@@ -70,7 +70,7 @@ class ManualPagesTest {
             // The example needs two language runtimes, and its services keep running until they are upgraded.
             "docs/examples/graceful-upgrade/README.md");
 
-    private static List<Path> pages() throws IOException {
+    private static List<Path> listMarkdownPages() throws IOException {
         try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
             List<Path> pages =
                     new ArrayList<>(files.filter(file -> file.toString().endsWith(".md"))
@@ -86,7 +86,7 @@ class ManualPagesTest {
         }
     }
 
-    private static List<String> codeBlocks(Path page, String language) throws IOException {
+    private static List<String> extractCodeBlocks(Path page, String language) throws IOException {
         return BLOCK.matcher(Files.readString(page))
                 .results()
                 .filter(block -> block.group(1).equals(language))
@@ -97,7 +97,7 @@ class ManualPagesTest {
     @Test
     void relative_links_and_anchors_resolve() throws IOException {
         List<String> broken = new ArrayList<>();
-        for (Path page : pages()) {
+        for (Path page : listMarkdownPages()) {
             String text = BLOCK.matcher(Files.readString(page)).replaceAll("");
             LINK.matcher(text)
                     .results()
@@ -113,7 +113,7 @@ class ManualPagesTest {
         List<Path> others = Stream.of("config/spring-boot.md", "discovery/dns.md", "discovery/xds.md")
                 .map(ROOT.resolve("docs")::resolve)
                 .toList();
-        for (Path page : pages()) {
+        for (Path page : listMarkdownPages()) {
             if (others.contains(page)
                     || (page.getParent().endsWith("compatibility") && !page.endsWith("integrations.md"))) {
                 assertThat(Files.readAllLines(page).stream().filter(line -> line.startsWith("## ")))
@@ -129,11 +129,11 @@ class ManualPagesTest {
                 ? page
                 : page.resolveSibling(anchor < 0 ? target : target.substring(0, anchor))
                         .normalize();
-        return Files.exists(file) && (anchor < 0 || anchors(file).contains(target.substring(anchor + 1)));
+        return Files.exists(file) && (anchor < 0 || headingAnchorsOf(file).contains(target.substring(anchor + 1)));
     }
 
     /** Returns the anchors that GitHub generates for a file's headings. */
-    private static Set<String> anchors(Path file) {
+    private static Set<String> headingAnchorsOf(Path file) {
         try {
             return HEADING.matcher(Files.readString(file))
                     .results()
@@ -155,8 +155,8 @@ class ManualPagesTest {
                 sources.add(removeWhitespace(Files.readString(file)));
             }
         }
-        for (Path page : pages()) {
-            for (String snippet : codeBlocks(page, "java")) {
+        for (Path page : listMarkdownPages()) {
+            for (String snippet : extractCodeBlocks(page, "java")) {
                 assertThat(sources.stream().anyMatch(source -> source.contains(removeWhitespace(snippet))))
                         .as("%s: a source file must contain%n%s", page, snippet)
                         .isTrue();
@@ -170,8 +170,8 @@ class ManualPagesTest {
 
     @Test
     void every_page_with_shell_commands_is_tested_or_exempt() throws IOException {
-        for (Path page : pages()) {
-            if (!codeBlocks(page, "sh").isEmpty()) {
+        for (Path page : listMarkdownPages()) {
+            if (!extractCodeBlocks(page, "sh").isEmpty()) {
                 assertThat(TESTED_PAGES.contains(ROOT.relativize(page).toString())
                                 || EXEMPT_PAGES.contains(ROOT.relativize(page).toString()))
                         .as("%s: run its commands in ManualsTest", page)

@@ -28,7 +28,7 @@ class ManualsTest {
 
     @Test
     void environments_page_compares_clones_exports_and_imports() throws Exception {
-        assertThat(runPages("config/environments.md"))
+        assertThat(runCommandsFromPages("config/environments.md"))
                 .containsSubsequence(
                         "only-source DEFAULT_GROUP/mail.yml",
                         "-timeout: 2s\n+timeout: 5s",
@@ -41,7 +41,7 @@ class ManualsTest {
 
     @Test
     void config_pages_publish_roll_back_promote_and_watch_a_document() throws Exception {
-        assertThat(runPages(
+        assertThat(runCommandsFromPages(
                         "config/publishing.md",
                         "config/canary-releases.md",
                         "config/watching.md",
@@ -62,7 +62,7 @@ class ManualsTest {
 
     @Test
     void discovery_pages_register_drain_override_and_release_instances() throws Exception {
-        assertThat(runPages(
+        assertThat(runCommandsFromPages(
                         "discovery/registration.md",
                         "discovery/lookup.md",
                         "discovery/overrides.md",
@@ -83,7 +83,7 @@ class ManualsTest {
 
     @Test
     void etcd_page_registers_a_service_and_restores_a_snapshot_for_etcd() throws Exception {
-        assertThat(run(etcdCommands(block -> !block.contains(MIRROR))))
+        assertThat(runScriptAgainstMember(extractEtcdPageCommands(block -> !block.contains(MIRROR))))
                 .contains("keepalived with TTL(10)")
                 .contains("\"value\":\"MTI3LjAuMC4xOjgwODE=\"")
                 .contains("\"created\":true")
@@ -103,14 +103,15 @@ class ManualsTest {
                 until etcdctl get moved | grep first; do sleep 0.2; done
                 ETCDCTL_ENDPOINTS=$old etcdctl put moved again
                 until etcdctl get moved | grep again; do sleep 0.2; done
-                """.formatted(FreePort.next(), etcdCommands(block -> block.contains(MIRROR)));
+                """.formatted(FreePort.next(), extractEtcdPageCommands(block -> block.contains(MIRROR)));
 
-        assertThat(run(script.replace(":32379", ":" + FreePort.next()))).containsSubsequence("first\n", "again\n");
+        assertThat(runScriptAgainstMember(script.replace(":32379", ":" + FreePort.next())))
+                .containsSubsequence("first\n", "again\n");
     }
 
     @Test
     void eureka_page_registers_and_lists_an_instance() throws Exception {
-        assertThat(runPages("compatibility/eureka.md"))
+        assertThat(runCommandsFromPages("compatibility/eureka.md"))
                 .contains("\"apps__hashcode\":\"UP_1_\"")
                 .contains("<status>UP</status>")
                 .doesNotContain("error");
@@ -118,14 +119,14 @@ class ManualsTest {
 
     @Test
     void consul_page_registers_a_service_and_imports_keys() throws Exception {
-        assertThat(runPages("compatibility/consul.md"))
+        assertThat(runCommandsFromPages("compatibility/consul.md"))
                 .contains("\"Address\":\"10.0.0.1\"", "new      app/limit", "Nothing was written", "Imported.");
     }
 
     @Test
     void nacos_page_registers_a_service_and_imports_documents() throws Exception {
         DocumentationShell.assumeInstalled("jar");
-        assertThat(runPages("compatibility/nacos.md"))
+        assertThat(runCommandsFromPages("compatibility/nacos.md"))
                 .contains(
                         "\"ip\":\"10.0.0.1\"",
                         "limit: 5",
@@ -136,7 +137,7 @@ class ManualsTest {
 
     @Test
     void zookeeper_page_creates_and_reads_znodes_over_http() throws Exception {
-        assertThat(runPages("compatibility/zookeeper.md"))
+        assertThat(runCommandsFromPages("compatibility/zookeeper.md"))
                 .contains("[\"users-service\"]", "\"data\":\"http://10.0.0.2:8080\"", "/jobs/job-0000000000")
                 .doesNotContain("error");
     }
@@ -144,32 +145,32 @@ class ManualsTest {
     @Test
     void dns_page_resolves_a_service() throws Exception {
         DocumentationShell.assumeInstalled("dig");
-        assertThat(runPages("discovery/dns.md")).contains("10.0.0.1\n", "8080 0a000001.addr.fairlead.");
+        assertThat(runCommandsFromPages("discovery/dns.md")).contains("10.0.0.1\n", "8080 0a000001.addr.fairlead.");
     }
 
     @Test
     void etcd_v2_page_writes_keys_that_v3_reads() throws Exception {
-        assertThat(runPages("compatibility/etcd-v2.md"))
+        assertThat(runCommandsFromPages("compatibility/etcd-v2.md"))
                 .contains("compareAndSwap", "/services/orders/a\n10.0.0.2:8080")
                 .doesNotContain("errorCode");
     }
 
-    private static String etcdCommands(Predicate<String> includesBlock) throws IOException {
-        return DocumentationShell.shellBlocks(ETCD_PAGE).stream()
+    private static String extractEtcdPageCommands(Predicate<String> includesBlock) throws IOException {
+        return DocumentationShell.readShellBlocks(ETCD_PAGE).stream()
                 .filter(includesBlock)
                 .collect(Collectors.joining());
     }
 
     /** Runs the commands of all pages in one shell, and returns the output. */
-    private String runPages(String... pages) throws Exception {
+    private String runCommandsFromPages(String... pages) throws Exception {
         StringBuilder commands = new StringBuilder();
         for (String page : pages) {
-            DocumentationShell.shellBlocks(page).forEach(commands::append);
+            DocumentationShell.readShellBlocks(page).forEach(commands::append);
         }
-        return run(commands.toString());
+        return runScriptAgainstMember(commands.toString());
     }
 
-    private String run(String commands) throws Exception {
+    private String runScriptAgainstMember(String commands) throws Exception {
         DocumentationShell.assumeInstalled("curl", "etcdctl");
         int dns = FreePort.next();
         try (TestMember member =

@@ -31,7 +31,7 @@ class MemberOptionsTest {
         "2048, -XX:+UseSerialGC, true, Serial, false",
         "2048, -XX:-UseSerialGC -XX:+UseZGC, true, Z, false"
     })
-    void collector_depends_on_the_heap_unless_the_operator_has_chosen_one(
+    void garbage_collector_depends_on_the_heap_size_unless_the_operator_has_chosen_one(
             int defaultHeap, String userOptions, boolean hasShenandoah, String collector, boolean resizes)
             throws Exception {
         Path library = Files.createDirectories(jdk.resolve("lib/server")).resolve("libjvm.so");

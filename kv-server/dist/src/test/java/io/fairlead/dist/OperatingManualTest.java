@@ -37,24 +37,25 @@ class OperatingManualTest {
     @TempDir
     Path directory;
 
-    private static List<String> shellBlocks(String... pages) throws IOException {
+    private static List<String> extractShellBlocks(String... pages) throws IOException {
         List<String> blocks = new ArrayList<>();
         for (String page : pages) {
-            blocks.addAll(DocumentationShell.shellBlocks(page));
+            blocks.addAll(DocumentationShell.readShellBlocks(page));
         }
         return blocks;
     }
 
-    private static String commands(String... pages) throws IOException {
-        return String.join("", shellBlocks(pages));
+    private static String extractShellScript(String... pages) throws IOException {
+        return String.join("", extractShellBlocks(pages));
     }
 
     @Test
     void security_pages_enable_tls_authentication_and_limits() throws Exception {
         DocumentationShell.assumeInstalled("openssl", "curl", "etcdctl");
-        String script = shellBlocks("security/tls.md", "security/authentication.md", "security/rate-limits.md").stream()
-                .map(block -> block.contains("member 1 ") ? block + WAIT_SCRIPT : block)
-                .collect(Collectors.joining());
+        String script =
+                extractShellBlocks("security/tls.md", "security/authentication.md", "security/rate-limits.md").stream()
+                        .map(block -> block.contains("member 1 ") ? block + WAIT_SCRIPT : block)
+                        .collect(Collectors.joining());
         for (String port : List.of("32380", "22380", "32379", "22379", "2380", "2379")) {
             script = script.replaceAll("\\b" + port + "\\b", String.valueOf(FreePort.next()));
         }
@@ -72,9 +73,9 @@ class OperatingManualTest {
     @Test
     void teams_page_separates_two_teams_and_opens_discovery() throws Exception {
         DocumentationShell.assumeInstalled("curl");
-        String clients = freePortPrefix("");
-        String peers = freePortPrefix(clients);
-        String script = commands("security/teams.md")
+        String clients = findFreePortPrefix("");
+        String peers = findFreePortPrefix(clients);
+        String script = extractShellScript("security/teams.md")
                 .replaceAll("\\b1237(?=1\\b)", clients)
                 .replaceAll("\\b1238(?=1\\b)", peers);
 
@@ -104,7 +105,7 @@ class OperatingManualTest {
      * Returns a replacement for a port prefix in the manual, such as 1237, that gives a free port when a member's
      * number is appended.
      */
-    private static String freePortPrefix(String other) {
+    private static String findFreePortPrefix(String other) {
         while (true) {
             String prefix = String.valueOf(FreePort.next() / 10);
             if (!prefix.equals(other)
@@ -119,8 +120,8 @@ class OperatingManualTest {
     void membership_pages_bootstrap_change_and_recover_a_cluster() throws Exception {
         DocumentationShell.assumeInstalled("etcdctl");
 
-        String clients = freePortPrefix("");
-        String peers = freePortPrefix(clients);
+        String clients = findFreePortPrefix("");
+        String peers = findFreePortPrefix(clients);
 
         String output = new DocumentationShell(
                         directory,
@@ -131,7 +132,7 @@ class OperatingManualTest {
                                 ForceNewCluster.class.getName(),
                                 "raftlog",
                                 RaftLogTool.class.getName()))
-                .runScript(commands(
+                .runScript(extractShellScript(
                                 "deployment/bootstrapping.md",
                                 "operations/membership.md",
                                 "operations/disaster-recovery.md")
@@ -163,7 +164,7 @@ class OperatingManualTest {
     @Test
     void troubleshooting_page_inspects_a_member_and_restores_deleted_data() throws Exception {
         DocumentationShell.assumeInstalled("openssl", "curl", "etcdctl");
-        String script = SETUP_SCRIPT + commands("operations/troubleshooting.md");
+        String script = SETUP_SCRIPT + extractShellScript("operations/troubleshooting.md");
         for (String port : List.of("2380", "2379")) {
             script = script.replaceAll("\\b" + port + "\\b", String.valueOf(FreePort.next()));
         }
@@ -185,8 +186,8 @@ class OperatingManualTest {
     @Test
     void backup_page_restores_an_earlier_revision_and_migrates_from_and_to_etcd() throws Exception {
         DocumentationShell.assumeInstalled("etcd", "etcdctl");
-        String clients = freePortPrefix("");
-        String peers = freePortPrefix(clients);
+        String clients = findFreePortPrefix("");
+        String peers = findFreePortPrefix(clients);
 
         String output = new DocumentationShell(
                         directory,
@@ -197,7 +198,7 @@ class OperatingManualTest {
                                 BackupTool.class.getName(),
                                 "kvctl",
                                 Kvctl.class.getName()))
-                .runScript(commands("operations/backup.md")
+                .runScript(extractShellScript("operations/backup.md")
                         .replace("1237", clients)
                         .replace("1238", peers));
 
@@ -216,12 +217,12 @@ class OperatingManualTest {
 
     @Test
     void history_page_rolls_back_exports_and_imports_keys() throws Exception {
-        String clients = freePortPrefix("");
-        String peers = freePortPrefix(clients);
+        String clients = findFreePortPrefix("");
+        String peers = findFreePortPrefix(clients);
 
         String output = new DocumentationShell(
                         directory, Map.of("kv-server", Main.class.getName(), "kvctl", Kvctl.class.getName()))
-                .runScript(commands("operations/history.md")
+                .runScript(extractShellScript("operations/history.md")
                         .replace("1237", clients)
                         .replace("1238", peers));
 
@@ -239,13 +240,14 @@ class OperatingManualTest {
 
     @Test
     void kvctl_page_runs_a_transaction_a_lock_and_the_diagnostics() throws Exception {
-        String clients = freePortPrefix("");
-        String peers = freePortPrefix(clients);
+        String clients = findFreePortPrefix("");
+        String peers = findFreePortPrefix(clients);
 
         String output = new DocumentationShell(
                         directory, Map.of("kv-server", Main.class.getName(), "kvctl", Kvctl.class.getName()))
-                .runScript(
-                        commands("reference/kvctl.md").replace("1237", clients).replace("1238", peers));
+                .runScript(extractShellScript("reference/kvctl.md")
+                        .replace("1237", clients)
+                        .replace("1238", peers));
 
         assertThat(output)
                 .containsSubsequence(

@@ -19,10 +19,10 @@ class ThirdPartyNoticesTest {
 
     @Test
     void notices_list_each_library_with_the_texts_from_its_jar_and_from_the_table() throws Exception {
-        String errors = generate(
-                jar("slf4j-api-9.9.jar", "META-INF/LICENSE.txt"),
-                jar("re2j-9.9.jar", "Some.class"),
-                jar("raft-core-9.9.jar", "Some.class"));
+        String errors = runNoticesGenerator(
+                createJar("slf4j-api-9.9.jar", "META-INF/LICENSE.txt"),
+                createJar("re2j-9.9.jar", "Some.class"),
+                createJar("raft-core-9.9.jar", "Some.class"));
 
         assertThat(directory.resolve("notices.txt"))
                 .as(errors)
@@ -33,12 +33,12 @@ class ThirdPartyNoticesTest {
 
     @Test
     void library_with_an_unknown_license_is_rejected() throws Exception {
-        assertThat(generate(jar("new-library-1.0.jar", "META-INF/LICENSE")))
+        assertThat(runNoticesGenerator(createJar("new-library-1.0.jar", "META-INF/LICENSE")))
                 .contains("the license of new-library-1.0.jar is unknown");
         assertThat(directory.resolve("notices.txt")).doesNotExist();
     }
 
-    private String jar(String name, String entry) throws IOException {
+    private String createJar(String name, String entry) throws IOException {
         Path jar = directory.resolve(name);
         try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(jar))) {
             out.putNextEntry(new ZipEntry(entry));
@@ -48,7 +48,7 @@ class ThirdPartyNoticesTest {
     }
 
     /** Runs the notices generator on the JARs and returns its console output. */
-    private String generate(String... jars) throws Exception {
+    private String runNoticesGenerator(String... jars) throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",

@@ -117,13 +117,13 @@ final class EtcdClient implements AutoCloseable {
                     call.write(Buffer.buffer(request.toByteArray()));
                     return call.response();
                 })
-                .onSuccess(response -> response.handler(message -> listener.accept(parse(message)))
+                .onSuccess(response -> response.handler(message -> listener.accept(parseWatchResponse(message)))
                         .exceptionHandler(failure -> onEnd.run())
                         .endHandler(end -> onEnd.run()))
                 .onFailure(failure -> onEnd.run());
     }
 
-    private static WatchResponse parse(Buffer message) {
+    private static WatchResponse parseWatchResponse(Buffer message) {
         try {
             return WatchResponse.parseFrom(message.getBytes());
         } catch (InvalidProtocolBufferException e) {

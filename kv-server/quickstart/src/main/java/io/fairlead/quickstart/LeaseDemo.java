@@ -43,7 +43,7 @@ final class LeaseDemo {
             services.add(startService("orders", "127.0.0.1:8081"));
             services.add(startService("payments", "127.0.0.1:8082"));
             await("both services to register", () -> discovered.size() == 2);
-            out.printf("two services registered with leases; a watcher sees %s%n", describe());
+            out.printf("two services registered with leases; a watcher sees %s%n", describeDiscoveredServices());
 
             services.get(0).destroyForcibly();
             cluster.kill(leader);
@@ -57,7 +57,7 @@ final class LeaseDemo {
             if (seconds > LeaseDemoService.TTL_SECONDS + GRACE_SECONDS || discovered.size() != 1) {
                 throw new LocalCluster.ClusterException(
                         "expected only payments to remain within the lease TTL; registered after " + seconds + " s: "
-                                + describe());
+                                + describeDiscoveredServices());
             }
         } catch (IOException e) {
             throw new LocalCluster.ClusterException("cannot start a demo service: " + e.getMessage());
@@ -76,7 +76,7 @@ final class LeaseDemo {
         return ServiceLauncher.start(LeaseDemoService.class, arguments);
     }
 
-    private String describe() {
+    private String describeDiscoveredServices() {
         StringBuilder text = new StringBuilder();
         discovered.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
@@ -93,7 +93,7 @@ final class LeaseDemo {
             long left = deadline - System.nanoTime();
             if (left <= 0) {
                 throw new LocalCluster.ClusterException("timed out after " + TIMEOUT_SECONDS + " s waiting for "
-                        + description + "; the watcher sees: " + describe());
+                        + description + "; the watcher sees: " + describeDiscoveredServices());
             }
             try {
                 TimeUnit.NANOSECONDS.timedWait(this, left);

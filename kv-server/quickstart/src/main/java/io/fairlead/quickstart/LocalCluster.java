@@ -63,8 +63,8 @@ final class LocalCluster implements AutoCloseable {
 
     void start() {
         for (int member = 1; member <= SIZE; member++) {
-            requireFree(clientPort(member));
-            requireFree(peerPort(member));
+            requireFreePort(clientPort(member));
+            requireFreePort(peerPort(member));
         }
         for (int member = 1; member <= SIZE; member++) {
             startMember(member);
@@ -72,7 +72,7 @@ final class LocalCluster implements AutoCloseable {
         awaitAllReady();
     }
 
-    private static void requireFree(int port) {
+    private static void requireFreePort(int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
@@ -98,7 +98,7 @@ final class LocalCluster implements AutoCloseable {
                                     "--name",
                                     "n" + member,
                                     "--data-dir",
-                                    directoryOf(member).toString(),
+                                    dataDirectoryOf(member).toString(),
                                     "--listen-client-urls",
                                     clientUrl(member),
                                     "--advertise-client-urls",
@@ -112,22 +112,22 @@ final class LocalCluster implements AutoCloseable {
                                     "--initial-cluster-token",
                                     "quickstart")
                             .redirectErrorStream(true)
-                            .redirectOutput(ProcessBuilder.Redirect.appendTo(logOf(member)))
+                            .redirectOutput(ProcessBuilder.Redirect.appendTo(logFileOf(member)))
                             .start());
         } catch (IOException e) {
             throw new ClusterException("member n" + member + " cannot be started: " + e.getMessage());
         }
     }
 
-    private Path directoryOf(int member) {
+    private Path dataDirectoryOf(int member) {
         return data.resolve("n" + member);
     }
 
-    private File logOf(int member) {
+    private File logFileOf(int member) {
         return data.resolve("n" + member + ".log").toFile();
     }
 
-    Process process(int member) {
+    Process processOf(int member) {
         Process process = members.get(member);
         if (process == null) {
             throw new IllegalStateException("member n" + member + " was never started");
@@ -146,7 +146,7 @@ final class LocalCluster implements AutoCloseable {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
         try (EtcdClient client = new EtcdClient(clientPort(member), 2000)) {
             while (true) {
-                @Nullable String failure = findFailure();
+                @Nullable String failure = describeExitedMember();
                 if (failure != null) {
                     throw new ClusterException(failure);
                 }
@@ -156,7 +156,7 @@ final class LocalCluster implements AutoCloseable {
                 } catch (EtcdClient.CallFailedException e) {
                     if (System.nanoTime() > deadline) {
                         throw new ClusterException("member n" + member + " did not respond within " + START_SECONDS
-                                + " s: " + e.getMessage() + "; see " + logOf(member));
+                                + " s: " + e.getMessage() + "; see " + logFileOf(member));
                     }
                     LockSupport.parkNanos(POLL_NANOS);
                 }
@@ -165,9 +165,9 @@ final class LocalCluster implements AutoCloseable {
     }
 
     /** Returns the number of the member that is the leader. */
-    int leader() {
+    int findLeader() {
         for (int member = 1; member <= SIZE; member++) {
-            if (process(member).isAlive()) {
+            if (processOf(member).isAlive()) {
                 try (EtcdClient client = new EtcdClient(clientPort(member), 5000)) {
                     StatusResponse status = client.status();
                     if (status.getLeader() == status.getHeader().getMemberId()) {
@@ -180,7 +180,7 @@ final class LocalCluster implements AutoCloseable {
     }
 
     /** Returns the error message of a member that has exited, or null if all are running. */
-    @Nullable String findFailure() {
+    @Nullable String describeExitedMember() {
         for (Map.Entry<Integer, Process> member : members.entrySet()) {
             if (!member.getValue().isAlive()) {
                 return "member n" + member.getKey() + " stopped: " + lastErrorMessage(member.getKey());
@@ -191,7 +191,7 @@ final class LocalCluster implements AutoCloseable {
 
     private String lastErrorMessage(int member) {
         try {
-            List<String> lines = Files.readAllLines(logOf(member).toPath());
+            List<String> lines = Files.readAllLines(logFileOf(member).toPath());
             for (int i = lines.size() - 1; i >= 0; i--) {
                 if (lines.get(i).startsWith("kv-server: ") || lines.get(i).startsWith("fairlead: ")) {
                     return lines.get(i).replaceFirst("^[a-z-]+: ", "");
@@ -200,13 +200,13 @@ final class LocalCluster implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return "see " + logOf(member);
+        return "see " + logFileOf(member);
     }
 
     /** Kills a member's process with SIGKILL. */
     void kill(int member) {
         try {
-            process(member).destroyForcibly().waitFor();
+            processOf(member).destroyForcibly().waitFor();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -215,11 +215,11 @@ final class LocalCluster implements AutoCloseable {
     /** Stops all members cleanly. */
     @Override
     public void close() {
-        stop(members.values());
+        stopProcesses(members.values());
     }
 
     /** Stops processes gracefully, and kills those that do not exit in time. */
-    static void stop(Collection<Process> processes) {
+    static void stopProcesses(Collection<Process> processes) {
         processes.forEach(Process::destroy);
         processes.forEach(process -> {
             try {

@@ -36,7 +36,7 @@ public final class Quickstart {
     private static void run(Path home, Path data, QuickstartOptions options) throws IOException, InterruptedException {
         LocalCluster cluster = new LocalCluster(home, data);
         if (options.isClean()) {
-            delete(data);
+            deleteRecursively(data);
         }
         CountDownLatch interrupted = new CountDownLatch(1);
         Runtime.getRuntime()
@@ -72,7 +72,7 @@ public final class Quickstart {
                 Press Ctrl-C to stop the cluster.""");
         @Nullable String reported = null;
         while (!interrupted.await(500, TimeUnit.MILLISECONDS)) {
-            @Nullable String failure = cluster.findFailure();
+            @Nullable String failure = cluster.describeExitedMember();
             if (failure != null && !failure.equals(reported)) {
                 System.err.println("quickstart: " + failure);
             }
@@ -80,7 +80,7 @@ public final class Quickstart {
         }
     }
 
-    private static void delete(Path data) throws IOException {
+    private static void deleteRecursively(Path data) throws IOException {
         if (!Files.exists(data)) {
             return;
         }

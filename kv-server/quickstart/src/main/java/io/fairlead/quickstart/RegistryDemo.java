@@ -43,32 +43,32 @@ final class RegistryDemo {
             Process payments = startService("eureka", "payments", "payments-1");
             await("both services to register", () -> instanceCount("orders") == 1 && instanceCount("payments") == 1);
             out.println("orders-1 registered through the native REST API, payments-1 through the Eureka API");
-            long begin = get("/registry/v1/services/orders/instances/orders-1")
+            long begin = fetchJson("/registry/v1/services/orders/instances/orders-1")
                     .path("revision")
                     .asLong();
-            upgrade(orders);
-            kill(payments);
+            upgradeServiceUnderTraffic(orders);
+            killServiceAndAwaitExpiry(payments);
             printDeregistrations(begin);
         } catch (IOException e) {
             throw new LocalCluster.ClusterException("the demo failed: " + e.getMessage());
         } finally {
-            LocalCluster.stop(services);
+            LocalCluster.stopProcesses(services);
         }
     }
 
-    private void upgrade(Process orders) throws IOException {
+    private void upgradeServiceUnderTraffic(Process orders) throws IOException {
         TrafficGenerator ordersToPayments = new TrafficGenerator(members, "orders", "payments");
         TrafficGenerator paymentsToOrders = new TrafficGenerator(members, "payments", "orders");
         out.printf(
                 "orders discovered payments and called %s; payments discovered orders and called %s%n",
-                ordersToPayments.call(), paymentsToOrders.call());
+                ordersToPayments.callServiceOnce(), paymentsToOrders.callServiceOnce());
         ordersToPayments.start();
         paymentsToOrders.start();
         startService("rest", "orders", "orders-2");
         await("a response from orders-2", () -> paymentsToOrders.responseCount("orders-2") > 0);
         out.println("the services now call each other continuously; orders-2 has started and also receives calls");
 
-        int leader = cluster.leader();
+        int leader = cluster.findLeader();
         cluster.kill(leader);
         long killed = System.nanoTime();
         orders.destroy();
@@ -89,10 +89,10 @@ final class RegistryDemo {
         }
         cluster.startMember(leader);
         cluster.awaitReady(leader);
-        out.printf("n%d restarted; the leader is now n%d%n", leader, cluster.leader());
+        out.printf("n%d restarted; the leader is now n%d%n", leader, cluster.findLeader());
     }
 
-    private void kill(Process payments) {
+    private void killServiceAndAwaitExpiry(Process payments) {
         payments.destroyForcibly();
         long killed = System.nanoTime();
         await("payments-1 to expire", () -> instanceCount("payments") == 0);
@@ -103,7 +103,7 @@ final class RegistryDemo {
 
     private void printDeregistrations(long begin) throws IOException {
         out.println("deregistrations in the registry's event history (time, instance, reason):");
-        for (JsonNode event : get("/registry/v1/events?from=" + begin).path("events")) {
+        for (JsonNode event : fetchJson("/registry/v1/events?from=" + begin).path("events")) {
             if (event.path("kind").asText().equals("left")) {
                 out.printf(
                         "  %tT  %-10s  %s%n",
@@ -122,14 +122,16 @@ final class RegistryDemo {
         return process;
     }
 
-    private JsonNode get(String path) throws IOException {
+    private JsonNode fetchJson(String path) throws IOException {
         return members.requestWithRetry("GET", path, "").body();
     }
 
     /** Returns the number of registered instances of a service. */
     private int instanceCount(String service) {
         try {
-            return get("/registry/v1/services/" + service).path("instances").size();
+            return fetchJson("/registry/v1/services/" + service)
+                    .path("instances")
+                    .size();
         } catch (IOException e) {
             throw new LocalCluster.ClusterException("no member responded: " + e.getMessage());
         }

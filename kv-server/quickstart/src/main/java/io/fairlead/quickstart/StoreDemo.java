@@ -23,14 +23,14 @@ final class StoreDemo {
     }
 
     void run() {
-        write(1, 0, WRITES);
+        writeKeys(1, 0, WRITES);
         out.printf("wrote %d keys through member n1; each write is on disk on a majority of members%n", WRITES);
         for (int member = 1; member <= LocalCluster.SIZE; member++) {
             verifyAcknowledgedWrites(member);
             out.printf("member n%d: a linearizable read returns all %d keys%n", member, acknowledged.size());
         }
 
-        int leader = cluster.leader();
+        int leader = cluster.findLeader();
         int survivor = leader % LocalCluster.SIZE + 1;
         try (EtcdClient client = new EtcdClient(LocalCluster.clientPort(survivor), 5000)) {
             client.put(PREFIX + "warm", "up");
@@ -44,21 +44,21 @@ final class StoreDemo {
                     "the next write, through n%d, succeeded after %d ms%n",
                     survivor, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killed));
         }
-        write(survivor, WRITES, WRITES);
+        writeKeys(survivor, WRITES, WRITES);
         verifyAcknowledgedWrites(survivor);
         out.printf(
                 "no write was lost: n%d has all %d keys; the leader is now n%d%n",
-                survivor, acknowledged.size(), cluster.leader());
+                survivor, acknowledged.size(), cluster.findLeader());
 
         cluster.startMember(leader);
         cluster.awaitReady(leader);
         verifyAcknowledgedWrites(leader);
         compareHashes();
         out.printf("n%d restarted and caught up; all members have the same revision and the same hash%n", leader);
-        new LeaseDemo(cluster, out).run(cluster.leader());
+        new LeaseDemo(cluster, out).run(cluster.findLeader());
     }
 
-    private void write(int member, int from, int count) {
+    private void writeKeys(int member, int from, int count) {
         try (EtcdClient client = new EtcdClient(LocalCluster.clientPort(member), 5000)) {
             for (int i = from; i < from + count; i++) {
                 String key = PREFIX + String.format("%06d", i);

@@ -40,7 +40,7 @@ final class TrafficGenerator {
     }
 
     /** Makes one call without recording it, and returns the ID of the instance that responded. */
-    String call() throws IOException {
+    String callServiceOnce() throws IOException {
         return calls.get(RestRegistryClient.resolve(members, caller).resolve("/" + callee));
     }
 
@@ -48,7 +48,7 @@ final class TrafficGenerator {
         while (!isStopped) {
             long begin = System.nanoTime();
             try {
-                recordSuccess(call(), System.nanoTime() - begin);
+                recordSuccess(callServiceOnce(), System.nanoTime() - begin);
             } catch (IOException e) {
                 recordFailure(e.toString());
             }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the parsing of the arguments of {@code ./quickstart}. */
 class QuickstartOptionsTest {
-    private static QuickstartOptions options(String commandLine) {
+    private static QuickstartOptions parseOptions(String commandLine) {
         return QuickstartOptions.parse(List.of(commandLine.split(" ")));
     }
 
@@ -24,7 +24,7 @@ class QuickstartOptionsTest {
         "--demo registry --clean, true, REGISTRY",
     })
     void demo_option_takes_an_optional_demo_name(String commandLine, boolean isClean, QuickstartOptions.DemoKind demo) {
-        assertThat(options(commandLine)).isEqualTo(new QuickstartOptions(isClean, demo));
+        assertThat(parseOptions(commandLine)).isEqualTo(new QuickstartOptions(isClean, demo));
     }
 
     @ParameterizedTest
@@ -35,7 +35,7 @@ class QuickstartOptionsTest {
         "--clena, unknown option '--clena'",
     })
     void unknown_argument_is_rejected_with_usage(String commandLine, String problem) {
-        assertThatThrownBy(() -> options(commandLine))
+        assertThatThrownBy(() -> parseOptions(commandLine))
                 .hasMessageStartingWith(problem + "\nusage: ./quickstart [--clean] [--demo [registry]]\n");
     }
 

@@ -84,8 +84,10 @@ class RegistryDemoServiceTest {
         startOrders("orders-1");
         startPayments();
 
-        assertThat(new TrafficGenerator(members, "orders", "payments").call()).isEqualTo("payments-1");
-        assertThat(new TrafficGenerator(members, "payments", "orders").call()).isEqualTo("orders-1");
+        assertThat(new TrafficGenerator(members, "orders", "payments").callServiceOnce())
+                .isEqualTo("payments-1");
+        assertThat(new TrafficGenerator(members, "payments", "orders").callServiceOnce())
+                .isEqualTo("orders-1");
     }
 
     @Test

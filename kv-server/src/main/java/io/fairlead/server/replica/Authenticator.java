@@ -142,8 +142,11 @@ public final class Authenticator {
     /** Reads the current accounts. The first login after a restore has to set the token key before that. */
     private <T> CompletionStage<T> readAccounts(Caller caller, Function<Accounts, T> read) {
         return replica.read(caller, Need.NOTHING, Freshness.LINEARIZABLE, Length.SHORT, store -> store)
-                .thenCompose(store -> TokenKeys.isPending(store)
-                        ? replica.write(Caller.SERVER, KvCommand.Kind.SET_TOKEN_KEY, TokenKeys.request(store))
+                .thenCompose(store -> TokenKeys.needsSharedKey(store)
+                        ? replica.write(
+                                        Caller.SERVER,
+                                        KvCommand.Kind.SET_TOKEN_KEY,
+                                        TokenKeys.buildSetTokenKeyRequest(store))
                                 .thenApply(any -> read.apply(store.accounts()))
                         : CompletableFuture.completedFuture(read.apply(store.accounts())));
     }

@@ -79,7 +79,7 @@ final class Authorizer {
         long revision = tokens.revision(token);
         // Enabling authentication and setting the token key do not change the revision.
         return revision > state.getRevision()
-                || (revision == state.getRevision() && (!state.getEnabled() || TokenKeys.isPending(store)));
+                || (revision == state.getRevision() && (!state.getEnabled() || TokenKeys.needsSharedKey(store)));
     }
 
     /**

@@ -284,24 +284,25 @@ public final class Replica implements AutoCloseable {
     private CompletionStage<KvResult> proposeWhenThereIsSpace(Caller caller, KvCommand.Kind kind, MessageLite request) {
         return quota.awaitSpace(request).thenCompose(outcome -> switch (outcome) {
             case ADMITTED -> proposeAdmitted(caller, kind, request);
-            case FULL -> quota.reject(request).thenApply(StoreLimits::counted);
+            case FULL -> quota.raiseAlarmAndReject(request).thenApply(StoreLimits::counted);
             case OVERLOADED -> CompletableFuture.failedFuture(compactingError());
         });
     }
 
     /** Fails unless the quota has room for {@code bytes} more, if need be after a compaction. Raises no alarm. */
     CompletionStage<?> awaitSpace(long bytes) {
-        if (quota.bytes() < 0 || store.dbSizeInUseBytes() + bytes < quota.bytes()) {
+        if (quota.quotaBytes() < 0 || store.dbSizeInUseBytes() + bytes < quota.quotaBytes()) {
             return CompletableFuture.completedFuture(true);
         }
-        CompletionStage<Quota.Outcome> space =
-                bytes < quota.bytes() ? quota.awaitSpace(bytes) : CompletableFuture.completedFuture(Quota.Outcome.FULL);
+        CompletionStage<Quota.Outcome> space = bytes < quota.quotaBytes()
+                ? quota.awaitSpace(bytes)
+                : CompletableFuture.completedFuture(Quota.Outcome.FULL);
         return space.thenAccept(outcome -> {
             if (outcome == Quota.Outcome.OVERLOADED) {
                 throw compactingError();
             }
             if (outcome == Quota.Outcome.FULL) {
-                throw StoreLimits.STORE_BYTES.full(quota.bytes() + " bytes (--quota-backend-bytes)");
+                throw StoreLimits.STORE_BYTES.full(quota.quotaBytes() + " bytes (--quota-backend-bytes)");
             }
         });
     }
@@ -1021,7 +1022,7 @@ public final class Replica implements AutoCloseable {
 
     /** How large the store may grow, in bytes; negative for no limit. */
     public long quotaBytes() {
-        return quota.bytes();
+        return quota.quotaBytes();
     }
 
     /** The types of the raised alarms, the most serious first. Empty if there is none. */

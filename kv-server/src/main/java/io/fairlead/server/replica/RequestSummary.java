@@ -74,7 +74,7 @@ final class RequestSummary {
             add(write.getTxn());
             write.getRemovalsList().forEach(removal -> add("delete ", removal.getKey(), ByteString.EMPTY));
         } else if (request instanceof TreeRequest tree) {
-            TreeWrites.ops(tree.getWritesList())
+            TreeWrites.flattenOps(tree.getWritesList())
                     .forEach(op -> add(
                             op.getType().name().toLowerCase(Locale.ROOT) + " node ",
                             op.getPathBytes(),

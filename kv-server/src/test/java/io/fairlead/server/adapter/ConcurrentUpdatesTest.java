@@ -28,7 +28,7 @@ class ConcurrentUpdatesTest {
     private final HttpTester http;
 
     ConcurrentUpdatesTest(EmbeddedKv kv) {
-        http = AdapterSupport.http(kv.members().get(0));
+        http = AdapterSupport.httpClientFor(kv.members().get(0));
     }
 
     @Test
@@ -140,9 +140,9 @@ class ConcurrentUpdatesTest {
             AdapterSupport.eventually(
                     () -> assertThat(kv.members().get(0).server().replica().featureLevel())
                             .isEqualTo(FeatureLevel.SUPPORTED));
-            HttpTester client = AdapterSupport.http(kv.members().get(0));
+            HttpTester client = AdapterSupport.httpClientFor(kv.members().get(0));
             AdapterSupport.enableAuthentication(client, "app/", "/teams/app/");
-            String token = AdapterSupport.token(client, "app");
+            String token = AdapterSupport.fetchAuthToken(client, "app");
             List<String> allowed = List.of(
                     "PUT /v1/kv/app/a?flags=1",
                     "DELETE /v1/kv/app/a",

@@ -26,7 +26,7 @@ class DefaultLimitsTest {
     private static final String INSTANCES = "/registry/v1/services/orders/instances/";
     private static final String INSTANCE = "{\"host\":\"10.0.0.1\"}";
 
-    private static HttpResult put(HttpTester http, String key, String value) {
+    private static HttpResult putEtcdKey(HttpTester http, String key, String value) {
         Base64.Encoder base64 = Base64.getEncoder();
         return http.send(
                 "POST",
@@ -37,7 +37,7 @@ class DefaultLimitsTest {
                                 base64.encodeToString(value.getBytes(UTF_8))));
     }
 
-    private static long timesExceeded(String name) {
+    private static long countLimitViolations(String name) {
         return StoreLimits.REPLICATED.limits().stream()
                 .filter(limit -> limit.name().equals(name))
                 .mapToLong(Limit::timesExceeded)
@@ -47,7 +47,7 @@ class DefaultLimitsTest {
     private static void assertRejected(HttpResult response, int status, String limit) {
         assertThat(response.body()).contains(limit, "to raise the limit");
         assertThat(response.status()).isEqualTo(status);
-        assertThat(timesExceeded(limit)).isPositive();
+        assertThat(countLimitViolations(limit)).isPositive();
     }
 
     @Test
@@ -56,12 +56,12 @@ class DefaultLimitsTest {
             EmbeddedMember member = kv.members().get(0);
             AdapterSupport.eventually(() -> assertThat(member.server().replica().featureLevel())
                     .isGreaterThanOrEqualTo(FeatureLevel.DEFAULT_LIMITS));
-            HttpTester http = AdapterSupport.http(member);
+            HttpTester http = AdapterSupport.httpClientFor(member);
             String large = "x".repeat(200_000);
             String largeInstance = "{\"host\":\"10.0.0.1\",\"metadata\":{\"api\":\"" + large + "\"}}";
 
             // Znodes come first: an instance is mirrored to the tree, where its znodes count toward the limit.
-            put(http, DefaultLimit.ZNODES.key(), "item=1KiB keys=1");
+            putEtcdKey(http, DefaultLimit.ZNODES.key(), "item=1KiB keys=1");
             assertRejected(http.send("POST", "/znodes/v1/a", large), 413, "znodes_item");
             assertThat(http.send("POST", "/znodes/v1/a", "small").status()).isEqualTo(201);
             assertRejected(http.send("POST", "/znodes/v1/b", "small"), 507, "znodes_keys");
@@ -77,9 +77,9 @@ class DefaultLimitsTest {
                 client.close();
             }
 
-            assertRejected(put(http, "@sys/registry/instances/a", large), 400, "instances_item");
+            assertRejected(putEtcdKey(http, "@sys/registry/instances/a", large), 400, "instances_item");
             assertRejected(http.send("PUT", INSTANCES + "a", largeInstance), 413, "instances_item");
-            put(http, DefaultLimit.INSTANCES.key(), "item=1MiB keys=1");
+            putEtcdKey(http, DefaultLimit.INSTANCES.key(), "item=1MiB keys=1");
             assertThat(http.send("PUT", INSTANCES + "a", largeInstance).status())
                     .isBetween(200, 201);
             assertRejected(http.send("PUT", INSTANCES + "b", INSTANCE), 507, "instances_keys");
@@ -87,10 +87,10 @@ class DefaultLimitsTest {
                     http.send("POST", "/nacos/v1/ns/instance?serviceName=orders&ip=10.0.0.2&port=80"),
                     507,
                     "instances_keys");
-            put(http, DefaultLimit.INSTANCES.key(), "item=1 keys=0 bytes=0");
+            putEtcdKey(http, DefaultLimit.INSTANCES.key(), "item=1 keys=0 bytes=0");
             assertThat(http.send("DELETE", INSTANCES + "a").status()).isBetween(200, 204);
 
-            put(http, DefaultLimit.CONSUL_SESSIONS.key(), "keys=0");
+            putEtcdKey(http, DefaultLimit.CONSUL_SESSIONS.key(), "keys=0");
             assertRejected(http.send("PUT", "/v1/session/create", "{}"), 507, "consul_sessions_keys");
         }
     }

@@ -36,7 +36,7 @@ class DeniedRpcsTest {
             "ConfigRemove",
             "ConfigBatchListen");
 
-    private static Payload buildPayload(String type) {
+    private static Payload buildNacosPayload(String type) {
         Payload.Builder payload = Payload.newBuilder();
         payload.getMetadataBuilder().setType(type + "Request");
         payload.getBodyBuilder()
@@ -54,14 +54,14 @@ class DeniedRpcsTest {
                         .options("--auth-token-ttl=" + (callerKind.equals("expired") ? 1 : 300))
                         .start();
                 GrpcTestClient calls = new GrpcTestClient(kv.endpoints().get(0).getAuthority())) {
-            HttpTester http = AdapterSupport.http(kv.members().get(0));
+            HttpTester http = AdapterSupport.httpClientFor(kv.members().get(0));
             AdapterSupport.enableAuthentication(http);
             GrpcTestClient user = callerKind.equals("anonymous")
                     ? calls
                     : calls.withToken(
                             callerKind.equals("limited")
-                                    ? AdapterSupport.token(http, "app")
-                                    : AdapterSupport.expiredToken(http));
+                                    ? AdapterSupport.fetchAuthToken(http, "app")
+                                    : AdapterSupport.awaitExpiredRootToken(http));
             for (Rpc rpc : kv.members().get(0).server().rpcs().all()) {
                 // For a user with limited permissions, xDS filters the resources instead of rejecting the call. See
                 // DiscoveryTeamsTest.
@@ -71,19 +71,20 @@ class DeniedRpcsTest {
                                 .matches("(etcdserverpb|v3lockpb|v3electionpb|grpc)\\..*|" + NACOS + "|"
                                         + NACOS_STREAM)) {
                     try (TestMember.Stream<Message, Message> stream =
-                            user.open(rpc.name(), rpc.request(), rpc.response())) {
+                            user.openBidiStream(rpc.name(), rpc.request(), rpc.response())) {
                         stream.send(rpc.request());
-                        assertThat(stream.firstResponseOrStatus().toString())
+                        assertThat(stream.awaitFirstResponseOrStatus().toString())
                                 .as(rpc.name())
                                 .contains(rejection);
                     }
                 }
             }
-            try (var stream = user.open(NACOS_STREAM, Payload.getDefaultInstance(), Payload.getDefaultInstance())) {
-                stream.send(buildPayload("ConnectionSetup"));
+            try (var stream =
+                    user.openBidiStream(NACOS_STREAM, Payload.getDefaultInstance(), Payload.getDefaultInstance())) {
+                stream.send(buildNacosPayload("ConnectionSetup"));
                 stream.next();
                 for (String type : NACOS_TYPES) {
-                    assertThat(user.call(NACOS, buildPayload(type), Payload.getDefaultInstance())
+                    assertThat(user.call(NACOS, buildNacosPayload(type), Payload.getDefaultInstance())
                                     .getBody()
                                     .getValue()
                                     .toStringUtf8())

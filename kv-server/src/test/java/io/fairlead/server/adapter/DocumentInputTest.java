@@ -22,17 +22,17 @@ class DocumentInputTest {
     private static HttpTester http;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void startMember() throws IOException {
         member = new TestMember();
         http = new HttpTester(member.port());
     }
 
     @AfterAll
-    static void stop() throws IOException {
+    static void stopMember() throws IOException {
         member.close();
     }
 
-    private static String read(String name) {
+    private static String fetchDocumentContent(String name) {
         return http.send("GET", DOCUMENTS + name).body();
     }
 
@@ -41,8 +41,8 @@ class DocumentInputTest {
         http.send("POST", NACOS + "query&content=url=jdbc:sqlserver://db1;databaseName=shop");
         http.send("POST", NACOS + "form", "content=a;b=c", TYPE, FORM);
 
-        assertThat(read("query")).isEqualTo("url=jdbc:sqlserver://db1;databaseName=shop");
-        assertThat(read("form")).isEqualTo("a;b=c");
+        assertThat(fetchDocumentContent("query")).isEqualTo("url=jdbc:sqlserver://db1;databaseName=shop");
+        assertThat(fetchDocumentContent("form")).isEqualTo("a;b=c");
     }
 
     @Test
@@ -52,7 +52,7 @@ class DocumentInputTest {
         assertThat(rejected.body()).contains("'content'", "charset=GBK");
 
         http.send("POST", NACOS + "gbk", "content=%C9%EE%DB%DA", TYPE, FORM + ";charset=GBK");
-        assertThat(read("gbk")).isEqualTo("深圳");
+        assertThat(fetchDocumentContent("gbk")).isEqualTo("深圳");
     }
 
     @Test
@@ -72,12 +72,12 @@ class DocumentInputTest {
                 .contains("validate=false");
 
         http.send("PUT", DOCUMENTS + "APP.JSON?validate=false", text);
-        assertThat(read("APP.JSON")).isEqualTo(text);
+        assertThat(fetchDocumentContent("APP.JSON")).isEqualTo(text);
 
         String release = "{\"documents\":[{\"name\":\"APP.JSON\",\"content\":\"{,}\"}]}";
         assertThat(http.send("POST", "/registry/v1/releases", release).status()).isEqualTo(400);
         http.send("POST", "/registry/v1/releases?validate=false", release);
-        assertThat(read("APP.JSON")).isEqualTo("{,}");
+        assertThat(fetchDocumentContent("APP.JSON")).isEqualTo("{,}");
     }
 
     @Test
@@ -97,7 +97,7 @@ class DocumentInputTest {
         assertThat(http.send("POST", "/config/v1/clone?namespace=large&toNamespace=copy&apply")
                         .status())
                 .isEqualTo(200);
-        assertThat(read("3?namespace=copy").length()).isEqualTo(text.length());
+        assertThat(fetchDocumentContent("3?namespace=copy").length()).isEqualTo(text.length());
     }
 
     @Test

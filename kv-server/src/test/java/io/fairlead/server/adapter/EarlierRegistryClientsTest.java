@@ -25,13 +25,13 @@ class EarlierRegistryClientsTest {
     private static HttpTester http;
 
     @BeforeAll
-    static void start() throws Exception {
+    static void startMember() throws Exception {
         member = new TestMember();
         http = new HttpTester(member.port());
     }
 
     @AfterAll
-    static void stop() throws Exception {
+    static void stopMember() throws Exception {
         member.close();
     }
 
@@ -41,11 +41,11 @@ class EarlierRegistryClientsTest {
         return response;
     }
 
-    private static HttpResult put(String path, String json) {
+    private static HttpResult putJsonExpectingOk(String path, String json) {
         return sendExpectingOk("PUT", path, json.replace('\'', '"'));
     }
 
-    private static JsonNode get(String path) {
+    private static JsonNode getJsonExpectingOk(String path) {
         return sendExpectingOk("GET", path, "").json();
     }
 
@@ -57,7 +57,8 @@ class EarlierRegistryClientsTest {
         "https://a.test,0,a.test,0,443"
     })
     void host_with_a_port_is_split(String inputHost, int inputPort, String host, int port, int securePort) {
-        JsonNode stored = put(SERVICES + "split/instances/a", "{'host':'" + inputHost + "','port':" + inputPort + "}")
+        JsonNode stored = putJsonExpectingOk(
+                        SERVICES + "split/instances/a", "{'host':'" + inputHost + "','port':" + inputPort + "}")
                 .json();
 
         assertThat(stored.get("host").asText()).isEqualTo(host);
@@ -67,13 +68,13 @@ class EarlierRegistryClientsTest {
 
     @Test
     void consul_service_is_editable_through_both_the_check_and_checks_fields() {
-        put(
+        putJsonExpectingOk(
                 REGISTER,
                 "{'Name':'both','Tags':['blue'],'Port':" + member.port()
                         + ",'Checks':[{'TCP':'localhost','Interval':'7s'},"
                         + "{'TTL':'1h','DeregisterCriticalServiceAfter':'1h'}]}");
         String path = SERVICES + "both/instances/both";
-        ObjectNode read = (ObjectNode) get(path);
+        ObjectNode read = (ObjectNode) getJsonExpectingOk(path);
         assertThat(read.at("/check/port").asInt()).isEqualTo(member.port());
 
         JsonNode rewritten =
@@ -106,23 +107,28 @@ class EarlierRegistryClientsTest {
                 "catalog/deregister | {'Node':'n','ServiceID':'absent'} | nothing was removed"
             })
     void harmless_consul_input_gets_a_warning(String path, String body, String warning) {
-        assertThat(put("/v1/" + path, body).headers().firstValue("warning").orElse(""))
+        assertThat(putJsonExpectingOk("/v1/" + path, body)
+                        .headers()
+                        .firstValue("warning")
+                        .orElse(""))
                 .contains(warning);
     }
 
     @Test
     void catalog_requests_may_omit_the_node_if_the_service_id_is_unique() {
         for (String host : new String[] {"a.test", "b.test"}) {
-            put("/v1/catalog/register", "{'Service':{'Service':'lone','Address':'" + host + "','Check':{'TTL':'1h'}}}");
+            putJsonExpectingOk(
+                    "/v1/catalog/register",
+                    "{'Service':{'Service':'lone','Address':'" + host + "','Check':{'TTL':'1h'}}}");
         }
-        assertThat(get("/v1/health/checks/lone")).hasSize(2);
+        assertThat(getJsonExpectingOk("/v1/health/checks/lone")).hasSize(2);
         assertThat(http.send("PUT", "/v1/catalog/deregister", "{\"ServiceID\":\"lone\"}")
                         .body())
                 .contains("Must provide node");
 
-        put("/v1/catalog/deregister", "{'Node':'a.test','ServiceID':'lone'}");
-        put("/v1/catalog/deregister", "{'ServiceID':'lone'}");
-        assertThat(get("/v1/catalog/service/lone")).isEmpty();
+        putJsonExpectingOk("/v1/catalog/deregister", "{'Node':'a.test','ServiceID':'lone'}");
+        putJsonExpectingOk("/v1/catalog/deregister", "{'ServiceID':'lone'}");
+        assertThat(getJsonExpectingOk("/v1/catalog/service/lone")).isEmpty();
     }
 
     @Test

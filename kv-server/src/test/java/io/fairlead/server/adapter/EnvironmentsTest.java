@@ -42,23 +42,23 @@ class EnvironmentsTest {
     private String[] root;
 
     @BeforeAll
-    void start() throws IOException {
+    void startMemberWithAuth() throws IOException {
         member = new TestMember();
         http = new HttpTester(member.port(), Duration.ofMinutes(2));
         teams = AuthFixture.enableAuth(http);
-        root = AuthFixture.bearer(teams.createToken("tests", "root"));
+        root = AuthFixture.bearerHeader(teams.createToken("tests", "root"));
     }
 
     @AfterAll
-    void stop() throws IOException {
+    void stopMember() throws IOException {
         member.close();
     }
 
-    private HttpResult send(String method, String path) {
+    private HttpResult sendAsRoot(String method, String path) {
         return http.send(method, path.startsWith("/") ? path : API + path, "", root);
     }
 
-    private void publish(String document, String content) {
+    private void publishDocument(String document, String content) {
         HttpResult response = http.send("PUT", API + "documents/" + document, content, root);
         assertThat(response.status()).as(response.body()).isEqualTo(200);
     }
@@ -67,7 +67,7 @@ class EnvironmentsTest {
         return http.send("POST", API + "import?" + query, archive, root).json();
     }
 
-    private byte[] download(String path) throws IOException {
+    private byte[] downloadAsRoot(String path) throws IOException {
         URLConnection connection =
                 URI.create("http://127.0.0.1:" + member.port() + path).toURL().openConnection(Proxy.NO_PROXY);
         connection.setRequestProperty(root[0], root[1]);
@@ -88,56 +88,64 @@ class EnvironmentsTest {
 
     @Test
     void clone_is_previewed_follows_its_policy_and_keeps_the_history() {
-        publish("a.yml?namespace=dev&description=new", "a: dev");
-        publish("b.yml?namespace=dev", "b: 1");
-        publish("a.yml?namespace=prod", "a: prod");
-        publish("c.yml?namespace=prod", "c: 1");
+        publishDocument("a.yml?namespace=dev&description=new", "a: dev");
+        publishDocument("b.yml?namespace=dev", "b: 1");
+        publishDocument("a.yml?namespace=prod", "a: prod");
+        publishDocument("c.yml?namespace=prod", "c: 1");
         String scopes = "?namespace=dev&toNamespace=prod";
         long revision = member.replica().revision();
 
-        assertThat(send("GET", "compare" + scopes).json().findValuesAsText("state"))
+        assertThat(sendAsRoot("GET", "compare" + scopes).json().findValuesAsText("state"))
                 .containsExactly("different", "only-source", "only-target");
-        assertThat(send("GET", "documents/a.yml/compare" + scopes).body()).contains("-a: prod\n+a: dev");
-        assertThat(send("POST", "clone" + scopes).json().findValuesAsText("outcome"))
+        assertThat(sendAsRoot("GET", "documents/a.yml/compare" + scopes).body()).contains("-a: prod\n+a: dev");
+        assertThat(sendAsRoot("POST", "clone" + scopes).json().findValuesAsText("outcome"))
                 .containsExactly("conflict", "new");
-        assertThat(send("POST", "clone" + scopes + "&apply").status()).isEqualTo(409);
-        assertThat(send("POST", "clone" + scopes + "&apply&grop=G").body()).contains("unknown parameter 'grop'");
+        assertThat(sendAsRoot("POST", "clone" + scopes + "&apply").status()).isEqualTo(409);
+        assertThat(sendAsRoot("POST", "clone" + scopes + "&apply&grop=G").body())
+                .contains("unknown parameter 'grop'");
         assertThat(member.replica().revision()).isEqualTo(revision);
 
-        assertThat(send("POST", "clone" + scopes + "&apply&policy=skip").json().findValuesAsText("outcome"))
+        assertThat(sendAsRoot("POST", "clone" + scopes + "&apply&policy=skip")
+                        .json()
+                        .findValuesAsText("outcome"))
                 .containsExactly("skipped", "new");
         String overwrite = "clone" + scopes + "&policy=overwrite";
-        String plan = send("POST", overwrite).json().path("plan").asText();
-        publish("a.yml?namespace=prod", "a: hotfix");
-        assertThat(send("POST", overwrite + "&apply&plan=" + plan).body()).contains("changed since the preview");
-        plan = send("POST", overwrite).json().path("plan").asText();
-        assertThat(send("POST", overwrite + "&apply&plan=" + plan).status()).isEqualTo(200);
+        String plan = sendAsRoot("POST", overwrite).json().path("plan").asText();
+        publishDocument("a.yml?namespace=prod", "a: hotfix");
+        assertThat(sendAsRoot("POST", overwrite + "&apply&plan=" + plan).body()).contains("changed since the preview");
+        plan = sendAsRoot("POST", overwrite).json().path("plan").asText();
+        assertThat(sendAsRoot("POST", overwrite + "&apply&plan=" + plan).status())
+                .isEqualTo(200);
 
-        assertThat(send("GET", "documents/a.yml/history?namespace=prod").json().findValuesAsText("comment"))
+        assertThat(sendAsRoot("GET", "documents/a.yml/history?namespace=prod")
+                        .json()
+                        .findValuesAsText("comment"))
                 .containsExactly("cloned from namespace dev", "", "");
-        assertThat(send("GET", "compare" + scopes).json().path("same").asInt()).isEqualTo(2);
+        assertThat(sendAsRoot("GET", "compare" + scopes).json().path("same").asInt())
+                .isEqualTo(2);
     }
 
     @Test
     void export_and_import_preserve_unusual_names_and_metadata() throws IOException {
-        publish("a%2Fb%25%5C.yml?namespace=odd&group=..&description=%20x%0A%C2%85%01%27%0A%0A&tags=1,null", "a: 1\r\n");
-        publish(".metadata.yml?namespace=odd&application=true", "");
-        publish("large?namespace=odd&description=a%0A%0A", "\"\n".repeat(1_000_000));
-        send("POST", NACOS + "tenant=odd&dataId=log&type=xml&content=x");
-        send("POST", NACOS + "tenant=odd&dataId=broken.yml&content=%5B");
+        publishDocument(
+                "a%2Fb%25%5C.yml?namespace=odd&group=..&description=%20x%0A%C2%85%01%27%0A%0A&tags=1,null", "a: 1\r\n");
+        publishDocument(".metadata.yml?namespace=odd&application=true", "");
+        publishDocument("large?namespace=odd&description=a%0A%0A", "\"\n".repeat(1_000_000));
+        sendAsRoot("POST", NACOS + "tenant=odd&dataId=log&type=xml&content=x");
+        sendAsRoot("POST", NACOS + "tenant=odd&dataId=broken.yml&content=%5B");
 
-        byte[] archive = download(API + "export?namespace=odd");
+        byte[] archive = downloadAsRoot(API + "export?namespace=odd");
         JsonNode report = importArchive("namespace=odd2&apply", archive);
 
         assertThat(unzip(archive).keySet()).noneMatch(name -> name.contains(".."));
         assertThat(report.at("/counts/new").asInt()).as(report.toString()).isEqualTo(5);
         assertThat(report.findValue("notes").toString()).contains("fails the syntax check");
-        assertThat(send("GET", "compare?namespace=odd&toNamespace=odd2").body())
+        assertThat(sendAsRoot("GET", "compare?namespace=odd&toNamespace=odd2").body())
                 .isEqualTo("{\"same\":5,\"documents\":[]}\n");
-        assertThat(send("GET", NACOS + "tenant=odd2&dataId=log").headers().firstValue("Config-Type"))
+        assertThat(sendAsRoot("GET", NACOS + "tenant=odd2&dataId=log").headers().firstValue("Config-Type"))
                 .contains("xml");
-        assertThat(send("GET", "export?namespace=odd&format=v1").body()).contains("cannot hold the name");
-        assertThat(send("GET", "export?namespace=typo").status()).isEqualTo(404);
+        assertThat(sendAsRoot("GET", "export?namespace=odd&format=v1").body()).contains("cannot hold the name");
+        assertThat(sendAsRoot("GET", "export?namespace=typo").status()).isEqualTo(404);
     }
 
     @Test
@@ -155,7 +163,7 @@ class EnvironmentsTest {
                         .asInt())
                 .isEqualTo(2000);
 
-        byte[] exported = download(API + "export?namespace=many");
+        byte[] exported = downloadAsRoot(API + "export?namespace=many");
         assertThat(unzip(exported)).hasSize(2001).containsEntry("G/1999", "text 1999");
         assertThat(importArchive("namespace=many", exported)
                         .at("/counts/unchanged")
@@ -166,10 +174,10 @@ class EnvironmentsTest {
     @Test
     void rate_limit_does_not_stop_a_clone_halfway() {
         for (int i = 0; i < 20; i++) {
-            publish(i + "?namespace=slow", "x".repeat(130_000));
+            publishDocument(i + "?namespace=slow", "x".repeat(130_000));
         }
         teams.addUser("slow", "write namespace slow", "write namespace slow2");
-        String[] slow = AuthFixture.bearer(teams.createToken("slow", "slow"));
+        String[] slow = AuthFixture.bearerHeader(teams.createToken("slow", "slow"));
         Base64.Encoder base64 = Base64.getEncoder();
         teams.sendAsRoot(
                 "POST",
@@ -187,50 +195,50 @@ class EnvironmentsTest {
     @Test
     void description_and_tags_are_kept_unless_a_publication_sets_them() {
         String document = "documents/d?namespace=details";
-        publish("d?namespace=details&description=Orders&tags=a&tags=b", "1");
-        publish("d?namespace=details", "2");
-        publish("d/gray?namespace=details&percent=5", "3");
-        send("POST", "documents/d/gray/promote?namespace=details");
-        send("DELETE", document);
-        send("POST", "documents/d/rollback?namespace=details&to=4");
-        assertThat(send("GET", document + "&format=json").body())
+        publishDocument("d?namespace=details&description=Orders&tags=a&tags=b", "1");
+        publishDocument("d?namespace=details", "2");
+        publishDocument("d/gray?namespace=details&percent=5", "3");
+        sendAsRoot("POST", "documents/d/gray/promote?namespace=details");
+        sendAsRoot("DELETE", document);
+        sendAsRoot("POST", "documents/d/rollback?namespace=details&to=4");
+        assertThat(sendAsRoot("GET", document + "&format=json").body())
                 .contains("\"description\":\"Orders\",\"tags\":[\"a\",\"b\"]");
 
-        publish("d?namespace=details&tags=", "3");
+        publishDocument("d?namespace=details&tags=", "3");
 
-        assertThat(send("GET", document + "&format=json").body())
+        assertThat(sendAsRoot("GET", document + "&format=json").body())
                 .contains("Orders")
                 .doesNotContain("tags");
     }
 
     @Test
     void search_finds_lines_also_in_a_canary_release() {
-        publish("s?namespace=search&tags=db", "a\nurl=DB-Old.internal\n");
-        publish("t?namespace=search", "x");
-        publish("t/gray?namespace=search&percent=5", "db-old");
+        publishDocument("s?namespace=search&tags=db", "a\nurl=DB-Old.internal\n");
+        publishDocument("t?namespace=search", "x");
+        publishDocument("t/gray?namespace=search&percent=5", "db-old");
 
-        JsonNode found = send("GET", "search?allNamespaces&text=db-old").json();
+        JsonNode found = sendAsRoot("GET", "search?allNamespaces&text=db-old").json();
 
         assertThat(found.findValuesAsText("text")).containsExactly("url=DB-Old.internal", "db-old");
         assertThat(found.findValuesAsText("line")).containsExactly("2", "1");
-        assertThat(send("GET", "search?namespace=search&tags=db").json().findValuesAsText("document"))
+        assertThat(sendAsRoot("GET", "search?namespace=search&tags=db").json().findValuesAsText("document"))
                 .containsExactly("s");
     }
 
     @Test
     void nacos_searches_clones_exports_and_deletes_by_id() throws IOException {
-        send(
+        sendAsRoot(
                 "POST",
                 NACOS + "tenant=n&group=G&dataId=a.yml&content=a:%20redis&desc=Cache&appName=shop&config_tags=x,y");
-        send("POST", NACOS + "tenant=n&group=G&dataId=b.json&content=1");
+        sendAsRoot("POST", NACOS + "tenant=n&group=G&dataId=b.json&content=1");
         for (String filter : List.of("appName=shop", "config_tags=y,z", "types=yaml", "config_detail=*redis*")) {
-            assertThat(send("GET", "/nacos/v2/cs/config/searchDetail?tenant=n&" + filter)
+            assertThat(sendAsRoot("GET", "/nacos/v2/cs/config/searchDetail?tenant=n&" + filter)
                             .json()
                             .findValuesAsText("dataId"))
                     .as(filter)
                     .containsExactly("a.yml");
         }
-        String id = send("GET", NACOS + "search=blur&tenant=n")
+        String id = sendAsRoot("GET", NACOS + "search=blur&tenant=n")
                 .json()
                 .at("/pageItems/0/id")
                 .asText();
@@ -247,54 +255,55 @@ class EnvironmentsTest {
         assertThat(cloned.json().at("/data/succCount").asInt())
                 .as(cloned.body())
                 .isEqualTo(1);
-        assertThat(unzip(download(NACOS + "exportV2=true&tenant=n2&group=&dataId=&ids=")))
+        assertThat(unzip(downloadAsRoot(NACOS + "exportV2=true&tenant=n2&group=&dataId=&ids=")))
                 .containsEntry("G/c.yml", "a: redis")
                 .containsEntry(
                         ".metadata.yml",
                         "metadata:\n- appName: shop\n  configTags: x,y\n  dataId: c.yml\n  desc: Cache\n  group: G\n  type: yaml\n");
-        assertThat(unzip(download(NACOS + "export=true&ids=" + id)))
+        assertThat(unzip(downloadAsRoot(NACOS + "export=true&ids=" + id)))
                 .isEqualTo(Map.of("G/a.yml", "a: redis", ".meta.yml", "G.a~yml.app=shop\r\n"));
-        send("DELETE", NACOS + "delType=ids&ids=" + id);
-        assertThat(send("GET", NACOS + "search=blur&tenant=n").json().findValuesAsText("dataId"))
+        sendAsRoot("DELETE", NACOS + "delType=ids&ids=" + id);
+        assertThat(sendAsRoot("GET", NACOS + "search=blur&tenant=n").json().findValuesAsText("dataId"))
                 .containsExactly("b.json");
     }
 
     @Test
     void namespace_is_shared_by_native_and_nacos_apis_and_deleted_with_its_documents() {
         String nacos = "/nacos/v1/console/namespaces?";
-        assertThat(send("POST", nacos + "customNamespaceId=gone&namespaceName=Gone")
+        assertThat(sendAsRoot("POST", nacos + "customNamespaceId=gone&namespaceName=Gone")
                         .body())
                 .isEqualTo("true");
-        assertThat(send("POST", nacos + "customNamespaceId=gone&namespaceName=Other")
+        assertThat(sendAsRoot("POST", nacos + "customNamespaceId=gone&namespaceName=Other")
                         .body())
                 .isEqualTo("false");
-        publish("a?namespace=gone", "1");
-        assertThat(send("PUT", "namespaces/gone?description=Old").body())
+        publishDocument("a?namespace=gone", "1");
+        assertThat(sendAsRoot("PUT", "namespaces/gone?description=Old").body())
                 .contains("\"displayName\":\"Gone\",\"description\":\"Old\",\"documents\":1");
-        assertThat(send("GET", nacos + "show=all&namespaceId=gone").body()).contains("Old", "\"configCount\":1");
-        assertThat(send("DELETE", "namespaces/gone").json().findValuesAsText("document"))
+        assertThat(sendAsRoot("GET", nacos + "show=all&namespaceId=gone").body())
+                .contains("Old", "\"configCount\":1");
+        assertThat(sendAsRoot("DELETE", "namespaces/gone").json().findValuesAsText("document"))
                 .containsExactly("a");
-        assertThat(send("GET", "documents/a?namespace=gone").status()).isEqualTo(200);
+        assertThat(sendAsRoot("GET", "documents/a?namespace=gone").status()).isEqualTo(200);
 
-        send("DELETE", "namespaces/gone?apply");
+        sendAsRoot("DELETE", "namespaces/gone?apply");
 
-        assertThat(send("GET", "namespaces").body()).doesNotContain("gone");
-        assertThat(send("GET", nacos + "checkNamespaceIdExist=true&customNamespaceId=gone")
+        assertThat(sendAsRoot("GET", "namespaces").body()).doesNotContain("gone");
+        assertThat(sendAsRoot("GET", nacos + "checkNamespaceIdExist=true&customNamespaceId=gone")
                         .body())
                 .isEqualTo("false");
-        assertThat(send("GET", "documents/a?namespace=gone").status()).isEqualTo(404);
-        send("POST", "documents/a/rollback?namespace=gone&to=1");
-        assertThat(send("GET", "namespaces").body()).contains("gone");
-        assertThat(send("GET", nacos).body()).contains("gone");
+        assertThat(sendAsRoot("GET", "documents/a?namespace=gone").status()).isEqualTo(404);
+        sendAsRoot("POST", "documents/a/rollback?namespace=gone&to=1");
+        assertThat(sendAsRoot("GET", "namespaces").body()).contains("gone");
+        assertThat(sendAsRoot("GET", nacos).body()).contains("gone");
     }
 
     @Test
     void team_can_access_only_its_own_documents() {
-        publish("mine?namespace=t1", "shared");
-        publish("theirs?namespace=t1", "shared");
+        publishDocument("mine?namespace=t1", "shared");
+        publishDocument("theirs?namespace=t1", "shared");
         teams.addUser("team", "read document mine t1", "write namespace t2", "read namespace t3");
-        String[] team = AuthFixture.bearer(teams.createToken("team", "team"));
-        String theirs = send("GET", NACOS + "show=all&tenant=t1&dataId=theirs")
+        String[] team = AuthFixture.bearerHeader(teams.createToken("team", "team"));
+        String theirs = sendAsRoot("GET", NACOS + "show=all&tenant=t1&dataId=theirs")
                 .json()
                 .path("id")
                 .asText();

@@ -39,7 +39,7 @@ class FrameworksTest {
     @TempDir
     private Path home;
 
-    private ClientProgram startClient(String libraries, String program, String... arguments) throws IOException {
+    private ClientProgram startClientProcess(String libraries, String program, String... arguments) throws IOException {
         assumeTrue(
                 Files.exists(CLIENTS.resolve(libraries)), libraries + " is missing; .ci/run installs it in " + CLIENTS);
         List<String> command = new ArrayList<>(List.of(
@@ -63,8 +63,8 @@ class FrameworksTest {
         return kv.endpoints().stream().map(URI::getAuthority).collect(Collectors.joining(","));
     }
 
-    private static void awaitLastLine(ClientProgram program, String kind, String line) {
-        eventually(() -> assertThat(program.lines())
+    private static void awaitLastOutputLine(ClientProgram program, String kind, String line) {
+        eventually(() -> assertThat(program.outputLines())
                 .filteredOn(printed -> printed.startsWith(kind))
                 .last()
                 .isEqualTo(kind + line));
@@ -78,32 +78,33 @@ class FrameworksTest {
     void nacos_client_receives_instance_and_config_changes_after_failover(String name, String program, EmbeddedKv kv)
             throws Exception {
         EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
-        HttpTester http = AdapterSupport.http(AdapterSupport.otherRunningMember(kv, leader));
+        HttpTester http = AdapterSupport.httpClientFor(AdapterSupport.otherRunningMember(kv, leader));
         String document = "/config/v1/documents/" + name + ".properties";
         http.send("PUT", document, "greeting=hello");
-        try (ClientProgram client = startClient(name, program, serverAddresses(kv), name)) {
-            awaitLastLine(client, "ports ", "[1]");
-            awaitLastLine(client, "greeting=", "hello");
-            int before = client.lines().size();
+        try (ClientProgram client = startClientProcess(name, program, serverAddresses(kv), name)) {
+            awaitLastOutputLine(client, "ports ", "[1]");
+            awaitLastOutputLine(client, "greeting=", "hello");
+            int before = client.outputLines().size();
 
             leader.kill();
-            eventually(() -> AdapterSupport.register(http, name, "other", "'host':'127.0.0.1','port':2"));
+            eventually(() -> AdapterSupport.registerInstance(http, name, "other", "'host':'127.0.0.1','port':2"));
             http.send("PUT", document, "greeting=again");
 
-            awaitLastLine(client, "ports ", "[1, 2]");
-            awaitLastLine(client, "greeting=", "again");
-            assertThat(client.lines().stream().skip(before)).doesNotContain("ports []", "ports [2]");
+            awaitLastOutputLine(client, "ports ", "[1, 2]");
+            awaitLastOutputLine(client, "greeting=", "again");
+            assertThat(client.outputLines().stream().skip(before)).doesNotContain("ports []", "ports [2]");
         }
     }
 
     @Test
     void dubbo_calls_an_application_that_it_finds_by_its_metadata(EmbeddedKv kv) throws Exception {
         EmbeddedMember member = AdapterSupport.otherRunningMember(kv, AdapterSupport.awaitLeader(kv));
-        try (ClientProgram first = startClient(
+        try (ClientProgram first = startClientProcess(
                         "dubbo", "DubboCalls", "nacos://" + member.endpoint().getAuthority(), "one");
-                ClientProgram second = startClient("dubbo", "DubboCalls", "zookeeper://" + member.zooKeeper(), "two")) {
-            awaitLastLine(first, "hello ", "caller from one");
-            awaitLastLine(second, "hello ", "caller from two");
+                ClientProgram second =
+                        startClientProcess("dubbo", "DubboCalls", "zookeeper://" + member.zooKeeper(), "two")) {
+            awaitLastOutputLine(first, "hello ", "caller from one");
+            awaitLastOutputLine(second, "hello ", "caller from two");
         }
     }
 
@@ -115,16 +116,16 @@ class FrameworksTest {
                         .map(EmbeddedMember::zooKeeper)
                         .collect(Collectors.joining(","))
                         .replaceFirst(",", "?backup=");
-        try (ClientProgram first = startClient("dubbo", "Dubbo", nacos, "1");
-                ClientProgram second = startClient("dubbo", "Dubbo", zooKeeper, "2")) {
-            awaitLastLine(first, "ports ", "[1, 2]");
-            awaitLastLine(second, "ports ", "[1, 2]");
+        try (ClientProgram first = startClientProcess("dubbo", "Dubbo", nacos, "1");
+                ClientProgram second = startClientProcess("dubbo", "Dubbo", zooKeeper, "2")) {
+            awaitLastOutputLine(first, "ports ", "[1, 2]");
+            awaitLastOutputLine(second, "ports ", "[1, 2]");
 
             AdapterSupport.awaitLeader(kv).kill();
-            try (ClientProgram third = startClient("dubbo", "Dubbo", nacos, "3")) {
-                List.of(first, second, third).forEach(consumer -> awaitLastLine(consumer, "ports ", "[1, 2, 3]"));
+            try (ClientProgram third = startClientProcess("dubbo", "Dubbo", nacos, "3")) {
+                List.of(first, second, third).forEach(consumer -> awaitLastOutputLine(consumer, "ports ", "[1, 2, 3]"));
             }
-            List.of(first, second).forEach(consumer -> awaitLastLine(consumer, "ports ", "[1, 2]"));
+            List.of(first, second).forEach(consumer -> awaitLastOutputLine(consumer, "ports ", "[1, 2]"));
         }
     }
 }

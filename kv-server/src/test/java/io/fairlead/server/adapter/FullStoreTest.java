@@ -60,7 +60,7 @@ class FullStoreTest {
         return member.server().replica();
     }
 
-    private static CompletableFuture<KvResult> put(EmbeddedMember member, String key, int bytes) {
+    private static CompletableFuture<KvResult> putValueOfSize(EmbeddedMember member, String key, int bytes) {
         PutRequest put = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(key))
                 .setValue(ByteString.copyFrom(new byte[bytes]))
@@ -68,17 +68,17 @@ class FullStoreTest {
         return replica(member).write(Caller.SERVER, KvCommand.Kind.PUT, put).toCompletableFuture();
     }
 
-    private static <T> T read(EmbeddedMember member, Function<KvStore, T> read) {
+    private static <T> T readStore(EmbeddedMember member, Function<KvStore, T> read) {
         return replica(member)
                 .read(Caller.SERVER, Need.NOTHING, Freshness.LINEARIZABLE, Length.SHORT, read)
                 .toCompletableFuture()
                 .join();
     }
 
-    private static void overwrite(EmbeddedMember member, int rounds, int concurrency, int bytes) {
+    private static void overwriteKeyRepeatedly(EmbeddedMember member, int rounds, int concurrency, int bytes) {
         for (int round = 0; round < rounds; round++) {
             List<CompletableFuture<KvResult>> writes = IntStream.range(0, concurrency)
-                    .mapToObj(i -> put(member, "hot", bytes))
+                    .mapToObj(i -> putValueOfSize(member, "hot", bytes))
                     .toList();
             assertThat(writes)
                     .as("round %d", round)
@@ -89,7 +89,7 @@ class FullStoreTest {
     /** Writes until the store is full, and returns the number of accepted writes. */
     private static int fillStore(EmbeddedMember member, Function<Integer, String> key) {
         for (int i = 0; i < 40; i++) {
-            KvResult result = put(member, key.apply(i), 200_000).join();
+            KvResult result = putValueOfSize(member, key.apply(i), 200_000).join();
             if (result.isError()) {
                 assertThat(result.error()).isEqualTo(KvError.NO_SPACE);
                 return i;
@@ -106,33 +106,34 @@ class FullStoreTest {
                 .start()) {
             EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
             EmbeddedMember follower = AdapterSupport.otherRunningMember(kv, leader);
-            overwrite(follower, 20, 1, 100_000);
-            assertThat(read(follower, KvStore::compactedRevision)).isNegative();
+            overwriteKeyRepeatedly(follower, 20, 1, 100_000);
+            assertThat(readStore(follower, KvStore::compactedRevision)).isNegative();
 
             try (GrpcTestClient calls = new GrpcTestClient(follower.endpoint().getPort())) {
                 WatchRequest.Builder watch = WatchRequest.newBuilder();
                 watch.getCreateRequestBuilder().setKey(ByteString.copyFromUtf8("quiet"));
-                var events = calls.open("etcdserverpb.Watch/Watch", watch.build(), WatchResponse.getDefaultInstance());
+                var events = calls.openBidiStream(
+                        "etcdserverpb.Watch/Watch", watch.build(), WatchResponse.getDefaultInstance());
                 events.send(watch.build());
                 assertThat(events.next().getCreated()).isTrue();
 
                 for (int i = 0; i < 60; i++) {
-                    overwrite(follower, 1, 1, 100_000);
-                    long kept = read(follower, store -> store.currentRevision() - store.compactedRevision());
+                    overwriteKeyRepeatedly(follower, 1, 1, 100_000);
+                    long kept = readStore(follower, store -> store.currentRevision() - store.compactedRevision());
                     assertThat(kept).as("revisions of 100 KB that are kept").isGreaterThan(8);
                 }
-                overwrite(follower, 8, 1, 1_000_000);
-                overwrite(leader, 4, 30, 100_000);
-                overwrite(follower, 20, 500, 200);
+                overwriteKeyRepeatedly(follower, 8, 1, 1_000_000);
+                overwriteKeyRepeatedly(leader, 4, 30, 100_000);
+                overwriteKeyRepeatedly(follower, 20, 500, 200);
 
-                put(follower, "quiet", 1).join();
+                putValueOfSize(follower, "quiet", 1).join();
                 assertThat(events.next().getEventsCount()).isOne();
             }
             leader.kill();
             await(() -> kv.leader().isPresent()
                     && replica(follower).standing().leader()
                             == replica(AdapterSupport.awaitLeader(kv)).memberId());
-            overwrite(follower, 20, 1, 400_000);
+            overwriteKeyRepeatedly(follower, 20, 1, 400_000);
             assertThat(replica(follower).alarms()).isEmpty();
         }
     }
@@ -145,14 +146,14 @@ class FullStoreTest {
                 .start()) {
             EmbeddedMember member = kv.members().get(0);
             fillStore(member, i -> "hot");
-            assertThat(read(member, KvStore::compactedRevision)).isNegative();
+            assertThat(readStore(member, KvStore::compactedRevision)).isNegative();
             member.kill();
         }
         try (EmbeddedKv kv = EmbeddedKv.builder().directory(data).options(QUOTA).start()) {
             EmbeddedMember member = kv.members().get(0);
-            overwrite(member, 1, 1, 200_000);
+            overwriteKeyRepeatedly(member, 1, 1, 200_000);
             assertThat(replica(member).alarms()).isEmpty();
-            long kept = read(member, store -> store.currentRevision() - store.compactedRevision());
+            long kept = readStore(member, store -> store.currentRevision() - store.compactedRevision());
             assertThat(kept).isGreaterThan(4);
         }
     }
@@ -173,8 +174,8 @@ class FullStoreTest {
             first.create("/mine", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
 
             assertThat(fillStore(member, i -> "live/" + i)).isBetween(13, 15);
-            assertThat(put(member, "small", 1).join().error()).isEqualTo(KvError.NO_SPACE);
-            assertThat(read(member, KvStore::compactedRevision))
+            assertThat(putValueOfSize(member, "small", 1).join().error()).isEqualTo(KvError.NO_SPACE);
+            assertThat(readStore(member, KvStore::compactedRevision))
                     .as("no history is worth compacting")
                     .isNegative();
 
@@ -202,7 +203,7 @@ class FullStoreTest {
             restarted.send(
                     // Deletes the keys that start with "live/1" (the range is base64-encoded).
                     "POST", "/v3/kv/deleterange", "{\"key\":\"bGl2ZS8x\",\"range_end\":\"bGl2ZS8y\"}");
-            overwrite(member, 1, 1, 200_000);
+            overwriteKeyRepeatedly(member, 1, 1, 200_000);
             assertThat(replica(member).alarms()).isEmpty();
         }
     }
@@ -215,7 +216,7 @@ class FullStoreTest {
         }
     }
 
-    private static ServingStatus grpcHealth(GrpcTestClient calls, String service) {
+    private static ServingStatus fetchGrpcHealth(GrpcTestClient calls, String service) {
         return calls.call(
                         "grpc.health.v1.Health/Check",
                         HealthCheckRequest.newBuilder().setService(service).build(),
@@ -233,7 +234,7 @@ class FullStoreTest {
     }
 
     @Test
-    void health_probes_report_alarms_and_liveness_probes_do_not() throws Exception {
+    void readiness_probes_report_alarms_and_liveness_probes_do_not() throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.start();
                 GrpcTestClient calls = new GrpcTestClient(kv.endpoints().get(0).getPort())) {
             EmbeddedMember member = kv.members().get(0);
@@ -250,7 +251,7 @@ class FullStoreTest {
                 assertThat(List.of("/cluster/v1/members", "/v1/agent/self", "/nacos/v1/ns/operator/metrics"))
                         .allSatisfy(path ->
                                 assertThat(http.send("GET", path).body()).contains(type.name()));
-                assertThat(grpcHealth(calls, "etcdserverpb.KV")).isEqualTo(ServingStatus.NOT_SERVING);
+                assertThat(fetchGrpcHealth(calls, "etcdserverpb.KV")).isEqualTo(ServingStatus.NOT_SERVING);
                 assertThat(sendFourLetterWord(member, "isro")).isEqualTo("ro");
                 assertThat(sendFourLetterWord(member, "srvr")).contains("Mode: standalone\n", "Alarm: " + type);
                 assertThat(sendFourLetterWord(member, "mntr"))
@@ -260,13 +261,13 @@ class FullStoreTest {
                         .map(path -> http.send("GET", path).status())
                         .containsOnly(200);
                 assertThat(http.send("GET", "/v1/status/leader").body()).contains(":8300");
-                assertThat(grpcHealth(calls, "")).isEqualTo(ServingStatus.SERVING);
+                assertThat(fetchGrpcHealth(calls, "")).isEqualTo(ServingStatus.SERVING);
                 assertThat(sendFourLetterWord(member, "ruok")).isEqualTo("imok");
 
                 setAlarm(member, AlarmAction.DEACTIVATE, type);
 
                 assertThat(probes).map(path -> http.send("GET", path).status()).containsOnly(200);
-                assertThat(grpcHealth(calls, "etcdserverpb.KV")).isEqualTo(ServingStatus.SERVING);
+                assertThat(fetchGrpcHealth(calls, "etcdserverpb.KV")).isEqualTo(ServingStatus.SERVING);
                 assertThat(sendFourLetterWord(member, "isro")).isEqualTo("rw");
             }
         }

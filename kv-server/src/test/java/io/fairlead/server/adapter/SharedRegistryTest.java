@@ -23,8 +23,8 @@ import org.xbill.DNS.Type;
 class SharedRegistryTest {
     @Test
     void instance_registered_through_one_protocol_is_visible_in_all(EmbeddedKv kv) throws Exception {
-        HttpTester http = AdapterSupport.http(kv.members().get(0));
-        AdapterSupport.register(http, "shop", "192.0.2.1", "'host':'192.0.2.1','port':80");
+        HttpTester http = AdapterSupport.httpClientFor(kv.members().get(0));
+        AdapterSupport.registerInstance(http, "shop", "192.0.2.1", "'host':'192.0.2.1','port':80");
         http.send(
                 "POST",
                 "/eureka/apps/SHOP",

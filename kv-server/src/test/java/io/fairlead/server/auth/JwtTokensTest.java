@@ -40,10 +40,10 @@ class JwtTokensTest {
 
     @BeforeEach
     void enableAuthentication() {
-        accounts.set(authState(7));
+        accounts.set(newAuthState(7));
     }
 
-    private static AuthState authState(long revision) {
+    private static AuthState newAuthState(long revision) {
         return AuthState.newBuilder().setEnabled(true).setRevision(revision).build();
     }
 
@@ -71,7 +71,7 @@ class JwtTokensTest {
                 directory.resolve("pkcs8"), "-----BEGIN PRIVATE KEY-----\n" + text + "\n-----END PRIVATE KEY-----\n");
     }
 
-    private static Tokens createJwtTokens(String options) {
+    private static Tokens newJwtTokenProvider(String options) {
         return Tokens.of("jwt," + options, Duration.ZERO, Clock.systemUTC());
     }
 
@@ -87,16 +87,17 @@ class JwtTokensTest {
         Path privateKey = kind.equals("RSA") ? writePem("private", pair.getPrivate()) : writePkcs8(pair.getPrivate());
         Path publicKey = writePem("public", pair.getPublic());
 
-        String token = issueToken(createJwtTokens("sign-method=" + method + ",priv-key=" + privateKey + ",ttl=10m"));
+        String token =
+                issueToken(newJwtTokenProvider("sign-method=" + method + ",priv-key=" + privateKey + ",ttl=10m"));
 
-        assertThat(createJwtTokens("sign-method=" + method + ",pub-key=" + publicKey)
+        assertThat(newJwtTokenProvider("sign-method=" + method + ",pub-key=" + publicKey)
                         .holder(token, accounts))
                 .isEqualTo("ann");
-        assertThat(createJwtTokens("pub-key=" + publicKey + ", priv-key=" + writePkcs8(pair.getPrivate())
+        assertThat(newJwtTokenProvider("pub-key=" + publicKey + ", priv-key=" + writePkcs8(pair.getPrivate())
                                 + ", sign-method=" + method)
                         .holder(token, accounts))
                 .isEqualTo("ann");
-        assertThat(createJwtTokens("sign-method=" + method + ",pub-key=" + publicKey)
+        assertThat(newJwtTokenProvider("sign-method=" + method + ",pub-key=" + publicKey)
                         .issue(ANN, accounts.state()))
                 .as("a public key cannot issue tokens")
                 .isEmpty();
@@ -106,9 +107,9 @@ class JwtTokensTest {
     void hmac_token_is_verified_with_the_shared_secret() throws IOException {
         Path secret = Files.writeString(directory.resolve("secret"), "short");
 
-        String token = issueToken(createJwtTokens("sign-method=HS256,priv-key=" + secret));
+        String token = issueToken(newJwtTokenProvider("sign-method=HS256,priv-key=" + secret));
 
-        assertThat(createJwtTokens("sign-method=HS256,priv-key=" + secret).holder(token, accounts))
+        assertThat(newJwtTokenProvider("sign-method=HS256,priv-key=" + secret).holder(token, accounts))
                 .isEqualTo("ann");
         String claims = new String(
                 Base64.getUrlDecoder().decode(token.substring(token.indexOf('.') + 1, token.lastIndexOf('.'))),
@@ -120,15 +121,15 @@ class JwtTokensTest {
     void outdated_forged_unsigned_and_truncated_tokens_are_rejected() throws IOException {
         Path secret = Files.writeString(directory.resolve("secret"), "a secret");
         Path another = Files.writeString(directory.resolve("another"), "another");
-        Tokens tokens = createJwtTokens("sign-method=HS256,priv-key=" + secret);
+        Tokens tokens = newJwtTokenProvider("sign-method=HS256,priv-key=" + secret);
         String token = issueToken(tokens);
-        String forged = issueToken(createJwtTokens("sign-method=HS256,priv-key=" + another));
+        String forged = issueToken(newJwtTokenProvider("sign-method=HS256,priv-key=" + another));
         String unsigned = Base64.getUrlEncoder()
                         .withoutPadding()
                         .encodeToString("{\"alg\":\"none\"}".getBytes(StandardCharsets.UTF_8))
                 + token.substring(token.indexOf('.'), token.lastIndexOf('.') + 1);
 
-        accounts.set(authState(8));
+        accounts.set(newAuthState(8));
 
         assertDenied(tokens, token, KvError.AUTH_OLD_REVISION);
         assertDenied(tokens, forged, KvError.INVALID_AUTH_TOKEN);
@@ -159,7 +160,7 @@ class JwtTokensTest {
     }
 
     private static void assertInvalidOptions(String options, String... parts) {
-        assertThatThrownBy(() -> createJwtTokens(options))
+        assertThatThrownBy(() -> newJwtTokenProvider(options))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll(parts);
     }

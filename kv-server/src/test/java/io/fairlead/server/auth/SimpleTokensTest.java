@@ -53,11 +53,11 @@ class SimpleTokensTest {
 
     @BeforeEach
     void enableAuthentication() {
-        accounts.set(authState(3, "a key"));
-        accounts.put(user("ann", "hidden"));
+        accounts.set(newAuthState(3, "a key"));
+        accounts.put(newUser("ann", "hidden"));
     }
 
-    private static AuthState authState(long revision, String key) {
+    private static AuthState newAuthState(long revision, String key) {
         return AuthState.newBuilder()
                 .setEnabled(!key.isEmpty())
                 .setRevision(revision)
@@ -65,7 +65,7 @@ class SimpleTokensTest {
                 .build();
     }
 
-    private static User user(String name, String password) {
+    private static User newUser(String name, String password) {
         return User.newBuilder()
                 .setName(ByteString.copyFromUtf8(name))
                 .setPassword(ByteString.copyFromUtf8(password))
@@ -73,10 +73,10 @@ class SimpleTokensTest {
     }
 
     private String issueToken() {
-        return tokens.issue(user("ann", "hidden"), accounts.state()).orElseThrow();
+        return tokens.issue(newUser("ann", "hidden"), accounts.state()).orElseThrow();
     }
 
-    private void assertInvalid(Tokens member, String token) {
+    private void assertTokenInvalid(Tokens member, String token) {
         assertThatThrownBy(() -> member.holder(token, accounts))
                 .isInstanceOfSatisfying(
                         AuthException.class,
@@ -101,8 +101,8 @@ class SimpleTokensTest {
 
         clock.advance(TTL);
 
-        assertInvalid(tokens, token);
-        assertInvalid(tokens, token);
+        assertTokenInvalid(tokens, token);
+        assertTokenInvalid(tokens, token);
     }
 
     @Test
@@ -110,38 +110,38 @@ class SimpleTokensTest {
         String token = issueToken();
         tokens.holder(token, accounts);
 
-        accounts.put(user("ann", "another"));
-        assertInvalid(tokens, token);
-        accounts.put(user("ann", "hidden"));
+        accounts.put(newUser("ann", "another"));
+        assertTokenInvalid(tokens, token);
+        accounts.put(newUser("ann", "hidden"));
         assertThat(tokens.holder(token, accounts)).isEqualTo("ann");
 
-        accounts.set(authState(4, "another key"));
-        assertInvalid(tokens, token);
-        accounts.set(authState(4, "a key"));
+        accounts.set(newAuthState(4, "another key"));
+        assertTokenInvalid(tokens, token);
+        accounts.set(newAuthState(4, "a key"));
         accounts.removeUser("ann");
-        assertInvalid(tokens, token);
+        assertTokenInvalid(tokens, token);
     }
 
     @Test
     void truncated_or_modified_token_is_rejected() {
         String token = issueToken();
-        accounts.put(user("bob", "hidden"));
+        accounts.put(newUser("bob", "hidden"));
 
         for (int length = 0; length < token.length(); length++) {
-            assertInvalid(tokens, token.substring(0, length));
+            assertTokenInvalid(tokens, token.substring(0, length));
         }
         for (int i = 0; i < token.length() - 1; i++) { // Skip the last Base64 character, which has unused bits.
             char other = token.charAt(i) == 'A' ? 'B' : 'A';
-            assertInvalid(tokens, token.substring(0, i) + other + token.substring(i + 1));
+            assertTokenInvalid(tokens, token.substring(0, i) + other + token.substring(i + 1));
         }
-        assertInvalid(tokens, "byJWtJwZRrDYJkKH.42");
-        assertInvalid(tokens, "ä\u0000 ".repeat(1 << 18));
+        assertTokenInvalid(tokens, "byJWtJwZRrDYJkKH.42");
+        assertTokenInvalid(tokens, "ä\u0000 ".repeat(1 << 18));
     }
 
     @Test
     void full_cache_evicts_the_user_with_the_most_tokens() {
-        accounts.put(user("bob", "hidden"));
-        String bobs = tokens.issue(user("bob", "hidden"), accounts.state()).orElseThrow();
+        accounts.put(newUser("bob", "hidden"));
+        String bobs = tokens.issue(newUser("bob", "hidden"), accounts.state()).orElseThrow();
         String anns = issueToken();
         clock.advance(TTL.minusSeconds(1));
         tokens.holder(bobs, accounts);
@@ -153,7 +153,7 @@ class SimpleTokensTest {
         }
 
         assertThat(tokens.holder(bobs, accounts)).isEqualTo("bob");
-        assertInvalid(tokens, anns);
+        assertTokenInvalid(tokens, anns);
     }
 
     @Test
@@ -163,7 +163,7 @@ class SimpleTokensTest {
     }
 
     @Test
-    void token_in_use_survives_a_step_of_the_wall_clock() {
+    void token_in_use_survives_a_wall_clock_jump() {
         String token = issueToken();
         tokens.holder(token, accounts);
 

@@ -32,12 +32,12 @@ class ClusterDiscoveryTest {
     Path directory;
 
     @BeforeAll
-    static void start(@TempDir Path data) throws IOException {
+    static void startDiscoveryService(@TempDir Path data) throws IOException {
         service = new InProcessMember(data);
     }
 
     @AfterAll
-    static void stop() {
+    static void stopDiscoveryService() {
         service.close();
     }
 
@@ -54,7 +54,7 @@ class ClusterDiscoveryTest {
     }
 
     /** Runs discovery for a member and returns its configuration, without starting the member. */
-    private ServerConfig discover(String token, int member, String... options) {
+    private ServerConfig runDiscoveryForMember(String token, int member, String... options) {
         return Settings.parse(Stream.concat(
                         Stream.of(
                                 "--name=n" + member,
@@ -72,36 +72,36 @@ class ClusterDiscoveryTest {
         String unreachable = "--discovery-endpoints=127.0.0.1:" + FreePort.next();
 
         CompletableFuture<ServerConfig> first = CompletableFuture.supplyAsync(
-                () -> discover("two", 1, unreachable + "," + service.url(), "--discovery-user=unused"));
-        ServerConfig second = discover("two", 2);
+                () -> runDiscoveryForMember("two", 1, unreachable + "," + service.url(), "--discovery-user=unused"));
+        ServerConfig second = runDiscoveryForMember("two", 2);
 
         assertThat(second.members()).extracting(ClusterMember::name).containsExactlyInAnyOrder("n1", "n2");
         assertThat(first.get(60, TimeUnit.SECONDS).clusterId()).isEqualTo(second.clusterId());
-        assertThatThrownBy(() -> discover("two", 3)).hasMessageContaining("cluster is full");
+        assertThatThrownBy(() -> runDiscoveryForMember("two", 3)).hasMessageContaining("cluster is full");
 
         Files.createFile(directory.resolve("n2/member"));
-        assertThat(discover("two", 2, unreachable).members()).isEqualTo(second.members());
+        assertThat(runDiscoveryForMember("two", 2, unreachable).members()).isEqualTo(second.members());
     }
 
     @Test
     void used_data_directory_without_the_discovered_members_does_not_bootstrap() throws IOException {
         Files.createFile(Files.createDirectory(directory.resolve("n1")).resolve("member"));
 
-        assertThat(discover("unused", 1).joining()).isTrue();
+        assertThat(runDiscoveryForMember("unused", 1).joining()).isTrue();
     }
 
     @Test
     void missing_or_invalid_size_and_contradicting_options_are_rejected() {
         setClusterSize("bad", "0");
 
-        assertThatThrownBy(() -> discover("missing", 1))
+        assertThatThrownBy(() -> runDiscoveryForMember("missing", 1))
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("size key not found");
-        assertThatThrownBy(() -> discover("bad", 1)).hasMessageContaining("size key is bad");
-        assertThatThrownBy(() -> discover("", 1)).hasMessageContaining("both --discovery-token and");
-        assertThatThrownBy(() -> discover("bad", 1, "--initial-cluster=n1=http://127.0.0.1:2380"))
+        assertThatThrownBy(() -> runDiscoveryForMember("bad", 1)).hasMessageContaining("size key is bad");
+        assertThatThrownBy(() -> runDiscoveryForMember("", 1)).hasMessageContaining("both --discovery-token and");
+        assertThatThrownBy(() -> runDiscoveryForMember("bad", 1, "--initial-cluster=n1=http://127.0.0.1:2380"))
                 .hasMessageContaining("are both set");
-        assertThatThrownBy(() -> discover("bad", 1, "--initial-cluster-state=existing"))
+        assertThatThrownBy(() -> runDiscoveryForMember("bad", 1, "--initial-cluster-state=existing"))
                 .hasMessageContaining("only bootstraps a new cluster");
     }
 }

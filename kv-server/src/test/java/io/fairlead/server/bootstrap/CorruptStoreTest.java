@@ -34,30 +34,30 @@ class CorruptStoreTest {
     private ProcessCluster cluster;
 
     @BeforeEach
-    void start() throws Exception {
+    void startClusterWithKeys() throws Exception {
         cluster = new ProcessCluster(directory, 3);
         cluster.startAll();
-        put("before");
+        putAllKeys("before");
     }
 
     @AfterEach
-    void stop() throws Exception {
+    void stopCluster() throws Exception {
         cluster.close();
     }
 
-    private void put(String value) throws Exception {
-        put("k", value + "-".repeat(2_000));
+    private void putAllKeys(String value) throws Exception {
+        putAllKeys("k", value + "-".repeat(2_000));
     }
 
-    private void put(String prefix, String value) throws Exception {
-        try (Client client = cluster.client(0)) {
+    private void putAllKeys(String prefix, String value) throws Exception {
+        try (Client client = cluster.newClient(0)) {
             for (int i = 0; i < KEYS; i++) {
                 client.getKVClient().put(bytes(prefix + i), bytes(value)).get(60, TimeUnit.SECONDS);
             }
         }
     }
 
-    private List<Path> files(String pattern) throws IOException {
+    private List<Path> findStoreFiles(String pattern) throws IOException {
         try (Stream<Path> files = Files.walk(cluster.dataDirectory(1).resolve("kv"))) {
             return files.filter(file -> file.getFileName().toString().matches(pattern))
                     .toList();
@@ -68,8 +68,8 @@ class CorruptStoreTest {
      * Flips bits in the middle of the large SST files. The first and last blocks stay intact, because a member reads
      * them at startup.
      */
-    private void corruptValues() throws IOException {
-        for (Path table : files(".*\\.sst")) {
+    private void corruptSstFiles() throws IOException {
+        for (Path table : findStoreFiles(".*\\.sst")) {
             if (Files.size(table) < KEYS * 1_000) {
                 continue;
             }
@@ -90,7 +90,7 @@ class CorruptStoreTest {
                 .pollInterval(Duration.ofMillis(200))
                 .ignoreExceptions()
                 .until(() -> {
-                    try (Client client = cluster.client(1)) {
+                    try (Client client = cluster.newClient(1)) {
                         return client
                                         .getKVClient()
                                         .get(bytes("k"), LOCAL_PREFIX_READ)
@@ -108,7 +108,7 @@ class CorruptStoreTest {
     @Test
     void store_with_unreadable_values_is_resynchronized_from_peers() throws Exception {
         assertThat(cluster.stop(1)).isZero();
-        corruptValues();
+        corruptSstFiles();
 
         cluster.start(1);
 
@@ -123,14 +123,14 @@ class CorruptStoreTest {
      */
     @Test
     void store_is_resynchronized_after_a_failed_compaction() throws Exception {
-        put("small", "-".repeat(1_000));
+        putAllKeys("small", "-".repeat(1_000));
         assertThat(cluster.stop(1)).isZero();
-        corruptValues();
+        corruptSstFiles();
         cluster.start(1);
 
-        put("after");
+        putAllKeys("after");
         // Compaction runs in the background, and the member notices its failure at the next write.
-        try (Client client = cluster.client(0)) {
+        try (Client client = cluster.newClient(0)) {
             Awaitility.await("the member detects the corruption")
                     .atMost(Duration.ofSeconds(90))
                     .until(() -> {
@@ -138,7 +138,7 @@ class CorruptStoreTest {
                         return Files.readString(cluster.logFile(1)).contains("resynchronizing the store from peers");
                     });
         }
-        put("refilled");
+        putAllKeys("refilled");
         awaitAllKeys("refilled");
         assertThat(cluster.stop(1)).isZero();
     }
@@ -146,7 +146,7 @@ class CorruptStoreTest {
     @Test
     void store_that_cannot_be_opened_is_replaced() throws Exception {
         assertThat(cluster.stop(1)).isZero();
-        for (Path file : files("MANIFEST-.*")) {
+        for (Path file : findStoreFiles("MANIFEST-.*")) {
             Files.write(file, new byte[10]);
         }
 
@@ -162,7 +162,7 @@ class CorruptStoreTest {
     void corrupt_store_is_kept_when_the_other_members_have_no_quorum() throws Exception {
         assertThat(cluster.stop(1)).isZero();
         assertThat(cluster.stop(2)).isZero();
-        for (Path file : files("MANIFEST-.*")) {
+        for (Path file : findStoreFiles("MANIFEST-.*")) {
             Files.write(file, new byte[10]);
         }
 
@@ -172,6 +172,6 @@ class CorruptStoreTest {
                 .atMost(Duration.ofSeconds(90))
                 .until(() -> Files.readString(cluster.logFile(1)).contains("the store cannot be opened"));
         assertThat(cluster.dataDirectory(1).resolve("kv.distrusted")).doesNotExist();
-        assertThat(files("MANIFEST-.*")).isNotEmpty();
+        assertThat(findStoreFiles("MANIFEST-.*")).isNotEmpty();
     }
 }

@@ -41,7 +41,7 @@ class DivergedStoreTest {
     void diverged_store_is_detected_and_resynchronized(int megabytes) throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
             cluster.startAll();
-            try (Client client = cluster.client(0)) {
+            try (Client client = cluster.newClient(0)) {
                 ByteSequence large = ByteSequence.from(new byte[1_000_000]);
                 for (int i = 0; i < megabytes; i++) {
                     client.getKVClient().put(bytes("large"), large).get(60, TimeUnit.SECONDS);
@@ -67,7 +67,7 @@ class DivergedStoreTest {
     }
 
     private static boolean hasCorrectValue(ProcessCluster cluster, String key) throws Exception {
-        try (Client client = cluster.client(1)) {
+        try (Client client = cluster.newClient(1)) {
             KV store = client.getKVClient();
             return store.get(bytes(key), LOCAL_READ).get(2, TimeUnit.SECONDS).getKvs().stream()
                     .anyMatch(found -> found.getValue().equals(bytes("right")));

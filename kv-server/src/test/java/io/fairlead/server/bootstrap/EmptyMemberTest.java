@@ -49,14 +49,14 @@ class EmptyMemberTest {
 
     @AfterEach
     void stopAll() {
-        List.copyOf(running.keySet()).forEach(this::stop);
+        List.copyOf(running.keySet()).forEach(this::stopMember);
     }
 
     private String peerUrl(int member) {
         return "http://127.0.0.1:" + ports.get(3 + member);
     }
 
-    private String initialCluster(int... members) {
+    private String initialClusterOption(int... members) {
         return IntStream.of(members).mapToObj(i -> "n" + i + "=" + peerUrl(i)).collect(Collectors.joining(","));
     }
 
@@ -64,7 +64,7 @@ class EmptyMemberTest {
         return directory.resolve("n" + member);
     }
 
-    private ServerConfig options(int member, String members, String token) {
+    private ServerConfig buildServerConfig(int member, String members, String token) {
         return Settings.parse(
                 "--name=n" + member,
                 "--data-dir=" + dataDirectory(member),
@@ -76,17 +76,18 @@ class EmptyMemberTest {
                 "--election-timeout=1000");
     }
 
-    private Server start(int member, String members) {
-        Server server = Server.start(options(member, members, "production"));
+    private Server startMember(int member, String members) {
+        Server server = Server.start(buildServerConfig(member, members, "production"));
         running.put(member, server);
         return server;
     }
 
-    private void stop(int member) {
+    private void stopMember(int member) {
         Optional.ofNullable(running.remove(member)).ifPresent(Server::close);
     }
 
-    private HttpTester.HttpResult send(int member, String method, String path, String body, String... headers) {
+    private HttpTester.HttpResult sendExpectingOk(
+            int member, String method, String path, String body, String... headers) {
         HttpTester.HttpResult response = new HttpTester(ports.get(member)).send(method, path, body, headers);
         assertThat(response.status()).as(response.body()).isEqualTo(200);
         return response;
@@ -97,12 +98,12 @@ class EmptyMemberTest {
         await().atMost(TIMEOUT).until(() -> http.send("GET", "/readyz").status() == 200);
     }
 
-    private Path backupWithAuthentication() throws IOException {
-        Replica replica = start(0, initialCluster(0)).replica();
-        send(0, "PUT", "/v1/kv/a", "kept");
-        send(0, "POST", "/v3/auth/user/add", ROOT);
-        send(0, "POST", "/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
-        send(0, "POST", "/v3/auth/enable", "{}");
+    private Path createBackupWithAuthEnabled() throws IOException {
+        Replica replica = startMember(0, initialClusterOption(0)).replica();
+        sendExpectingOk(0, "PUT", "/v1/kv/a", "kept");
+        sendExpectingOk(0, "POST", "/v3/auth/user/add", ROOT);
+        sendExpectingOk(0, "POST", "/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
+        sendExpectingOk(0, "POST", "/v3/auth/enable", "{}");
         Path file = directory.resolve("backup.db");
         try (KvBackup backup = replica.read(
                                 Caller.SERVER,
@@ -115,7 +116,7 @@ class EmptyMemberTest {
                 OutputStream out = Files.newOutputStream(file)) {
             backup.writeTo(out);
         }
-        stop(0);
+        stopMember(0);
         DataDirectory.delete(dataDirectory(0));
         return file;
     }
@@ -123,30 +124,30 @@ class EmptyMemberTest {
     @Test
     void member_that_starts_before_its_separately_restored_peers_joins_them_and_accepts_their_tokens()
             throws IOException {
-        Path backup = backupWithAuthentication();
-        String all = initialCluster(0, 1, 2);
+        Path backup = createBackupWithAuthEnabled();
+        String all = initialClusterOption(0, 1, 2);
         KvRestore.Terms terms = new KvRestore.Terms(0, 1, true, true);
         RestoredCluster.restoreMember(backup, terms, "n0", all, "restore", dataDirectory(0), changes -> {});
         RestoredCluster.restoreMember(
-                backup, terms, "n1", initialCluster(2, 1, 0), "restore", dataDirectory(1), changes -> {});
+                backup, terms, "n1", initialClusterOption(2, 1, 0), "restore", dataDirectory(1), changes -> {});
 
         CompletableFuture<Throwable> needsRestart = new CompletableFuture<>();
-        start(2, all).onFailure(needsRestart::complete);
+        startMember(2, all).onFailure(needsRestart::complete);
         assertThat(new HttpTester(ports.get(2)).send("GET", "/v1/kv/a?stale").status())
                 .isGreaterThanOrEqualTo(500);
-        assertThat(start(0, all).replica().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED);
-        start(1, all);
+        assertThat(startMember(0, all).replica().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED);
+        startMember(1, all);
         assertThat(needsRestart).succeedsWithin(TIMEOUT).isInstanceOf(RestartRequiredException.class);
-        stop(2);
-        start(2, all);
+        stopMember(2);
+        startMember(2, all);
         awaitReady(2);
 
-        String token = send(0, "POST", "/v3/auth/authenticate", ROOT)
+        String token = sendExpectingOk(0, "POST", "/v3/auth/authenticate", ROOT)
                 .json()
                 .path("token")
                 .asText();
         for (int member = 0; member < 3; member++) {
-            assertThat(send(member, "GET", "/v1/kv/a?raw", "", "Authorization", token)
+            assertThat(sendExpectingOk(member, "GET", "/v1/kv/a?raw", "", "Authorization", token)
                             .body())
                     .isEqualTo("kept");
         }
@@ -154,39 +155,40 @@ class EmptyMemberTest {
 
     @Test
     void added_member_joins_only_with_the_token_of_the_cluster() throws IOException {
-        start(0, initialCluster(0));
-        send(0, "PUT", "/v1/kv/a", "kept");
-        String both = initialCluster(0, 1);
-        assertThat(findCluster(options(1, both, "production")))
+        startMember(0, initialClusterOption(0));
+        sendExpectingOk(0, "PUT", "/v1/kv/a", "kept");
+        String both = initialClusterOption(0, 1);
+        assertThat(findIdentityInRunningCluster(buildServerConfig(1, both, "production")))
                 .as("before it is added")
                 .isEmpty();
 
-        send(0, "POST", "/v3/cluster/member/add", "{\"peerURLs\":[\"" + peerUrl(1) + "\"]}");
-        assertThat(findCluster(options(1, both, "staging"))).isEmpty();
-        start(1, both);
+        sendExpectingOk(0, "POST", "/v3/cluster/member/add", "{\"peerURLs\":[\"" + peerUrl(1) + "\"]}");
+        assertThat(findIdentityInRunningCluster(buildServerConfig(1, both, "staging")))
+                .isEmpty();
+        startMember(1, both);
         awaitReady(1);
 
-        assertThat(send(1, "GET", "/v1/kv/a?raw", "").body()).isEqualTo("kept");
+        assertThat(sendExpectingOk(1, "GET", "/v1/kv/a?raw", "").body()).isEqualTo("kept");
         stopAll();
         assertThat(UnusedIdentity.isIn(dataDirectory(1))).isFalse();
     }
 
     @Test
     void member_with_data_keeps_its_ids_although_another_cluster_lists_it() throws IOException {
-        start(1, initialCluster(1));
-        send(1, "PUT", "/v1/kv/a", "own");
-        stop(1);
+        startMember(1, initialClusterOption(1));
+        sendExpectingOk(1, "PUT", "/v1/kv/a", "own");
+        stopMember(1);
         Files.delete(dataDirectory(1).resolve(ClusterFile.NAME));
-        start(0, initialCluster(0));
+        startMember(0, initialClusterOption(0));
         awaitReady(0);
-        send(0, "POST", "/v3/cluster/member/add", "{\"peerURLs\":[\"" + peerUrl(1) + "\"]}");
+        sendExpectingOk(0, "POST", "/v3/cluster/member/add", "{\"peerURLs\":[\"" + peerUrl(1) + "\"]}");
 
-        start(1, initialCluster(0, 1));
+        startMember(1, initialClusterOption(0, 1));
 
-        assertThat(send(1, "GET", "/v1/kv/a?raw", "").body()).isEqualTo("own");
+        assertThat(sendExpectingOk(1, "GET", "/v1/kv/a?raw", "").body()).isEqualTo("own");
     }
 
-    private static Optional<MemberIdentity> findCluster(ServerConfig options) {
+    private static Optional<MemberIdentity> findIdentityInRunningCluster(ServerConfig options) {
         return new ClusterSearch(options, Optional.empty()).find().join();
     }
 }

@@ -46,12 +46,12 @@ class PeriodicFlushTest {
         new PeriodicFlush(machine.store(), worker).start();
 
         for (int round = 1; round <= 2; round++) {
-            put(machine, PeriodicFlush.MIN_ENTRIES);
+            applyPuts(machine, PeriodicFlush.MIN_ENTRIES);
             scheduled.remove().run();
             eventually(() -> assertThat(machine.store().flushedIndex())
                     .isEqualTo(machine.store().appliedIndex()));
         }
-        put(machine, PeriodicFlush.MIN_ENTRIES - 1);
+        applyPuts(machine, PeriodicFlush.MIN_ENTRIES - 1);
         scheduled.remove().run();
         machine.closeWithoutFlush();
 
@@ -62,7 +62,7 @@ class PeriodicFlushTest {
         }
     }
 
-    private static void put(KvStateMachine machine, long count) {
+    private static void applyPuts(KvStateMachine machine, long count) {
         PutRequest put =
                 PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
         for (int i = 0; i < count; i++) {

@@ -25,25 +25,25 @@ class RestartOptionsTest {
     @TempDir
     Path directory;
 
-    private String url(String socket) {
+    private String unixSocketUrl(String socket) {
         return "unix://" + directory.resolve(socket);
     }
 
-    private Server start(String name, String... options) {
+    private Server startMember(String name, String... options) {
         Stream<String> common = Stream.of(
                 "--name=" + name,
                 "--data-dir=" + directory.resolve(name),
-                "--listen-client-urls=http://127.0.0.1:0," + url(name + ".clients"),
-                "--listen-peer-urls=" + url(name + "1") + "," + url(name + "2"));
+                "--listen-client-urls=http://127.0.0.1:0," + unixSocketUrl(name + ".clients"),
+                "--listen-peer-urls=" + unixSocketUrl(name + "1") + "," + unixSocketUrl(name + "2"));
         return Server.start(
                 Settings.parse(Stream.concat(common, Stream.of(options)).toArray(String[]::new)));
     }
 
-    private JoinInfo members() throws IOException {
-        return JoinInfo.fetch(List.of(url("a2")), Optional.empty());
+    private JoinInfo fetchJoinInfo() throws IOException {
+        return JoinInfo.fetch(List.of(unixSocketUrl("a2")), Optional.empty());
     }
 
-    private String get(String path) throws IOException {
+    private String httpGetOverUnixSocket(String path) throws IOException {
         try (SocketChannel socket = SocketChannel.open(UnixDomainSocketAddress.of(directory.resolve("a.clients")))) {
             Channels.newOutputStream(socket)
                     .write(("GET " + path + " HTTP/1.0\r\n\r\n").getBytes(StandardCharsets.UTF_8));
@@ -54,33 +54,38 @@ class RestartOptionsTest {
     @Test
     void initial_options_apply_once_and_a_forced_recovery_removes_the_other_members() throws IOException {
         // Member b does not listen on its first URL, so its peer has to try the second.
-        String cluster = "--initial-cluster=a=%s,a=%s,b=%s,b=%s".formatted(url("a1"), url("a2"), url("b0"), url("b2"));
+        String cluster = "--initial-cluster=a=%s,a=%s,b=%s,b=%s"
+                .formatted(unixSocketUrl("a1"), unixSocketUrl("a2"), unixSocketUrl("b0"), unixSocketUrl("b2"));
         JoinInfo first;
-        try (Server a = start("a", cluster, "--initial-cluster-token=first");
-                Server b = start("b", cluster, "--initial-cluster-token=first")) {
+        try (Server a = startMember("a", cluster, "--initial-cluster-token=first");
+                Server b = startMember("b", cluster, "--initial-cluster-token=first")) {
             a.led().join();
             b.led().join();
-            first = members();
+            first = fetchJoinInfo();
             assertThat(first.peerUrls().values())
-                    .containsExactlyInAnyOrder(List.of(url("a1"), url("a2")), List.of(url("b0"), url("b2")));
-            assertThat(get("//health?serializable=true")).contains(" 301 ", "location: /health?serializable=true");
-            assertThatThrownBy(() -> start("c", "--listen-client-urls=" + url("a1")))
+                    .containsExactlyInAnyOrder(
+                            List.of(unixSocketUrl("a1"), unixSocketUrl("a2")),
+                            List.of(unixSocketUrl("b0"), unixSocketUrl("b2")));
+            assertThat(httpGetOverUnixSocket("//health?serializable=true"))
+                    .contains(" 301 ", "location: /health?serializable=true");
+            assertThatThrownBy(() -> startMember("c", "--listen-client-urls=" + unixSocketUrl("a1")))
                     .hasMessageContaining("in use");
         }
-        try (Server a = start("a", "--initial-cluster=other", "--initial-cluster-state=old", "--discovery-srv=x")) {
+        try (Server a =
+                startMember("a", "--initial-cluster=other", "--initial-cluster-state=old", "--discovery-srv=x")) {
             assertThat(a.led()).isNotDone();
-            assertThat(members()).isEqualTo(first);
+            assertThat(fetchJoinInfo()).isEqualTo(first);
         }
 
         ForcedRecovery.removeOtherMembers(directory.resolve("a"));
         JoinInfo forced;
-        try (Server a = start("a", cluster)) {
+        try (Server a = startMember("a", cluster)) {
             a.led().join();
-            forced = members();
+            forced = fetchJoinInfo();
         }
         assertThat(forced.clusterId()).isNotEqualTo(first.clusterId());
         assertThat(forced.peerUrls())
-                .containsOnlyKeys(first.memberAt(List.of(url("a1"))).orElseThrow());
+                .containsOnlyKeys(first.memberAt(List.of(unixSocketUrl("a1"))).orElseThrow());
 
         ForcedRecovery.removeOtherMembers(directory.resolve("a"));
         assertThat(Survivor.in(directory.resolve("a")).clusterId()).isEqualTo(forced.clusterId());
@@ -90,7 +95,7 @@ class RestartOptionsTest {
     void file_is_not_replaced_by_a_socket() throws IOException {
         Files.writeString(directory.resolve("a1"), "kept");
 
-        assertThatThrownBy(() -> start("a")).hasMessageContaining("is not a socket");
+        assertThatThrownBy(() -> startMember("a")).hasMessageContaining("is not a socket");
         assertThat(directory.resolve("a1")).hasContent("kept");
     }
 }

@@ -31,14 +31,14 @@ class EmbeddedKvTest {
         return ByteSequence.from(text, StandardCharsets.UTF_8);
     }
 
-    private static Set<Thread> threads() {
+    private static Set<Thread> liveThreads() {
         return new HashSet<>(Thread.getAllStackTraces().keySet());
     }
 
     @Test
     void close_releases_threads_ports_and_temporary_files() throws Exception {
         EmbeddedKv.start().close(); // Starts the shared threads that stay for the life of the JVM.
-        Set<Thread> threads = threads();
+        Set<Thread> threads = liveThreads();
         Path data;
 
         URI endpoint;
@@ -58,7 +58,7 @@ class EmbeddedKvTest {
     @Test
     void start_that_fails_leaves_no_thread_behind() throws Exception {
         EmbeddedKv.start().close();
-        Set<Thread> threads = threads();
+        Set<Thread> threads = liveThreads();
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThatThrownBy(EmbeddedKv.builder().options("--zookeeper-port=" + taken.getLocalPort())::start)
                     .hasMessageContaining("in use");
@@ -71,7 +71,7 @@ class EmbeddedKvTest {
                 .pollInSameThread()
                 .atMost(Duration.ofSeconds(60))
                 .untilAsserted(() -> {
-                    Set<Thread> remaining = threads();
+                    Set<Thread> remaining = liveThreads();
                     remaining.removeAll(threads);
                     remaining.removeIf(thread -> !thread.isAlive());
                     assertThat(remaining).isEmpty();

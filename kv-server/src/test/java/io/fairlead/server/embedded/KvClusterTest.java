@@ -26,20 +26,20 @@ class KvClusterTest {
     }
 
     @BeforeEach
-    void connect(EmbeddedKv kv) {
+    void connectClient(EmbeddedKv kv) {
         client = Client.builder().endpoints(kv.endpoints()).build();
     }
 
     @AfterEach
-    void disconnect() {
+    void closeClient() {
         client.close();
     }
 
-    private void put(String value) {
+    private void putWithRetries(String value) {
         eventually(() -> client.getKVClient().put(KEY, bytes(value)).get(60, TimeUnit.SECONDS));
     }
 
-    private String get() throws Exception {
+    private String readTestKey() throws Exception {
         return client.getKVClient()
                 .get(KEY)
                 .get(60, TimeUnit.SECONDS)
@@ -63,12 +63,12 @@ class KvClusterTest {
 
     @Test
     void values_survive_killing_the_leader(EmbeddedKv kv) throws Exception {
-        put("hello");
+        putWithRetries("hello");
         EmbeddedMember leader = awaitLeader(kv, kv.members());
 
         leader.kill();
 
-        assertThat(get()).isEqualTo("hello");
+        assertThat(readTestKey()).isEqualTo("hello");
         assertThat(leader.isRunning()).isFalse();
         awaitLeader(kv, otherMembers(kv, leader));
     }
@@ -101,12 +101,12 @@ class KvClusterTest {
                     .get(60, TimeUnit.SECONDS));
         }
         kv.heal();
-        assertThat(get()).isEqualTo("from the majority");
+        assertThat(readTestKey()).isEqualTo("from the majority");
     }
 
     @Test
     void cluster_has_no_leader_without_a_quorum_and_recovers_with_its_data(EmbeddedKv kv) throws Exception {
-        put("before");
+        putWithRetries("before");
         kv.members().get(0).kill();
         kv.members().get(1).stop();
         Awaitility.await("there is no leader")
@@ -116,6 +116,6 @@ class KvClusterTest {
 
         kv.heal();
 
-        assertThat(get()).isEqualTo("before");
+        assertThat(readTestKey()).isEqualTo("before");
     }
 }

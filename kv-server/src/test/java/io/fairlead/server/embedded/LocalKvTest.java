@@ -107,7 +107,7 @@ class LocalKvTest {
     @Test
     void open_lease_is_renewed_repeatedly(EmbeddedKv kv) throws Exception {
         EmbeddedMember member = kv.members().get(0);
-        HttpTester http = AdapterSupport.http(member);
+        HttpTester http = AdapterSupport.httpClientFor(member);
         long id = awaitResult(store.lease(Duration.ofHours(1))).id();
         long grantedNanos = System.nanoTime();
 

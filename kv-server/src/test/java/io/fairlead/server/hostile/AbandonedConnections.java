@@ -14,7 +14,7 @@ final class AbandonedConnections implements AutoCloseable {
     private int total;
 
     /** Sends the bytes on a new connection, and closes the oldest one if the window is full. */
-    RawConnection add(int port, byte[] bytes) throws IOException {
+    RawConnection openAndSend(int port, byte[] bytes) throws IOException {
         RawConnection connection = new RawConnection(port);
         open.add(connection);
         total++;
@@ -25,7 +25,7 @@ final class AbandonedConnections implements AutoCloseable {
         return connection;
     }
 
-    int total() {
+    int totalOpened() {
         return total;
     }
 

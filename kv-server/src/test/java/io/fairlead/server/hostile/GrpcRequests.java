@@ -2,7 +2,7 @@ package io.fairlead.server.hostile;
 
 import static io.fairlead.server.hostile.Payloads.MEGABYTE;
 import static io.fairlead.server.hostile.Payloads.ascii;
-import static io.fairlead.server.hostile.Payloads.filler;
+import static io.fairlead.server.hostile.Payloads.fillerBytes;
 import static io.fairlead.server.hostile.Payloads.int32;
 import static io.fairlead.server.hostile.Payloads.join;
 import static io.fairlead.server.hostile.Payloads.lengthPrefixed;
@@ -45,20 +45,20 @@ record GrpcRequests(String method, String token) {
      */
     private static final byte[] PREFACE = join(
             ascii("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"),
-            frame(SETTINGS, 0, 0, join(new byte[] {0, 4}, int32(1 << 30))),
-            frame(WINDOW_UPDATE, 0, 0, int32(1 << 30)));
+            encodeHttp2Frame(SETTINGS, 0, 0, join(new byte[] {0, 4}, int32(1 << 30))),
+            encodeHttp2Frame(WINDOW_UPDATE, 0, 0, int32(1 << 30)));
 
     /** Oversized, deeply nested and highly compressed messages, keyed by description. */
-    static final Map<String, byte[]> MESSAGES = messages();
+    static final Map<String, byte[]> MESSAGES = buildHostileMessages();
 
-    private static Map<String, byte[]> messages() {
+    private static Map<String, byte[]> buildHostileMessages() {
         byte[] transaction = new byte[0];
         for (int depth = 0; depth < 2000; depth++) {
             transaction = protobufField(2, protobufField(4, transaction));
         }
         Map<String, byte[]> messages = new LinkedHashMap<>();
-        messages.put("large message", protobufField(1, filler(MEGABYTE)));
-        messages.put("oversized message", protobufField(1, filler(3 * MEGABYTE)));
+        messages.put("large message", protobufField(1, fillerBytes(MEGABYTE)));
+        messages.put("oversized message", protobufField(1, fillerBytes(3 * MEGABYTE)));
         messages.put("many elements", repeat(protobufField(2, new byte[0]), 500_000));
         messages.put("deep messages", transaction);
         messages.put("deep groups", repeat(new byte[] {15 << 3 | 3}, 16_000));
@@ -70,7 +70,7 @@ record GrpcRequests(String method, String token) {
     /**
      * Opens a channel whose gzip compressor does nothing, so that tests can send payloads that are already compressed.
      */
-    static ManagedChannel channel(int port) {
+    static ManagedChannel openChannel(int port) {
         CompressorRegistry compressors = CompressorRegistry.newEmptyInstance();
         compressors.register(new Compressor() {
             @Override
@@ -89,7 +89,7 @@ record GrpcRequests(String method, String token) {
     }
 
     /** Returns the status of a call, or OK as soon as it has a response. */
-    Status call(Channel channel, byte[] message, boolean isGzip, Duration timeout) {
+    Status callAndGetStatus(Channel channel, byte[] message, boolean isGzip, Duration timeout) {
         MethodDescriptor.Marshaller<byte[]> bytes = new MethodDescriptor.Marshaller<>() {
             @Override
             public InputStream stream(byte[] value) {
@@ -135,52 +135,53 @@ record GrpcRequests(String method, String token) {
     }
 
     /** Returns requests that stop in the middle of a message, a frame or a header block. */
-    List<byte[]> unfinishedRequests() {
-        byte[] start = join(PREFACE, frame(HEADERS, END_HEADERS, 1, headers()));
-        byte[] data = frame(DATA, 0, 1, filler(16_000));
+    List<byte[]> buildUnfinishedRequests() {
+        byte[] start = join(PREFACE, encodeHttp2Frame(HEADERS, END_HEADERS, 1, encodeRequestHeaders()));
+        byte[] data = encodeHttp2Frame(DATA, 0, 1, fillerBytes(16_000));
         return List.of(
-                join(start, frame(DATA, 0, 1, join(new byte[1], int32(2 * MEGABYTE))), repeat(data, 4)),
-                join(start, frame(DATA, 0, 1, join(new byte[1], int32(Integer.MAX_VALUE))), data),
+                join(start, encodeHttp2Frame(DATA, 0, 1, join(new byte[1], int32(2 * MEGABYTE))), repeat(data, 4)),
+                join(start, encodeHttp2Frame(DATA, 0, 1, join(new byte[1], int32(Integer.MAX_VALUE))), data),
                 join(start, Arrays.copyOf(data, 8000)),
-                join(PREFACE, frame(HEADERS, 0, 1, headers())));
+                join(PREFACE, encodeHttp2Frame(HEADERS, 0, 1, encodeRequestHeaders())));
     }
 
     /** Returns unfinished header blocks, one below and one above the size limit. */
-    List<byte[]> endlessHeaders() {
-        byte[] openHeaders = join(PREFACE, frame(HEADERS, 0, 1, headers()));
-        byte[] continuation = frame(CONTINUATION, 0, 1, repeat(header("x-filler", "a".repeat(120)), 120));
+    List<byte[]> buildUnfinishedHeaderBlocks() {
+        byte[] openHeaders = join(PREFACE, encodeHttp2Frame(HEADERS, 0, 1, encodeRequestHeaders()));
+        byte[] continuation =
+                encodeHttp2Frame(CONTINUATION, 0, 1, repeat(encodeHpackHeader("x-filler", "a".repeat(120)), 120));
         return List.of(join(openHeaders, repeat(continuation, 100)), join(openHeaders, repeat(continuation, 200)));
     }
 
     /** Returns four concurrent calls with the same message, for a client that never reads the responses. */
-    byte[] pipelinedRequests(byte[] message, boolean endsStream) {
+    byte[] buildPipelinedRequests(byte[] message, boolean endsStream) {
         byte[] calls = PREFACE;
         for (int stream = 1; stream < 8; stream += 2) {
             calls = join(
                     calls,
-                    frame(HEADERS, END_HEADERS, stream, headers()),
-                    frame(DATA, endsStream ? 1 : 0, stream, join(new byte[1], lengthPrefixed(message))));
+                    encodeHttp2Frame(HEADERS, END_HEADERS, stream, encodeRequestHeaders()),
+                    encodeHttp2Frame(DATA, endsStream ? 1 : 0, stream, join(new byte[1], lengthPrefixed(message))));
         }
         return calls;
     }
 
-    private byte[] headers() {
+    private byte[] encodeRequestHeaders() {
         return join(
-                header(":method", "POST"),
-                header(":scheme", "http"),
-                header(":path", "/" + method),
-                header(":authority", "127.0.0.1"),
-                header("content-type", "application/grpc"),
-                header("te", "trailers"),
-                token.isEmpty() ? new byte[0] : header("token", token));
+                encodeHpackHeader(":method", "POST"),
+                encodeHpackHeader(":scheme", "http"),
+                encodeHpackHeader(":path", "/" + method),
+                encodeHpackHeader(":authority", "127.0.0.1"),
+                encodeHpackHeader("content-type", "application/grpc"),
+                encodeHpackHeader("te", "trailers"),
+                token.isEmpty() ? new byte[0] : encodeHpackHeader("token", token));
     }
 
     /** Encodes an HPACK literal header whose name and value are shorter than 127 bytes. */
-    private static byte[] header(String name, String value) {
+    private static byte[] encodeHpackHeader(String name, String value) {
         return ascii("\0" + (char) name.length() + name + (char) value.length() + value);
     }
 
-    private static byte[] frame(int type, int flags, int stream, byte[] payload) {
+    private static byte[] encodeHttp2Frame(int type, int flags, int stream, byte[] payload) {
         return join(int32(payload.length << 8 | type), new byte[] {(byte) flags}, int32(stream), payload);
     }
 }

@@ -85,25 +85,25 @@ class HostileRequestsTest {
     void small_member_survives_hostile_variants_of_every_operation(@TempDir Path directory) throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 1)) {
             cluster.setJavaOptions("-XX:+ExitOnOutOfMemoryError");
-            cluster.setOptions(options(zooKeeperPort, dnsPort));
+            cluster.setOptions(serverOptions(zooKeeperPort, dnsPort));
             cluster.start(0);
-            tables = ServerOperations.read(options(FreePort.next(), FreePort.next()));
+            tables = ServerOperations.listFromTemporaryMember(serverOptions(FreePort.next(), FreePort.next()));
             cluster.awaitServing(0);
             port = cluster.clientPort(0);
             http = new HttpTester(port);
             AdapterSupport.enableAuthentication(http);
-            token = AdapterSupport.token(http, "root");
+            token = AdapterSupport.fetchAuthToken(http, "root");
             storeLargeObjects();
-            listOperations();
+            collectOperationsToTest();
 
             WellBehavedClient client = new WellBehavedClient(port, token);
             client.start();
             try (abandoned) {
-                runPhase(client, "1 complete HTTP", this::sendCompleteHttp);
-                runPhase(client, "2 complete gRPC", this::sendCompleteGrpc);
-                runPhase(client, "3 complete ZooKeeper", this::sendCompleteZooKeeper);
-                runPhase(client, "4 WebSocket", this::sendWebSocket);
-                runPhase(client, "5 unfinished", this::sendUnfinished);
+                runPhase(client, "1 complete HTTP", this::sendCompleteHttpRequests);
+                runPhase(client, "2 complete gRPC", this::sendCompleteGrpcRequests);
+                runPhase(client, "3 complete ZooKeeper", this::sendCompleteZooKeeperRequests);
+                runPhase(client, "4 WebSocket", this::sendHostileWebSocketFrames);
+                runPhase(client, "5 unfinished", this::sendUnfinishedRequests);
                 runPhase(client, "6 unread", this::sendWithoutReading);
                 runPhase(client, "7 unread large responses", this::requestLargeResponsesWithoutReading);
                 runPhase(client, "8 ZooKeeper burst", this::sendZooKeeperBurst);
@@ -118,7 +118,7 @@ class HostileRequestsTest {
                     tables.routes().size(),
                     tables.rpcs().size(),
                     tables.opCodes().size(),
-                    abandoned.total(),
+                    abandoned.totalOpened(),
                     outcomes,
                     client.requests.get(),
                     client.slowestMillisByPhase);
@@ -141,13 +141,13 @@ class HostileRequestsTest {
             cluster.kill(0);
             cluster.restartKilled();
             http = new HttpTester(port);
-            token = AdapterSupport.token(http, "root");
+            token = AdapterSupport.fetchAuthToken(http, "root");
             assertThat(sendAsRoot("GET", "/v1/kv/large?raw", "").length()).isEqualTo(500_000);
             sendAsRoot("PUT", "/v1/kv/small", "after the restart");
         }
     }
 
-    private static String[] options(int zooKeeperPort, int dnsPort) {
+    private static String[] serverOptions(int zooKeeperPort, int dnsPort) {
         return new String[] {
             "--enable-v2", "--zookeeper-port=" + zooKeeperPort, "--dns-port=" + dnsPort, "--bcrypt-cost=4"
         };
@@ -182,14 +182,14 @@ class HostileRequestsTest {
                     "{\"host\":\"127.0.0.1\",\"port\":%d,\"ttlSeconds\":0,\"metadata\":{\"a\":\"%s\"}}"
                             .formatted(port, "a".repeat(20_000)));
         }
-        sendAndReadAll(zooKeeperPort, ZooKeeperRequests.createLargeNode());
+        sendAndReadAll(zooKeeperPort, ZooKeeperRequests.encodeCreateLargeNodeRequest());
         try (RawConnection reader = new RawConnection(zooKeeperPort)) {
-            reader.send(new ZooKeeperRequests(OpCode.getData, true).pipelinedRequests(), TIMEOUT);
-            assertThat(reader.read(text -> false, TIMEOUT)).contains("a".repeat(1000));
+            reader.send(new ZooKeeperRequests(OpCode.getData, true).buildPipelinedRequests(), TIMEOUT);
+            assertThat(reader.readUntil(text -> false, TIMEOUT)).contains("a".repeat(1000));
         }
     }
 
-    private void listOperations() {
+    private void collectOperationsToTest() {
         for (String credentials : List.of("", token)) {
             for (HttpRequests route : tables.routes()) {
                 String name = tables.gateway().getOrDefault(route.template(), route.method() + " " + route.template());
@@ -206,14 +206,15 @@ class HostileRequestsTest {
         }
     }
 
-    private void sendCompleteHttp() {
-        inParallel(routes, route -> {
+    private void sendCompleteHttpRequests() {
+        sendInParallel(routes, route -> {
             boolean mayWait = WAITING.matcher(route.template()).matches();
-            for (Map.Entry<String, byte[]> variant : route.completeRequests().entrySet()) {
+            for (Map.Entry<String, byte[]> variant :
+                    route.buildCompleteRequests().entrySet()) {
                 try (RawConnection connection = new RawConnection(port)) {
                     connection.send(variant.getValue(), TIMEOUT);
-                    String response =
-                            connection.read(HostileRequestsTest::isClassifiable, mayWait ? SHORT_TIMEOUT : TIMEOUT);
+                    String response = connection.readUntil(
+                            HostileRequestsTest::hasEnoughOfResponseToClassify, mayWait ? SHORT_TIMEOUT : TIMEOUT);
                     String status =
                             response == null ? "silent" : response.isEmpty() ? "closed" : response.split(" ", 3)[1];
                     countOutcome("HTTP " + status);
@@ -245,19 +246,19 @@ class HostileRequestsTest {
      * Returns whether enough of a response has arrived to classify it. Status 500 needs the body, because the gateway
      * also uses it for ordinary etcd errors.
      */
-    private static boolean isClassifiable(String response) {
+    private static boolean hasEnoughOfResponseToClassify(String response) {
         return response.contains("\r\n\r\n")
                 && !(response.startsWith("HTTP/1.1 500") && response.endsWith("\r\n\r\n") && !response.contains("}"));
     }
 
-    private void sendCompleteGrpc() {
-        ManagedChannel channel = GrpcRequests.channel(port);
+    private void sendCompleteGrpcRequests() {
+        ManagedChannel channel = GrpcRequests.openChannel(port);
         try {
-            inParallel(methods, method -> {
+            sendInParallel(methods, method -> {
                 boolean mayWait = WAITING.matcher(method.method()).matches();
                 GrpcRequests.MESSAGES.forEach((name, message) -> {
-                    Status status =
-                            method.call(channel, message, name.startsWith("gzip"), mayWait ? SHORT_TIMEOUT : TIMEOUT);
+                    Status status = method.callAndGetStatus(
+                            channel, message, name.startsWith("gzip"), mayWait ? SHORT_TIMEOUT : TIMEOUT);
                     countOutcome("gRPC " + status.getCode());
                     if ((status.getCode() == Status.Code.DEADLINE_EXCEEDED && !mayWait)
                             || isInternalError(method, status)) {
@@ -270,10 +271,10 @@ class HostileRequestsTest {
         }
     }
 
-    private void sendCompleteZooKeeper() {
-        inParallel(operations, operation -> {
+    private void sendCompleteZooKeeperRequests() {
+        sendInParallel(operations, operation -> {
             for (Map.Entry<String, byte[]> variant :
-                    operation.completeRequests().entrySet()) {
+                    operation.buildCompleteRequests().entrySet()) {
                 countOutcome("ZooKeeper");
                 if (sendAndReadAll(zooKeeperPort, variant.getValue()) == null) {
                     faults.add(operation + ", " + variant.getKey() + ": no response");
@@ -282,7 +283,7 @@ class HostileRequestsTest {
         });
     }
 
-    private static <T> void inParallel(List<T> targets, Sender<T> sender) {
+    private static <T> void sendInParallel(List<T> targets, Sender<T> sender) {
         ExecutorService threads = Executors.newFixedThreadPool(SENDERS);
         try {
             List<Future<?>> results = new ArrayList<>();
@@ -302,22 +303,22 @@ class HostileRequestsTest {
         }
     }
 
-    private void sendUnfinished() throws IOException {
+    private void sendUnfinishedRequests() throws IOException {
         for (HttpRequests route : routes) {
-            sendAndAbandon(port, route.unfinishedRequests());
+            sendAndAbandon(port, route.buildUnfinishedRequests());
         }
         for (GrpcRequests method : methods) {
-            sendAndAbandon(port, method.unfinishedRequests());
+            sendAndAbandon(port, method.buildUnfinishedRequests());
         }
         // Headers are parsed before the method is known, so testing one method is enough.
         for (int i = 0; i < 20; i++) {
-            sendAndAbandon(port, methods.get(0).endlessHeaders());
+            sendAndAbandon(port, methods.get(0).buildUnfinishedHeaderBlocks());
         }
         for (ZooKeeperRequests operation : operations) {
-            sendAndAbandon(zooKeeperPort, operation.unfinishedRequests());
+            sendAndAbandon(zooKeeperPort, operation.buildUnfinishedRequests());
             // Send an unfinished DNS query of the maximum size here, because DNS has no list of operations to loop
             // over.
-            sendAndAbandon(dnsPort, List.of(join(new byte[] {-1, -1}, Payloads.filler(60_000))));
+            sendAndAbandon(dnsPort, List.of(join(new byte[] {-1, -1}, Payloads.fillerBytes(60_000))));
         }
     }
 
@@ -328,7 +329,7 @@ class HostileRequestsTest {
                     : route.template().equals("/v3/watch")
                             ? WATCH_JSON
                             : route.method().equals("GET") ? "" : "{}";
-            sendAndAbandon(port, List.of(route.pipelinedRequests(body)));
+            sendAndAbandon(port, List.of(route.buildPipelinedRequests(body)));
         }
         for (GrpcRequests method : methods) {
             byte[] message = method.method().contains("/Range")
@@ -338,11 +339,11 @@ class HostileRequestsTest {
                     .anyMatch(rpc -> rpc.name().equals(method.method()) && rpc instanceof Rpc.UnaryRpc<?>);
             sendAndAbandon(
                     port,
-                    List.of(method.pipelinedRequests(
+                    List.of(method.buildPipelinedRequests(
                             message, isUnary || method.method().contains("/Range"))));
         }
         for (ZooKeeperRequests operation : operations) {
-            sendAndAbandon(zooKeeperPort, List.of(operation.pipelinedRequests()));
+            sendAndAbandon(zooKeeperPort, List.of(operation.buildPipelinedRequests()));
         }
     }
 
@@ -352,19 +353,20 @@ class HostileRequestsTest {
      */
     private void requestLargeResponsesWithoutReading() throws IOException {
         List<byte[]> requests = List.of(
-                new HttpRequests("GET", "/v1/kv/{key*}", token).pipelinedRequests(""),
-                new HttpRequests("GET", "/registry/v1/services/{service}", token).pipelinedRequests(""),
-                new HttpRequests("GET", "/v1/health/service/{service}", token).pipelinedRequests(""),
-                new HttpRequests("GET", "/config/v1/documents/{name}", token).pipelinedRequests(""),
-                new HttpRequests("POST", "/v3/kv/range", token).pipelinedRequests(RANGE_JSON),
-                new HttpRequests("POST", "/v3/watch", token).pipelinedRequests(WATCH_JSON),
-                new GrpcRequests("etcdserverpb.KV/Range", token).pipelinedRequests(RANGE, true),
-                new GrpcRequests("etcdserverpb.Watch/Watch", token).pipelinedRequests(WATCH, false));
+                new HttpRequests("GET", "/v1/kv/{key*}", token).buildPipelinedRequests(""),
+                new HttpRequests("GET", "/registry/v1/services/{service}", token).buildPipelinedRequests(""),
+                new HttpRequests("GET", "/v1/health/service/{service}", token).buildPipelinedRequests(""),
+                new HttpRequests("GET", "/config/v1/documents/{name}", token).buildPipelinedRequests(""),
+                new HttpRequests("POST", "/v3/kv/range", token).buildPipelinedRequests(RANGE_JSON),
+                new HttpRequests("POST", "/v3/watch", token).buildPipelinedRequests(WATCH_JSON),
+                new GrpcRequests("etcdserverpb.KV/Range", token).buildPipelinedRequests(RANGE, true),
+                new GrpcRequests("etcdserverpb.Watch/Watch", token).buildPipelinedRequests(WATCH, false));
         for (int sent = 0; sent < AbandonedConnections.WINDOW; sent += requests.size() + 1) {
             for (byte[] request : requests) {
-                abandoned.add(port, request).awaitResponse(TIMEOUT);
+                abandoned.openAndSend(port, request).awaitReadable(TIMEOUT);
             }
-            sendAndAbandon(zooKeeperPort, List.of(new ZooKeeperRequests(OpCode.getData, true).pipelinedRequests()));
+            sendAndAbandon(
+                    zooKeeperPort, List.of(new ZooKeeperRequests(OpCode.getData, true).buildPipelinedRequests()));
         }
     }
 
@@ -378,20 +380,20 @@ class HostileRequestsTest {
         try {
             for (int i = 0; i <= 300; i++) {
                 sessions.add(new RawConnection(zooKeeperPort));
-                sessions.get(i).send(getData.handshake(), TIMEOUT);
+                sessions.get(i).send(getData.encodeHandshake(), TIMEOUT);
             }
             for (RawConnection session : sessions) {
-                session.read(text -> text.length() >= ZooKeeperRequests.START_REPLY_BYTES, TIMEOUT);
+                session.readUntil(text -> text.length() >= ZooKeeperRequests.START_REPLY_BYTES, TIMEOUT);
             }
             List<byte[]> bursts =
-                    List.of(getData.pipelinedReads("/large", 30), getData.pipelinedReads("/zookeeper", 2000));
+                    List.of(getData.buildPipelinedReads("/large", 30), getData.buildPipelinedReads("/zookeeper", 2000));
             for (int i = 1; i <= 300; i++) {
                 sessions.get(i).send(bursts.get(i % 2), SHORT_TIMEOUT);
             }
             for (int i = 0; i < 100; i++) {
                 long start = System.nanoTime();
-                sessions.get(0).send(getData.pipelinedReads("/zookeeper", 1), TIMEOUT);
-                String reply = sessions.get(0).read(text -> !text.isEmpty(), TIMEOUT);
+                sessions.get(0).send(getData.buildPipelinedReads("/zookeeper", 1), TIMEOUT);
+                String reply = sessions.get(0).readUntil(text -> !text.isEmpty(), TIMEOUT);
                 long millis = (System.nanoTime() - start) / 1_000_000;
                 if (reply == null || reply.isEmpty() || millis >= 1000) {
                     faults.add("a small ZooKeeper read failed or was late, after " + millis + " ms");
@@ -406,7 +408,7 @@ class HostileRequestsTest {
     }
 
     /** Sends hostile WebSocket frames. All methods share the framing code, so one method of each kind is enough. */
-    private void sendWebSocket() throws IOException {
+    private void sendHostileWebSocketFrames() throws IOException {
         List<WebSocketRequests> calls = new ArrayList<>();
         for (String path : List.of("/v3/kv/range", "/v3/watch", "/v3/lease/keepalive")) {
             calls.addAll(List.of(new WebSocketRequests(path, ""), new WebSocketRequests(path, token)));
@@ -415,7 +417,7 @@ class HostileRequestsTest {
             for (Map.Entry<String, byte[]> variant : WebSocketRequests.COMPLETE.entrySet()) {
                 try (RawConnection connection = upgradeToWebSocket(call)) {
                     connection.send(variant.getValue(), TIMEOUT);
-                    String response = connection.read(WebSocketRequests::hasCloseFrame, TIMEOUT);
+                    String response = connection.readUntil(WebSocketRequests::hasCloseFrame, TIMEOUT);
                     countOutcome("WebSocket");
                     if (response == null || response.contains("internal error")) {
                         faults.add(call + ", " + variant.getKey() + ": " + response);
@@ -425,7 +427,7 @@ class HostileRequestsTest {
         }
         for (WebSocketRequests call : calls) {
             String unread = call.path().endsWith("watch") ? WATCH_JSON : RANGE_JSON;
-            upgradeToWebSocket(call).send(WebSocketRequests.message(unread), AbandonedConnections.TIMEOUT);
+            upgradeToWebSocket(call).send(WebSocketRequests.encodeTextMessage(unread), AbandonedConnections.TIMEOUT);
             for (byte[] frames : WebSocketRequests.ABANDONED) {
                 upgradeToWebSocket(call).send(frames, AbandonedConnections.TIMEOUT);
             }
@@ -433,8 +435,9 @@ class HostileRequestsTest {
     }
 
     private RawConnection upgradeToWebSocket(WebSocketRequests call) throws IOException {
-        RawConnection connection = abandoned.add(port, call.handshake());
-        assertThat(connection.read(text -> text.contains("\r\n\r\n"), TIMEOUT)).startsWith("HTTP/1.1 101");
+        RawConnection connection = abandoned.openAndSend(port, call.encodeUpgradeRequest());
+        assertThat(connection.readUntil(text -> text.contains("\r\n\r\n"), TIMEOUT))
+                .startsWith("HTTP/1.1 101");
         return connection;
     }
 
@@ -444,8 +447,8 @@ class HostileRequestsTest {
      */
     private void sendAndAbandon(int target, List<byte[]> requests) throws IOException {
         for (byte[] request : requests) {
-            abandoned.add(target, request);
-            if (abandoned.total() % 20 == 0) {
+            abandoned.openAndSend(target, request);
+            if (abandoned.totalOpened() % 20 == 0) {
                 http.send("GET", "/version");
             }
         }
@@ -454,7 +457,7 @@ class HostileRequestsTest {
     private static String sendAndReadAll(int target, byte[] request) throws IOException {
         try (RawConnection connection = new RawConnection(target)) {
             connection.send(request, TIMEOUT);
-            return connection.read(text -> false, TIMEOUT);
+            return connection.readUntil(text -> false, TIMEOUT);
         }
     }
 

@@ -23,48 +23,48 @@ record HttpRequests(String method, String template, String token) {
     private static final byte[] DEEP_XML = ascii("<a>".repeat(2200) + "</a>".repeat(2200));
 
     /** Returns requests that the member can serve or reject without more input, keyed by description. */
-    Map<String, byte[]> completeRequests() {
+    Map<String, byte[]> buildCompleteRequests() {
         String gzip = JSON + "Content-Encoding: gzip\r\n";
         Map<String, byte[]> requests = new LinkedHashMap<>();
-        requests.put("large body", request(JSON, LARGE));
+        requests.put("large body", encodeRequest(JSON, LARGE));
         // The gateway counts the messages of a stream as they arrive. Other bodies are refused by their announced
         // length.
         byte[] sent = template.matches("/v3/.*(watch|keepalive|snapshot|observe|stream)") ? OVERSIZED : new byte[0];
-        requests.put("oversized body", join(requestHead("", JSON + contentLengthHeader(100 * MEGABYTE)), sent));
-        requests.put("oversized chunk", join(requestHead("", CHUNKED), OVERSIZED_CHUNK));
-        requests.put("oversized URL", requestHead("&a=" + "a".repeat(66_000), ""));
-        requests.put("oversized header", requestHead("", "X-Filler: " + "a".repeat(66_000) + "\r\n"));
-        requests.put("deep filter", requestHead("&filter=" + "(".repeat(8000), contentLengthHeader(0)));
-        requests.put("deep JSON", request(JSON, DEEP_JSON));
-        requests.put("deep YAML", request("Content-Type: application/yaml\r\n", DEEP_YAML));
-        requests.put("deep XML", request("Content-Type: application/xml\r\n", DEEP_XML));
-        requests.put("gzip of 2 MB", request(gzip, Payloads.GZIP_2_MB));
-        requests.put("gzip of 100 MB", request(gzip, Payloads.GZIP_100_MB));
+        requests.put("oversized body", join(encodeRequestHead("", JSON + contentLengthHeader(100 * MEGABYTE)), sent));
+        requests.put("oversized chunk", join(encodeRequestHead("", CHUNKED), OVERSIZED_CHUNK));
+        requests.put("oversized URL", encodeRequestHead("&a=" + "a".repeat(66_000), ""));
+        requests.put("oversized header", encodeRequestHead("", "X-Filler: " + "a".repeat(66_000) + "\r\n"));
+        requests.put("deep filter", encodeRequestHead("&filter=" + "(".repeat(8000), contentLengthHeader(0)));
+        requests.put("deep JSON", encodeRequest(JSON, DEEP_JSON));
+        requests.put("deep YAML", encodeRequest("Content-Type: application/yaml\r\n", DEEP_YAML));
+        requests.put("deep XML", encodeRequest("Content-Type: application/xml\r\n", DEEP_XML));
+        requests.put("gzip of 2 MB", encodeRequest(gzip, Payloads.GZIP_2_MB));
+        requests.put("gzip of 100 MB", encodeRequest(gzip, Payloads.GZIP_100_MB));
         return requests;
     }
 
-    List<byte[]> unfinishedRequests() {
+    List<byte[]> buildUnfinishedRequests() {
         return List.of(
-                join(requestHead("", JSON + contentLengthHeader(2 * MEGABYTE)), PART),
-                join(requestHead("", JSON + contentLengthHeader(10_000)), ascii("{\"a\":")),
-                join(requestHead("", CHUNKED), ascii("100000\r\n"), PART),
+                join(encodeRequestHead("", JSON + contentLengthHeader(2 * MEGABYTE)), PART),
+                join(encodeRequestHead("", JSON + contentLengthHeader(10_000)), ascii("{\"a\":")),
+                join(encodeRequestHead("", CHUNKED), ascii("100000\r\n"), PART),
                 ascii(requestLineAndCommonHeaders("") + "X-Filler: " + "a".repeat(60_000)));
     }
 
     /** Returns four pipelined valid requests. */
-    byte[] pipelinedRequests(String body) {
-        return repeat(request(JSON, ascii(body)), 4);
+    byte[] buildPipelinedRequests(String body) {
+        return repeat(encodeRequest(JSON, ascii(body)), 4);
     }
 
-    private byte[] request(String headers, byte[] body) {
-        return join(requestHead("", headers + contentLengthHeader(body.length)), body);
+    private byte[] encodeRequest(String headers, byte[] body) {
+        return join(encodeRequestHead("", headers + contentLengthHeader(body.length)), body);
     }
 
     private static String contentLengthHeader(int bytes) {
         return "Content-Length: " + bytes + "\r\n";
     }
 
-    private byte[] requestHead(String query, String headers) {
+    private byte[] encodeRequestHead(String query, String headers) {
         return ascii(requestLineAndCommonHeaders(query) + headers + "\r\n");
     }
 

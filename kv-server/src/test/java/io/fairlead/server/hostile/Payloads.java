@@ -14,9 +14,9 @@ final class Payloads {
     static final int MEGABYTE = 1_000_000;
 
     /** A gzip payload that decompresses to just below the request size limit. */
-    static final byte[] GZIP_2_MB = gzip(2);
+    static final byte[] GZIP_2_MB = gzipFillerMegabytes(2);
 
-    static final byte[] GZIP_100_MB = gzip(100);
+    static final byte[] GZIP_100_MB = gzipFillerMegabytes(100);
 
     private Payloads() {}
 
@@ -24,7 +24,7 @@ final class Payloads {
         return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    static byte[] filler(int length) {
+    static byte[] fillerBytes(int length) {
         return ascii("a".repeat(length));
     }
 
@@ -62,9 +62,9 @@ final class Payloads {
                 .toByteArray();
     }
 
-    private static byte[] gzip(int megabytes) {
+    private static byte[] gzipFillerMegabytes(int megabytes) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        byte[] block = filler(MEGABYTE);
+        byte[] block = fillerBytes(MEGABYTE);
         try (GZIPOutputStream gzip = new GZIPOutputStream(out)) {
             for (int i = 0; i < megabytes; i++) {
                 gzip.write(block);

@@ -35,18 +35,18 @@ final class RawConnection implements AutoCloseable {
             } catch (IOException closedByMember) {
                 return;
             }
-        } while (offset < bytes.length && await(SelectionKey.OP_WRITE, timeout));
+        } while (offset < bytes.length && awaitChannelReady(SelectionKey.OP_WRITE, timeout));
     }
 
     /**
      * Reads until {@code isComplete} accepts the text, 64 KiB have arrived, or the connection ends. Returns null on a
      * timeout.
      */
-    String read(Predicate<String> isComplete, Duration timeout) throws IOException {
+    String readUntil(Predicate<String> isComplete, Duration timeout) throws IOException {
         StringBuilder text = new StringBuilder();
         ByteBuffer buffer = ByteBuffer.allocate(16 << 10);
         while (!isComplete.test(text.toString()) && text.length() < 64 << 10) {
-            if (!awaitResponse(timeout)) {
+            if (!awaitReadable(timeout)) {
                 return null;
             }
             try {
@@ -62,11 +62,11 @@ final class RawConnection implements AutoCloseable {
     }
 
     /** Waits until there is something to read, without reading it. */
-    boolean awaitResponse(Duration timeout) throws IOException {
-        return await(SelectionKey.OP_READ, timeout);
+    boolean awaitReadable(Duration timeout) throws IOException {
+        return awaitChannelReady(SelectionKey.OP_READ, timeout);
     }
 
-    private boolean await(int operation, Duration timeout) throws IOException {
+    private boolean awaitChannelReady(int operation, Duration timeout) throws IOException {
         try (Selector selector = Selector.open()) {
             channel.register(selector, operation);
             return selector.select(timeout.toMillis()) > 0;

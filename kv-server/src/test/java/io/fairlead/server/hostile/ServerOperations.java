@@ -18,7 +18,8 @@ record ServerOperations(List<HttpRequests> routes, List<Rpc> rpcs, Map<String, S
      * Starts a member with these options and lists its operations. The gateway routes and ZooKeeper op codes are
      * package-private, so they are read by reflection.
      */
-    static ServerOperations read(String... options) throws IOException, ReflectiveOperationException {
+    static ServerOperations listFromTemporaryMember(String... options)
+            throws IOException, ReflectiveOperationException {
         Method all = Class.forName(ADAPTERS + "etcd.gateway.GatewayRoutes").getDeclaredMethod("all");
         all.setAccessible(true);
         Map<String, String> gateway = new TreeMap<>();

@@ -18,20 +18,20 @@ record WebSocketRequests(String path, String token) {
     private static final int PING = 9;
     private static final int FINAL = 0x80;
     private static final int MASKED = 0x80;
-    private static final byte[] START = frame(TEXT, "{\"key\":\"");
-    private static final byte[] MORE = frame(CONTINUATION, "a".repeat(60_000));
+    private static final byte[] START = encodeFrame(TEXT, "{\"key\":\"");
+    private static final byte[] MORE = encodeFrame(CONTINUATION, "a".repeat(60_000));
 
     /** Frames that the member can reject without more input, keyed by description. */
     static final Map<String, byte[]> COMPLETE = Map.of(
             "oversized frame", join(new byte[] {(byte) (FINAL | TEXT), -1}, int32(0), int32(100 * MEGABYTE), int32(0)),
             "oversized message", join(START, repeat(MORE, 60)),
-            "deep JSON", message("{\"a\":[".repeat(2000) + "]}".repeat(2000)));
+            "deep JSON", encodeTextMessage("{\"a\":[".repeat(2000) + "]}".repeat(2000)));
 
     /** Unfinished messages, and pings whose responses are not read. */
     static final List<byte[]> ABANDONED =
-            List.of(START, join(START, repeat(MORE, 16)), repeat(frame(FINAL | PING, "a".repeat(125)), 2000));
+            List.of(START, join(START, repeat(MORE, 16)), repeat(encodeFrame(FINAL | PING, "a".repeat(125)), 2000));
 
-    byte[] handshake() {
+    byte[] encodeUpgradeRequest() {
         return ascii("GET " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
                 + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n"
                 + (token.isEmpty() ? "" : "Authorization: " + token + "\r\n") + "\r\n");
@@ -42,12 +42,12 @@ record WebSocketRequests(String path, String token) {
         return received.indexOf(FINAL | CLOSE) >= 0;
     }
 
-    static byte[] message(String text) {
-        return frame(FINAL | TEXT, text);
+    static byte[] encodeTextMessage(String text) {
+        return encodeFrame(FINAL | TEXT, text);
     }
 
     /** Encodes a WebSocket frame below 64 KiB, with a mask of zeros. */
-    private static byte[] frame(int type, String payload) {
+    private static byte[] encodeFrame(int type, String payload) {
         byte[] length = payload.length() < 126
                 ? new byte[] {(byte) (MASKED | payload.length())}
                 : ByteBuffer.allocate(3)

@@ -34,7 +34,7 @@ final class WellBehavedClient {
 
     WellBehavedClient(int port, String token) {
         this.http = new HttpTester(port, TIMEOUT);
-        this.channel = GrpcRequests.channel(port);
+        this.channel = GrpcRequests.openChannel(port);
         this.token = token;
     }
 
@@ -60,10 +60,10 @@ final class WellBehavedClient {
 
     private void sendRequests() {
         byte[] key = protobufField(1, ascii("small"));
-        measure("HTTP put", () -> sendHttp("PUT", "value"));
-        measure("HTTP get", () -> sendHttp("GET", ""));
-        measure("gRPC put", () -> sendGrpc("Put", join(key, protobufField(2, ascii("value")))));
-        measure("gRPC get", () -> sendGrpc("Range", key));
+        runAndRecordLatency("HTTP put", () -> sendHttp("PUT", "value"));
+        runAndRecordLatency("HTTP get", () -> sendHttp("GET", ""));
+        runAndRecordLatency("gRPC put", () -> sendGrpc("Put", join(key, protobufField(2, ascii("value")))));
+        runAndRecordLatency("gRPC get", () -> sendGrpc("Range", key));
     }
 
     private String sendHttp(String method, String body) {
@@ -72,7 +72,8 @@ final class WellBehavedClient {
     }
 
     private String sendGrpc(String method, byte[] message) {
-        Status status = new GrpcRequests("etcdserverpb.KV/" + method, token).call(channel, message, false, TIMEOUT);
+        Status status =
+                new GrpcRequests("etcdserverpb.KV/" + method, token).callAndGetStatus(channel, message, false, TIMEOUT);
         return status.isOk() ? "" : status.getCode() + " " + status.getDescription();
     }
 
@@ -80,7 +81,7 @@ final class WellBehavedClient {
      * Runs a request and records its latency and any error. The supplier returns an error message, or an empty string
      * on success.
      */
-    private void measure(String name, Supplier<String> request) {
+    private void runAndRecordLatency(String name, Supplier<String> request) {
         String currentPhase = phase;
         long start = System.nanoTime();
         String error;

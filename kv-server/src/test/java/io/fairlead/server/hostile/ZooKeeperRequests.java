@@ -2,7 +2,7 @@ package io.fairlead.server.hostile;
 
 import static io.fairlead.server.hostile.Payloads.MEGABYTE;
 import static io.fairlead.server.hostile.Payloads.ascii;
-import static io.fairlead.server.hostile.Payloads.filler;
+import static io.fairlead.server.hostile.Payloads.fillerBytes;
 import static io.fairlead.server.hostile.Payloads.int32;
 import static io.fairlead.server.hostile.Payloads.join;
 import static io.fairlead.server.hostile.Payloads.lengthPrefixed;
@@ -23,63 +23,66 @@ record ZooKeeperRequests(int code, boolean isRoot) {
     private static final byte[] CONNECT =
             lengthPrefixed(new byte[12], int32(10_000), new byte[8], lengthPrefixed(new byte[16]));
     private static final byte[] LOGIN =
-            lengthPrefixed(int32(-4), int32(OpCode.auth), int32(0), string("digest"), string("root:root"));
+            lengthPrefixed(int32(-4), int32(OpCode.auth), int32(0), encodeString("digest"), encodeString("root:root"));
     private static final byte[] CLOSE = lengthPrefixed(int32(2), int32(OpCode.closeSession));
 
     /** The ACL and flags that end a create request. Other operations ignore them or read them as a version. */
-    private static final byte[] OPEN_ACL = join(int32(1), int32(31), string("world"), string("anyone"), int32(0));
+    private static final byte[] OPEN_ACL =
+            join(int32(1), int32(31), encodeString("world"), encodeString("anyone"), int32(0));
 
     /** Returns request sequences after which the member closes the connection, keyed by description. */
-    Map<String, byte[]> completeRequests() {
+    Map<String, byte[]> buildCompleteRequests() {
         byte[] nestedMulti = join(int32(OpCode.multi), new byte[1], int32(-1));
         Map<String, byte[]> requests = new LinkedHashMap<>();
-        requests.put("oversized frame", join(handshake(), int32(100 * MEGABYTE), int32(1), int32(code)));
+        requests.put("oversized frame", join(encodeHandshake(), int32(100 * MEGABYTE), int32(1), int32(code)));
         requests.put(
                 "oversized field",
-                singleRequestSession(int32(Integer.MAX_VALUE), int32(Integer.MAX_VALUE), filler(100)));
+                encodeSingleRequestSession(int32(Integer.MAX_VALUE), int32(Integer.MAX_VALUE), fillerBytes(100)));
         requests.put(
                 "oversized list",
-                singleRequestSession(string("/other"), int32(0), int32(Integer.MAX_VALUE), filler(100)));
-        requests.put("large path", singleRequestSession(string("/" + "a".repeat(MEGABYTE)), int32(0), OPEN_ACL));
-        requests.put("deep path", singleRequestSession(string("/a".repeat(8000)), int32(0), OPEN_ACL));
-        requests.put("deep multi", singleRequestSession(repeat(nestedMulti, 10_000)));
+                encodeSingleRequestSession(
+                        encodeString("/other"), int32(0), int32(Integer.MAX_VALUE), fillerBytes(100)));
+        requests.put(
+                "large path", encodeSingleRequestSession(encodeString("/" + "a".repeat(MEGABYTE)), int32(0), OPEN_ACL));
+        requests.put("deep path", encodeSingleRequestSession(encodeString("/a".repeat(8000)), int32(0), OPEN_ACL));
+        requests.put("deep multi", encodeSingleRequestSession(repeat(nestedMulti, 10_000)));
         requests.put(
                 "gzip of 100 MB",
-                singleRequestSession(string("/other"), lengthPrefixed(Payloads.GZIP_100_MB), OPEN_ACL));
+                encodeSingleRequestSession(encodeString("/other"), lengthPrefixed(Payloads.GZIP_100_MB), OPEN_ACL));
         return requests;
     }
 
-    List<byte[]> unfinishedRequests() {
+    List<byte[]> buildUnfinishedRequests() {
         return List.of(
-                join(handshake(), int32(MEGABYTE), int32(1), int32(code), filler(900_000)),
-                join(handshake(), int32(1000), int32(1), int32(code)));
+                join(encodeHandshake(), int32(MEGABYTE), int32(1), int32(code), fillerBytes(900_000)),
+                join(encodeHandshake(), int32(1000), int32(1), int32(code)));
     }
 
     /** Returns pipelined requests for the large znode. Writes carry a wrong version, so that they do not change it. */
-    byte[] pipelinedRequests() {
+    byte[] buildPipelinedRequests() {
         byte[] rest = code == OpCode.setData ? join(int32(0), int32(7)) : int32(7);
-        return join(handshake(), repeat(lengthPrefixed(int32(1), int32(code), string("/large"), rest), 30));
+        return join(encodeHandshake(), repeat(lengthPrefixed(int32(1), int32(code), encodeString("/large"), rest), 30));
     }
 
     /** Returns pipelined read requests without a watch, for a session that is already open. */
-    byte[] pipelinedReads(String path, int times) {
-        return repeat(lengthPrefixed(int32(1), int32(code), string(path), new byte[1]), times);
+    byte[] buildPipelinedReads(String path, int times) {
+        return repeat(lengthPrefixed(int32(1), int32(code), encodeString(path), new byte[1]), times);
     }
 
-    static byte[] createLargeNode() {
+    static byte[] encodeCreateLargeNodeRequest() {
         return new ZooKeeperRequests(OpCode.create, true)
-                .singleRequestSession(string("/large"), lengthPrefixed(filler(MEGABYTE)), OPEN_ACL);
+                .encodeSingleRequestSession(encodeString("/large"), lengthPrefixed(fillerBytes(MEGABYTE)), OPEN_ACL);
     }
 
-    private byte[] singleRequestSession(byte[]... fields) {
-        return join(handshake(), lengthPrefixed(int32(1), int32(code), join(fields)), CLOSE);
+    private byte[] encodeSingleRequestSession(byte[]... fields) {
+        return join(encodeHandshake(), lengthPrefixed(int32(1), int32(code), join(fields)), CLOSE);
     }
 
-    byte[] handshake() {
+    byte[] encodeHandshake() {
         return isRoot ? join(CONNECT, LOGIN) : CONNECT;
     }
 
-    private static byte[] string(String text) {
+    private static byte[] encodeString(String text) {
         return lengthPrefixed(ascii(text));
     }
 }

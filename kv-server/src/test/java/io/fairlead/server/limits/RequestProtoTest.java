@@ -12,7 +12,7 @@ import java.util.Collections;
 import org.junit.jupiter.api.Test;
 
 class RequestProtoTest {
-    private static TxnRequest parse(byte[] bytes) throws InvalidProtocolBufferException {
+    private static TxnRequest parseTxnWithFieldLimit(byte[] bytes) throws InvalidProtocolBufferException {
         return RequestProto.parse(TxnRequest.getDefaultInstance(), bytes, 0, bytes.length, 100);
     }
 
@@ -26,9 +26,9 @@ class RequestProtoTest {
     @Test
     void fields_are_counted_at_all_levels() throws Exception {
         TxnRequest allowed = nestedTxn(5, nestedTxn(9, TxnRequest.getDefaultInstance()));
-        assertThat(parse(allowed.toByteArray())).isEqualTo(allowed);
+        assertThat(parseTxnWithFieldLimit(allowed.toByteArray())).isEqualTo(allowed);
 
-        assertThatThrownBy(() -> parse(nestedTxn(5, nestedTxn(10, TxnRequest.getDefaultInstance()))
+        assertThatThrownBy(() -> parseTxnWithFieldLimit(nestedTxn(5, nestedTxn(10, TxnRequest.getDefaultInstance()))
                         .toByteArray()))
                 .isInstanceOf(LimitExceededException.class)
                 .hasMessageContaining("protobuf_fields");
@@ -42,11 +42,12 @@ class RequestProtoTest {
                         .setRequestPut(PutRequest.newBuilder().setValue(value)))
                 .build();
 
-        assertThat(parse(put.toByteArray())).isEqualTo(put);
+        assertThat(parseTxnWithFieldLimit(put.toByteArray())).isEqualTo(put);
     }
 
     @Test
     void unknown_fields_are_not_kept() throws Exception {
-        assertThat(parse(new byte[] {15 << 3, 1}).getSerializedSize()).isZero();
+        assertThat(parseTxnWithFieldLimit(new byte[] {15 << 3, 1}).getSerializedSize())
+                .isZero();
     }
 }

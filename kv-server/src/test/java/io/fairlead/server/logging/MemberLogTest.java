@@ -30,14 +30,16 @@ class MemberLogTest {
 
     @Test
     void example_file_matches_the_default_logging_configuration() {
-        assertThat(levels(builtIn)).isEqualTo(levels(fromFile)).contains("io.vertx=WARN", "ROOT=INFO");
+        assertThat(configuredLoggerLevels(builtIn))
+                .isEqualTo(configuredLoggerLevels(fromFile))
+                .contains("io.vertx=WARN", "ROOT=INFO");
         KnownNames.registerMember(0x1234_5678_9abc_def0L, "n1");
         assertThat(formatSampleLine(builtIn))
                 .isEqualTo(formatSampleLine(fromFile))
                 .matches("2026-\\S+ WARN  Events peer unreachable: 123456789abcdef0\\(n1\\)\n");
     }
 
-    private static List<String> levels(LoggerContext context) {
+    private static List<String> configuredLoggerLevels(LoggerContext context) {
         return context.getLoggerList().stream()
                 .filter(logger -> logger.getLevel() != null)
                 .map(logger -> logger.getName() + "=" + logger.getLevel())

@@ -25,24 +25,24 @@ class RepeatsTest {
         repeats.start();
     }
 
-    private void log(long atMillis, Level level, String message) {
+    private void logAtTime(long atMillis, Level level, String message) {
         LoggingEvent event = new LoggingEvent("", logger, level, message, null, null);
         event.setTimeStamp(atMillis);
         repeats.doAppend(event);
     }
 
-    private List<String> lines() {
+    private List<String> loggedMessages() {
         return appender.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 
     @Test
     void messages_that_differ_only_in_numbers_are_suppressed_and_summarized() {
         for (int i = 1; i <= 100; i++) {
-            log(i * 100L, Level.INFO, "no leader for " + i + " ms");
+            logAtTime(i * 100L, Level.INFO, "no leader for " + i + " ms");
         }
-        log(70_000, Level.INFO, "something else");
+        logAtTime(70_000, Level.INFO, "something else");
 
-        assertThat(lines())
+        assertThat(loggedMessages())
                 .containsExactly(
                         "no leader for 1 ms",
                         "no leader for 2 ms",
@@ -54,16 +54,16 @@ class RepeatsTest {
     @Test
     void messages_about_different_members_are_not_suppressed() {
         for (int member = 0; member < 10; member++) {
-            log(member, Level.WARN, "peer unreachable: peer=fd422379fda50e4" + member);
+            logAtTime(member, Level.WARN, "peer unreachable: peer=fd422379fda50e4" + member);
         }
-        assertThat(lines()).hasSize(10);
+        assertThat(loggedMessages()).hasSize(10);
     }
 
     @Test
     void debug_messages_are_never_suppressed() {
         for (int i = 0; i < 10; i++) {
-            log(i, Level.DEBUG, "the same");
+            logAtTime(i, Level.DEBUG, "the same");
         }
-        assertThat(lines()).hasSize(10);
+        assertThat(loggedMessages()).hasSize(10);
     }
 }

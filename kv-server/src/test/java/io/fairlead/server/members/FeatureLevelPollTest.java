@@ -13,7 +13,7 @@ class FeatureLevelPollTest {
 
     private final FeatureLevelPoll poll = new FeatureLevelPoll(RUN);
 
-    private void publish(long member, int level, boolean startsPoll, long run) {
+    private void publishMemberLevel(long member, int level, boolean startsPoll, long run) {
         poll.add(PublishMemberRequest.newBuilder()
                 .setMember(Member.newBuilder().setID(member))
                 .setFeatureLevel(level)
@@ -24,30 +24,30 @@ class FeatureLevelPollTest {
 
     @Test
     void feature_level_is_zero_until_all_members_have_responded() {
-        publish(1, 3, true, RUN);
-        publish(2, 2, false, 5);
+        publishMemberLevel(1, 3, true, RUN);
+        publishMemberLevel(2, 2, false, 5);
         assertThat(poll.lowest(MEMBERS)).isZero();
 
-        publish(3, 3, false, 6);
+        publishMemberLevel(3, 3, false, 6);
         assertThat(poll.lowest(MEMBERS)).isEqualTo(2);
     }
 
     @Test
     void publications_that_are_replayed_from_an_earlier_run_are_ignored() {
-        publish(1, 2, true, RUN - 1);
-        publish(2, 2, false, 5);
-        publish(3, 2, false, 6);
+        publishMemberLevel(1, 2, true, RUN - 1);
+        publishMemberLevel(2, 2, false, 5);
+        publishMemberLevel(3, 2, false, 6);
 
         assertThat(poll.lowest(MEMBERS)).isZero();
     }
 
     @Test
     void member_that_was_rolled_back_no_longer_counts_with_its_former_level() {
-        publish(1, 2, true, RUN);
-        publish(2, 2, false, 5);
+        publishMemberLevel(1, 2, true, RUN);
+        publishMemberLevel(2, 2, false, 5);
 
-        publish(3, 2, true, 6);
-        publish(1, 2, false, RUN);
+        publishMemberLevel(3, 2, true, 6);
+        publishMemberLevel(1, 2, false, RUN);
         assertThat(poll.lowest(MEMBERS)).isZero();
     }
 }

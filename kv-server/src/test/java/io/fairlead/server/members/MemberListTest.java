@@ -22,7 +22,7 @@ class MemberListTest {
                 "--listen-peer-urls=" + peer,
                 "--initial-advertise-peer-urls=" + peer,
                 "--initial-cluster=first=" + peer + ",second=http://127.0.0.1:" + FreePort.next())) {
-            List<Member> members = first.stub(ClusterGrpc::newBlockingStub)
+            List<Member> members = first.newGrpcStub(ClusterGrpc::newBlockingStub)
                     .memberList(MemberListRequest.getDefaultInstance())
                     .getMembersList();
 

@@ -65,7 +65,7 @@ class MembersTest {
             await().atMost(Duration.ofSeconds(30)).until(() -> acknowledged.get() > before + 10);
         }
 
-        long stop() throws InterruptedException {
+        long stopAndCountWrites() throws InterruptedException {
             isStopped.set(true);
             thread.join();
             return acknowledged.get();
@@ -78,7 +78,7 @@ class MembersTest {
         }
     }
 
-    private static Map<String, Long> idsByName(Client client) throws Exception {
+    private static Map<String, Long> fetchMemberIdsByName(Client client) throws Exception {
         Map<String, Long> ids = new TreeMap<>();
         for (Member member :
                 client.getClusterClient().listMember().get(30, TimeUnit.SECONDS).getMembers()) {
@@ -91,7 +91,7 @@ class MembersTest {
         client.getClusterClient()
                 .addMember(List.of(URI.create(cluster.peerUrl(member))))
                 .get(30, TimeUnit.SECONDS);
-        cluster.join(member, all);
+        cluster.startJoiningMember(member, all);
         cluster.awaitServing(member);
     }
 
@@ -100,20 +100,20 @@ class MembersTest {
         try (ProcessCluster cluster = new ProcessCluster(directory, 5)) {
             cluster.start(0, 0);
             cluster.awaitServing(0);
-            try (Client client = cluster.client();
-                    BackgroundWriter writer = new BackgroundWriter(cluster.client())) {
+            try (Client client = cluster.newClient();
+                    BackgroundWriter writer = new BackgroundWriter(cluster.newClient())) {
                 addMember(cluster, client, 1, 0, 1);
                 addMember(cluster, client, 2, 0, 1, 2);
                 writer.awaitProgress();
                 addMember(cluster, client, 3, 0, 1, 2, 3);
                 addMember(cluster, client, 4, 0, 1, 2, 3, 4);
                 await().atMost(Duration.ofSeconds(30))
-                        .untilAsserted(
-                                () -> assertThat(idsByName(client)).containsOnlyKeys("n0", "n1", "n2", "n3", "n4"));
+                        .untilAsserted(() -> assertThat(fetchMemberIdsByName(client))
+                                .containsOnlyKeys("n0", "n1", "n2", "n3", "n4"));
                 writer.awaitProgress();
 
-                Map<String, Long> ids = idsByName(client);
-                for (int member : new int[] {cluster.leader(), 4, 3, 2, 1, 0}) {
+                Map<String, Long> ids = fetchMemberIdsByName(client);
+                for (int member : new int[] {cluster.findLeader(), 4, 3, 2, 1, 0}) {
                     Long id = ids.size() > 2 ? ids.remove("n" + member) : null;
                     if (id != null) {
                         client.getClusterClient().removeMember(id).get(30, TimeUnit.SECONDS);
@@ -124,8 +124,8 @@ class MembersTest {
                     }
                 }
 
-                long last = writer.stop();
-                assertThat(idsByName(client)).containsOnlyKeys(ids.keySet());
+                long last = writer.stopAndCountWrites();
+                assertThat(fetchMemberIdsByName(client)).containsOnlyKeys(ids.keySet());
                 assertThat(client.getKVClient()
                                 .get(
                                         bytes("count/"),
@@ -147,20 +147,21 @@ class MembersTest {
                 cluster.start(member, 0, 1, 2);
             }
             cluster.awaitServing(0);
-            try (Client client = cluster.client(0)) {
+            try (Client client = cluster.newClient(0)) {
                 cluster.awaitServing(2);
                 await().atMost(Duration.ofSeconds(30))
-                        .untilAsserted(() -> assertThat(idsByName(client)).containsOnlyKeys("n0", "n1", "n2"));
+                        .untilAsserted(
+                                () -> assertThat(fetchMemberIdsByName(client)).containsOnlyKeys("n0", "n1", "n2"));
                 cluster.kill(2);
                 client.getClusterClient()
-                        .removeMember(idsByName(client).getOrDefault("n2", 0L))
+                        .removeMember(fetchMemberIdsByName(client).getOrDefault("n2", 0L))
                         .get(30, TimeUnit.SECONDS);
                 cluster.start(2, 0, 1, 2);
 
                 assertThat(cluster.awaitExit(2)).isZero();
                 assertThat(Files.readString(cluster.logFile(2))).contains("permanently removed from the cluster");
 
-                cluster.join(3, 0, 1, 3);
+                cluster.startJoiningMember(3, 0, 1, 3);
 
                 assertThat(cluster.awaitExit(3)).isOne();
                 assertThat(Files.readString(cluster.logFile(3)))
@@ -173,17 +174,19 @@ class MembersTest {
     }
 
     private static void replaceMember(ProcessCluster cluster, int member) throws Exception {
-        try (Client client = cluster.client(0)) {
+        try (Client client = cluster.newClient(0)) {
             await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(idsByName(client)).containsOnlyKeys("n0", "n1", "n2"));
+                    .untilAsserted(
+                            () -> assertThat(fetchMemberIdsByName(client)).containsOnlyKeys("n0", "n1", "n2"));
             cluster.kill(member);
             client.getClusterClient()
-                    .removeMember(idsByName(client).getOrDefault("n" + member, 0L))
+                    .removeMember(fetchMemberIdsByName(client).getOrDefault("n" + member, 0L))
                     .get(30, TimeUnit.SECONDS);
             TestMember.deleteRecursively(cluster.dataDirectory(member));
             addMember(cluster, client, member, 0, 1, 2);
             await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(idsByName(client)).containsOnlyKeys("n0", "n1", "n2"));
+                    .untilAsserted(
+                            () -> assertThat(fetchMemberIdsByName(client)).containsOnlyKeys("n0", "n1", "n2"));
         }
     }
 
@@ -215,7 +218,7 @@ class MembersTest {
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
             cluster.startAll();
             replaceMember(cluster, 2);
-            try (Client client = cluster.client(2)) {
+            try (Client client = cluster.newClient(2)) {
                 for (int i = 0; i < 20; i++) {
                     client.getKVClient()
                             .put(bytes("k" + i), bytes("value " + i))
@@ -232,10 +235,10 @@ class MembersTest {
                 }
             }
 
-            cluster.join(2, 0, 1, 2);
+            cluster.startJoiningMember(2, 0, 1, 2);
 
             cluster.awaitServing(2);
-            try (Client client = cluster.client(2)) {
+            try (Client client = cluster.newClient(2)) {
                 assertThat(client.getKVClient()
                                 .get(bytes("k7"))
                                 .get(30, TimeUnit.SECONDS)

@@ -18,7 +18,7 @@ class MembershipPolicyTest {
     @CsvSource({"1, 1, true", "2, 2, true", "3, 2, false", "4, 3, true", "5, 4, true", "5, 3, false"})
     void quorum_check_for_adding_a_member_applies_only_with_a_health_interval(
             int voters, int healthy, boolean isAccepted) {
-        Voters state = new Voters(voters, ids(voters), ids(healthy));
+        Voters state = new Voters(voters, memberIdsUpTo(voters), memberIdsUpTo(healthy));
 
         assertThat(catchThrowable(() ->
                                 new MembershipPolicy(true, 1).checkQuorumAfterAdding(state, Duration.ofSeconds(5)))
@@ -39,7 +39,7 @@ class MembershipPolicyTest {
     })
     void removing_a_running_voter_needs_a_healthy_majority_of_the_others(
             int voters, int running, int healthy, long leaving, boolean isAccepted) {
-        Voters state = new Voters(voters, ids(running), ids(healthy));
+        Voters state = new Voters(voters, memberIdsUpTo(running), memberIdsUpTo(healthy));
 
         assertThat(catchThrowable(() -> new MembershipPolicy(true, 1).checkQuorumAfterRemoving(leaving, state)) == null)
                 .isEqualTo(isAccepted);
@@ -53,7 +53,7 @@ class MembershipPolicyTest {
                 Member.newBuilder().setID(1).setName("n1").build(),
                 Member.newBuilder().setID(2).build(),
                 Member.newBuilder().setID(3).build());
-        Voters state = new Voters(3, ids(running), ids(running));
+        Voters state = new Voters(3, memberIdsUpTo(running), memberIdsUpTo(running));
         MembershipPolicy policy = new MembershipPolicy(true, 1);
 
         assertThat(catchThrowable(() -> policy.checkCanAdd(false, members, state)) == null)
@@ -62,7 +62,7 @@ class MembershipPolicyTest {
                 .isEqualTo(isAccepted);
     }
 
-    private static Set<Long> ids(int count) {
+    private static Set<Long> memberIdsUpTo(int count) {
         return LongStream.rangeClosed(1, count).boxed().collect(Collectors.toSet());
     }
 }

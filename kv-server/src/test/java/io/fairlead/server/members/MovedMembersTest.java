@@ -21,13 +21,13 @@ class MovedMembersTest {
     Path directory;
 
     private static void put(ProcessCluster cluster, int member, String key) throws Exception {
-        try (Client client = cluster.client(member)) {
+        try (Client client = cluster.newClient(member)) {
             client.getKVClient().put(bytes(key), bytes(key)).get(30, TimeUnit.SECONDS);
         }
     }
 
     private static long countKeys(ProcessCluster cluster, int member, String key) throws Exception {
-        try (Client client = cluster.client(member)) {
+        try (Client client = cluster.newClient(member)) {
             return client.getKVClient()
                     .get(bytes(key))
                     .get(30, TimeUnit.SECONDS)

@@ -18,12 +18,12 @@ class PeerHttpHandlerTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
 
     @BeforeEach
-    void connect() {
+    void installHandler() {
         channel.freezeTime();
         handler.accept(channel.pipeline());
     }
 
-    private void send(String text) {
+    private void writeInboundText(String text) {
         channel.writeInbound(Unpooled.copiedBuffer(text, UTF_8));
     }
 
@@ -35,7 +35,7 @@ class PeerHttpHandlerTest {
             return new CompletableFuture<>();
         });
 
-        send("GET /slow HTTP/1.1\r\n\r\n".repeat(3));
+        writeInboundText("GET /slow HTTP/1.1\r\n\r\n".repeat(3));
 
         assertThat(calls).hasValue(1);
         assertThat(channel.config().isAutoRead()).isFalse();
@@ -43,7 +43,7 @@ class PeerHttpHandlerTest {
 
     @Test
     void request_with_too_long_headers_is_rejected() {
-        send("GET /version HTTP/1.1\r\nA: " + "a".repeat(10_000));
+        writeInboundText("GET /version HTTP/1.1\r\nA: " + "a".repeat(10_000));
 
         ByteBuf response = channel.readOutbound();
         assertThat(response.toString(UTF_8)).startsWith("HTTP/1.1 400");
@@ -52,7 +52,7 @@ class PeerHttpHandlerTest {
 
     @Test
     void browser_is_rejected() {
-        send("GET /members HTTP/1.1\r\nAccept-Language: en\r\n\r\n");
+        writeInboundText("GET /members HTTP/1.1\r\nAccept-Language: en\r\n\r\n");
 
         ByteBuf response = channel.readOutbound();
         assertThat(response.toString(UTF_8)).startsWith("HTTP/1.1 403");
@@ -62,7 +62,7 @@ class PeerHttpHandlerTest {
     @Test
     void sending_slowly_does_not_extend_the_deadline() {
         for (String part : List.of("GET /ver", "sion")) {
-            send(part);
+            writeInboundText(part);
             channel.advanceTimeBy(6, TimeUnit.SECONDS);
             channel.runScheduledPendingTasks();
         }

@@ -38,25 +38,25 @@ class AuditTest {
     @TempDir
     Path directory;
 
-    private Path file() {
+    private Path auditLogPath() {
         return directory.resolve("audit.log");
     }
 
-    private List<JsonObject> lines() throws Exception {
-        String text = Files.readString(file());
+    private List<JsonObject> readAuditRecords() throws Exception {
+        String text = Files.readString(auditLogPath());
         assertThat(text).doesNotContain(SECRET);
         return text.lines()
                 .map(line -> JsonParser.parseString(line).getAsJsonObject())
                 .toList();
     }
 
-    private static String summary(JsonObject line) {
+    private static String summarizeAuditRecord(JsonObject line) {
         return line.get("call").getAsString() + " " + line.get("objects") + " "
                 + line.get("outcome").getAsString();
     }
 
-    private static void put(TestMember member, String key) {
-        member.call(
+    private static void putSecretValue(TestMember member, String key) {
+        member.callUnary(
                 "etcdserverpb.KV/Put",
                 PutRequest.newBuilder().setKey(utf8(key)).setValue(utf8(SECRET)).build(),
                 PutResponse.getDefaultInstance());
@@ -64,34 +64,36 @@ class AuditTest {
 
     @Test
     void writes_are_audited_with_client_and_target_but_without_secrets() throws Exception {
-        try (TestMember member = new TestMember("--audit-log-path=" + file())) {
-            put(member, "a \"<b>\"\n");
-            member.call(
+        try (TestMember member = new TestMember("--audit-log-path=" + auditLogPath())) {
+            putSecretValue(member, "a \"<b>\"\n");
+            member.callUnary(
                     "etcdserverpb.Auth/UserAdd",
                     AuthUserAddRequest.newBuilder()
                             .setName("ann")
                             .setPassword(SECRET)
                             .build(),
                     AuthUserAddResponse.getDefaultInstance());
-            member.getPrefix("a");
+            member.readKeysWithPrefix("a");
         }
 
-        assertThat(lines())
-                .extracting(AuditTest::summary)
+        assertThat(readAuditRecords())
+                .extracting(AuditTest::summarizeAuditRecord)
                 .containsExactly(
                         "etcdserverpb.KV/Put [\"put a \\\"<b>\\\"\\n\"] ok",
                         "etcdserverpb.Auth/UserAdd [\"user ann\"] ok");
-        assertThat(lines().get(0).get("from").getAsString()).contains("127.0.0.1:");
-        assertThat(lines().get(0).get("ts").getAsString()).startsWith("20").endsWith("Z");
+        assertThat(readAuditRecords().get(0).get("from").getAsString()).contains("127.0.0.1:");
+        assertThat(readAuditRecords().get(0).get("ts").getAsString())
+                .startsWith("20")
+                .endsWith("Z");
     }
 
     @Test
     void denied_requests_are_audited() throws Exception {
-        try (TestMember member = new TestMember("--audit-log-path=" + file())) {
+        try (TestMember member = new TestMember("--audit-log-path=" + auditLogPath())) {
             for (AuthSetupStep step : AuthSetupStep.values()) {
-                member.call(step.method, step.request, step.response);
+                member.callUnary(step.method, step.request, step.response);
             }
-            assertThatThrownBy(() -> member.call(
+            assertThatThrownBy(() -> member.callUnary(
                             "etcdserverpb.Auth/Authenticate",
                             AuthenticateRequest.newBuilder()
                                     .setName("root")
@@ -99,8 +101,8 @@ class AuditTest {
                                     .build(),
                             AuthenticateResponse.getDefaultInstance()))
                     .hasMessageContaining("authentication failed");
-            assertThatThrownBy(() -> member.getPrefix("a")).hasMessageContaining("user name is empty");
-            try (TestMember.Stream<WatchRequest, WatchResponse> watch = member.stream(
+            assertThatThrownBy(() -> member.readKeysWithPrefix("a")).hasMessageContaining("user name is empty");
+            try (TestMember.Stream<WatchRequest, WatchResponse> watch = member.openStream(
                     "etcdserverpb.Watch/Watch",
                     WatchRequest.getDefaultInstance(),
                     WatchResponse.getDefaultInstance())) {
@@ -111,8 +113,11 @@ class AuditTest {
             }
         }
 
-        assertThat(lines().subList(AuthSetupStep.values().length, lines().size()))
-                .extracting(AuditTest::summary)
+        assertThat(readAuditRecords()
+                        .subList(
+                                AuthSetupStep.values().length,
+                                readAuditRecords().size()))
+                .extracting(AuditTest::summarizeAuditRecord)
                 .containsExactly(
                         "etcdserverpb.Auth/Authenticate [\"user root\"] etcdserver: authentication failed, invalid user ID or"
                                 + " password",
@@ -151,7 +156,7 @@ class AuditTest {
 
     @Test
     void internal_writes_are_audited_as_the_server_user() throws Exception {
-        try (TestMember member = new TestMember("--audit-log-path=" + file())) {
+        try (TestMember member = new TestMember("--audit-log-path=" + auditLogPath())) {
             PutRequest put = PutRequest.newBuilder().setKey(utf8("a")).build();
             member.replica()
                     .write(Caller.SERVER, KvCommand.Kind.PUT, put)
@@ -159,32 +164,34 @@ class AuditTest {
                     .join();
         }
 
-        assertThat(lines()).extracting(AuditTest::summary).containsExactly("internal [\"put a\"] ok");
-        assertThat(lines().get(0).get("user").getAsString()).isEqualTo("fairlead:server");
+        assertThat(readAuditRecords())
+                .extracting(AuditTest::summarizeAuditRecord)
+                .containsExactly("internal [\"put a\"] ok");
+        assertThat(readAuditRecords().get(0).get("user").getAsString()).isEqualTo("fairlead:server");
     }
 
     @Test
     void reads_are_audited_when_enabled() throws Exception {
-        try (TestMember member = new TestMember("--audit-log-path=" + file(), "--audit-log-reads")) {
-            member.stub(KVGrpc::newBlockingStub)
+        try (TestMember member = new TestMember("--audit-log-path=" + auditLogPath(), "--audit-log-reads")) {
+            member.newGrpcStub(KVGrpc::newBlockingStub)
                     .range(RangeRequest.newBuilder()
                             .setKey(utf8("a"))
                             .setRangeEnd(ByteString.copyFrom(new byte[1]))
                             .build());
         }
 
-        assertThat(lines())
-                .extracting(AuditTest::summary)
+        assertThat(readAuditRecords())
+                .extracting(AuditTest::summarizeAuditRecord)
                 .containsExactly("etcdserverpb.KV/Range [\"get a and all keys after it\"] ok");
     }
 
     @Test
     void audit_log_is_rotated_at_its_size_limit() throws Exception {
         String key = "k".repeat(900);
-        try (TestMember member =
-                new TestMember("--audit-log-path=" + file(), "--audit-log-maxsize=1", "--audit-log-maxbackup=1")) {
+        try (TestMember member = new TestMember(
+                "--audit-log-path=" + auditLogPath(), "--audit-log-maxsize=1", "--audit-log-maxbackup=1")) {
             for (int i = 0; i < 1500; i++) {
-                put(member, key + i);
+                putSecretValue(member, key + i);
             }
         }
 

@@ -35,11 +35,11 @@ class FloodGateTest {
 
         Client(int inFlight) {
             for (int i = 0; i < inFlight; i++) {
-                send();
+                trySendWrite();
             }
         }
 
-        boolean send() {
+        boolean trySendWrite() {
             long number = sent++;
             long startNanos = now;
             Ticket[] ticket = new Ticket[1];
@@ -50,7 +50,7 @@ class FloodGateTest {
                                 .as("a connection's writes keep their order")
                                 .isEqualTo(completed++);
                         lastWait = now - startNanos;
-                        send();
+                        trySendWrite();
                     })));
             return gate.enter(ticket[0]);
         }
@@ -85,7 +85,7 @@ class FloodGateTest {
         gate.onRead(new Lane());
         runForMillis(100);
         assertThat(log).hasSizeLessThan(60);
-        assertThat(burst.send()).isTrue();
+        assertThat(burst.trySendWrite()).isTrue();
     }
 
     @Test
@@ -122,7 +122,7 @@ class FloodGateTest {
 
     @Test
     void client_with_too_many_queued_writes_is_rejected_but_others_are_not() {
-        assertThat(new Client(2 * FloodGate.MAX_WAITING).send()).isFalse();
-        assertThat(new Client(0).send()).isTrue();
+        assertThat(new Client(2 * FloodGate.MAX_WAITING).trySendWrite()).isFalse();
+        assertThat(new Client(0).trySendWrite()).isTrue();
     }
 }

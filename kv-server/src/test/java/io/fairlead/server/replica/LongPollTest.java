@@ -22,7 +22,7 @@ class LongPollTest {
 
     @Test
     void only_the_first_outcome_takes_effect_and_releases_the_subscription() {
-        CompletableFuture<Optional<String>> result = await(LongPoll.start(caller, LONG));
+        CompletableFuture<Optional<String>> result = startWaitingForChange(LongPoll.start(caller, LONG));
         assertThat(result).isNotDone();
         assertThat(releases).hasValue(0);
 
@@ -47,7 +47,9 @@ class LongPollTest {
 
     @Test
     void timeout_ends_the_wait_without_a_change() {
-        assertThat(await(LongPoll.start(caller, Duration.ofMillis(1))).join()).isEmpty();
+        assertThat(startWaitingForChange(LongPoll.start(caller, Duration.ofMillis(1)))
+                        .join())
+                .isEmpty();
         assertThat(releases).hasValue(1);
     }
 
@@ -67,13 +69,13 @@ class LongPollTest {
     void caller_that_has_already_cancelled_does_not_wait() {
         caller.cancel();
 
-        assertThat(await(LongPoll.start(caller, LONG))).isCompletedWithValue(Optional.empty());
+        assertThat(startWaitingForChange(LongPoll.start(caller, LONG))).isCompletedWithValue(Optional.empty());
         assertThat(releases).hasValue(1);
     }
 
     @Test
     void failure_of_the_source_fails_the_wait() {
-        CompletableFuture<Optional<String>> result = await(LongPoll.start(caller, LONG));
+        CompletableFuture<Optional<String>> result = startWaitingForChange(LongPoll.start(caller, LONG));
         RuntimeException cause = new IllegalStateException();
         waiters.get(0).fail(cause);
 
@@ -84,7 +86,7 @@ class LongPollTest {
     @Test
     void request_continues_on_the_executor() {
         List<Runnable> tasks = new ArrayList<>();
-        CompletableFuture<Optional<String>> result = await(LongPoll.start(caller, LONG, tasks::add));
+        CompletableFuture<Optional<String>> result = startWaitingForChange(LongPoll.start(caller, LONG, tasks::add));
         caller.cancel();
         assertThat(result).isNotDone();
 
@@ -122,7 +124,7 @@ class LongPollTest {
         assertThat(waiters).isEmpty();
     }
 
-    private CompletableFuture<Optional<String>> await(LongPoll poll) {
+    private CompletableFuture<Optional<String>> startWaitingForChange(LongPoll poll) {
         return poll.awaitChange(this::subscribe).toCompletableFuture();
     }
 

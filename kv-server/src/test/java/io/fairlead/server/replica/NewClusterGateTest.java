@@ -33,7 +33,7 @@ class NewClusterGateTest {
     private final List<Integer> peerPorts = List.of(FreePort.next(), FreePort.next());
     private final HttpTester http = new HttpTester(clientPorts.get(0));
 
-    private Server start(int member, int electionTimeoutMillis) {
+    private Server startMember(int member, int electionTimeoutMillis) {
         String cluster = IntStream.range(0, 2)
                 .mapToObj(i -> "n" + i + "=http://127.0.0.1:" + peerPorts.get(i))
                 .collect(Collectors.joining(","));
@@ -51,17 +51,17 @@ class NewClusterGateTest {
                 "--election-timeout=" + electionTimeoutMillis));
     }
 
-    private CompletableFuture<HttpTester.HttpResult> post(String path, String body) {
+    private CompletableFuture<HttpTester.HttpResult> postAsync(String path, String body) {
         return CompletableFuture.supplyAsync(() -> http.send("POST", path, body), task -> new Thread(task).start());
     }
 
     @Test
     void requests_before_the_first_election_get_all_features() {
         // Requests wait for four election timeouts, which leaves the second member time to start and campaign.
-        try (Server first = start(0, 6000)) {
-            var user = post("/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"secret\"}");
-            var token = post("/auth/v1/tokens", "{\"name\":\"deploy\",\"role\":\"root\"}");
-            try (Server second = start(1, 1000)) {
+        try (Server first = startMember(0, 6000)) {
+            var user = postAsync("/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"secret\"}");
+            var token = postAsync("/auth/v1/tokens", "{\"name\":\"deploy\",\"role\":\"root\"}");
+            try (Server second = startMember(1, 1000)) {
                 assertThat(user.join().status()).isEqualTo(200);
                 assertThat(token.join().status()).as(token.join().body()).isBetween(200, 201);
                 assertThat(SaslSecrets.of(
@@ -73,16 +73,16 @@ class NewClusterGateTest {
     }
 
     @Test
-    void without_a_leader_a_request_fails_as_usual() {
-        try (Server first = start(0, 500)) {
+    void request_without_a_leader_fails_with_a_no_leader_error() {
+        try (Server first = startMember(0, 500)) {
             assertThat(http.send("PUT", "/v1/kv/a", "1").body()).contains("No cluster leader");
             assertThat(first.replica().featureLevel()).isEqualTo(FeatureLevel.INITIAL);
         }
     }
 
     @Test
-    void without_a_leader_a_write_of_a_higher_level_does_not_ask_for_an_upgrade() {
-        try (Server first = start(0, 500)) {
+    void write_that_needs_a_higher_feature_level_reports_no_leader_before_the_first_election() {
+        try (Server first = startMember(0, 500)) {
             assertThat(first.replica()
                             .write(Caller.SERVER, KvCommand.Kind.ATOMIC_WRITE, AtomicWriteRequest.getDefaultInstance()))
                     .failsWithin(Duration.ofSeconds(60))
@@ -95,8 +95,8 @@ class NewClusterGateTest {
     }
 
     @Test
-    void writes_and_linearizable_reads_before_the_election_wait_for_the_level() {
-        try (Server first = start(0, 6000)) {
+    void writes_and_linearizable_reads_before_the_election_wait_for_the_feature_level() {
+        try (Server first = startMember(0, 6000)) {
             Replica replica = first.replica();
             var written =
                     replica.write(Caller.SERVER, KvCommand.Kind.ATOMIC_WRITE, AtomicWriteRequest.getDefaultInstance());
@@ -112,7 +112,7 @@ class NewClusterGateTest {
                     Replica.Freshness.LINEARIZABLE,
                     Replica.Length.SHORT,
                     KvStore::featureLevel);
-            try (Server second = start(1, 1000)) {
+            try (Server second = startMember(1, 1000)) {
                 assertThat(written.toCompletableFuture().join().isError()).isFalse();
                 assertThat(levelAtWrite.toCompletableFuture().join()).isEqualTo(FeatureLevel.SUPPORTED);
                 assertThat(levelAtRead.toCompletableFuture().join()).isEqualTo(FeatureLevel.SUPPORTED);

@@ -31,11 +31,11 @@ class RequestLimiterTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static PutRequest put(String key) {
+    private static PutRequest newPutRequest(String key) {
         return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
     }
 
-    private static RangeRequest range(String from, String to) {
+    private static RangeRequest newRangeRequest(String from, String to) {
         return RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(from))
                 .setRangeEnd(ByteString.copyFromUtf8(to))
@@ -53,52 +53,53 @@ class RequestLimiterTest {
     @Test
     void user_is_limited_to_its_requests_per_second() {
         setLimit("user/ann", "requests=100");
-        assertThat(countAdmitted(500, "ann", put("a"))).isEqualTo(100);
-        assertThat(limiter.checkRequest("ann", put("a")))
+        assertThat(countAdmitted(500, "ann", newPutRequest("a"))).isEqualTo(100);
+        assertThat(limiter.checkRequest("ann", newPutRequest("a")))
                 .isEqualTo("etcdserver: limit exceeded: 100 requests per second of user ann");
-        assertThat(countAdmitted(500, "bob", put("a"))).isEqualTo(500);
+        assertThat(countAdmitted(500, "bob", newPutRequest("a"))).isEqualTo(500);
 
         now += TimeUnit.MILLISECONDS.toNanos(250);
-        assertThat(countAdmitted(500, "ann", put("a"))).isEqualTo(25);
+        assertThat(countAdmitted(500, "ann", newPutRequest("a"))).isEqualTo(25);
         now += TimeUnit.HOURS.toNanos(1);
-        assertThat(countAdmitted(500, "ann", put("a"))).isEqualTo(100);
+        assertThat(countAdmitted(500, "ann", newPutRequest("a"))).isEqualTo(100);
     }
 
     @Test
     void raised_limit_takes_effect_immediately() {
         setLimit("prefix/a/", "requests=1");
-        assertThat(countAdmitted(5, "", put("a/1"))).isEqualTo(1);
+        assertThat(countAdmitted(5, "", newPutRequest("a/1"))).isEqualTo(1);
         setLimit("prefix/a/", "requests=1000");
         now += TimeUnit.MILLISECONDS.toNanos(500);
-        assertThat(countAdmitted(2000, "", put("a/1"))).isEqualTo(500);
+        assertThat(countAdmitted(2000, "", newPutRequest("a/1"))).isEqualTo(500);
     }
 
     @Test
     void rate_limited_user_can_still_change_limits() {
         setLimit("user/root", "requests=0");
-        assertThat(countAdmitted(9, "root", put("a"))).isZero();
-        assertThat(countAdmitted(9, "root", put("@sys/limits/user/root"))).isEqualTo(9);
+        assertThat(countAdmitted(9, "root", newPutRequest("a"))).isZero();
+        assertThat(countAdmitted(9, "root", newPutRequest("@sys/limits/user/root")))
+                .isEqualTo(9);
     }
 
     @Test
     void requests_rejected_by_a_user_limit_do_not_consume_the_prefix_limit() {
         setLimit("user/ann", "requests=1");
         setLimit("prefix/a/", "requests=10");
-        assertThat(countAdmitted(50, "ann", put("a/1"))).isEqualTo(1);
-        assertThat(countAdmitted(50, "bob", put("a/1"))).isEqualTo(9);
+        assertThat(countAdmitted(50, "ann", newPutRequest("a/1"))).isEqualTo(1);
+        assertThat(countAdmitted(50, "bob", newPutRequest("a/1"))).isEqualTo(9);
     }
 
     @Test
     void prefix_limit_applies_only_to_ranges_inside_the_prefix() {
         setLimit("prefix/a/", "requests=1");
-        assertThat(countAdmitted(9, "", put("b"))).isEqualTo(9);
-        assertThat(countAdmitted(9, "", range("a", "b"))).isEqualTo(9);
-        assertThat(countAdmitted(9, "", range("a/1", "a/2"))).isEqualTo(1);
+        assertThat(countAdmitted(9, "", newPutRequest("b"))).isEqualTo(9);
+        assertThat(countAdmitted(9, "", newRangeRequest("a", "b"))).isEqualTo(9);
+        assertThat(countAdmitted(9, "", newRangeRequest("a/1", "a/2"))).isEqualTo(1);
         TxnRequest txn = TxnRequest.newBuilder()
                 .addCompare(Compare.newBuilder().setKey(ByteString.copyFromUtf8("b")))
                 .addFailure(RequestOp.newBuilder()
                         .setRequestTxn(TxnRequest.newBuilder()
-                                .addSuccess(RequestOp.newBuilder().setRequestPut(put("a/1")))))
+                                .addSuccess(RequestOp.newBuilder().setRequestPut(newPutRequest("a/1")))))
                 .build();
         assertThat(countAdmitted(9, "", txn)).isZero();
     }

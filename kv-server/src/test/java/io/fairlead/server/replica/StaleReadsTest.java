@@ -18,7 +18,7 @@ class StaleReadsTest {
     private final StaleReads.Reader reader = staleReads.reader(Caller.SERVER, Duration.ofSeconds(10));
     private final CompletableFuture<Long> barrier = new CompletableFuture<>();
 
-    private CompletableFuture<Boolean> read() {
+    private CompletableFuture<Boolean> startRead() {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         reader.behind(
                 new Barriers() {
@@ -45,7 +45,7 @@ class StaleReadsTest {
     @Test
     void read_that_waits_for_an_election_is_not_marked_stale() {
         staleReads.confirm(0);
-        CompletableFuture<Boolean> read = read();
+        CompletableFuture<Boolean> read = startRead();
         assertThat(read).isNotDone();
 
         barrier.complete(1L);
@@ -59,11 +59,11 @@ class StaleReadsTest {
         staleReads.confirm(0);
         staleReads.noteFailedBarrier();
         nanos.set(Duration.ofMillis(9_500).toNanos());
-        assertThat(read()).isCompleted();
+        assertThat(startRead()).isCompleted();
         assertThat(reader.staleSeconds()).contains(10L);
 
         nanos.set(Duration.ofSeconds(11).toNanos());
-        assertThat(read()).isNotDone();
+        assertThat(startRead()).isNotDone();
     }
 
     @Test
@@ -72,14 +72,14 @@ class StaleReadsTest {
         staleReads.noteFailedBarrier();
         hasLeader.set(true);
 
-        assertThat(read()).isNotDone();
+        assertThat(startRead()).isNotDone();
     }
 
     @Test
     void data_of_unknown_age_is_not_read() {
         staleReads.noteFailedBarrier();
 
-        assertThat(read()).isNotDone();
+        assertThat(startRead()).isNotDone();
     }
 
     @Test
@@ -87,6 +87,6 @@ class StaleReadsTest {
         staleReads.confirm(0);
         barrier.completeExceptionally(new IllegalStateException("stopped"));
 
-        assertThatThrownBy(() -> read().join()).hasRootCauseMessage("stopped");
+        assertThatThrownBy(() -> startRead().join()).hasRootCauseMessage("stopped");
     }
 }

@@ -24,37 +24,38 @@ class ConfigFileParserTest {
     @TempDir
     Path directory;
 
-    private Map<String, String> read(byte[] content) throws IOException {
+    private Map<String, String> parseConfigContent(byte[] content) throws IOException {
         return ConfigFileParser.read(
                 Files.write(directory.resolve("c.yaml"), content).toString(), new ArrayList<>());
     }
 
-    private Map<String, String> read(String content) throws IOException {
-        return read(content.getBytes(StandardCharsets.UTF_8));
+    private Map<String, String> parseConfigContent(String content) throws IOException {
+        return parseConfigContent(content.getBytes(StandardCharsets.UTF_8));
     }
 
     private void assertRejected(String content, String... parts) {
         assertThatExceptionOfType(StartException.class)
-                .isThrownBy(() -> read(content))
+                .isThrownBy(() -> parseConfigContent(content))
                 .satisfies(rejection -> assertThat(rejection.getMessage()).contains(parts));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"0123", "1_000", "1e3", "12:30", "2026-12-18", "no", "on", "0x10", "1.10", "'a b'", "-7"})
     void scalar_values_are_kept_as_literal_strings(String written) throws IOException {
-        assertThat(read("name: " + written)).containsExactly(entry("name", written.replace("'", "")));
+        assertThat(parseConfigContent("name: " + written)).containsExactly(entry("name", written.replace("'", "")));
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"data-dir:", "data-dir: ", "data-dir: ~", "data-dir: null", "data-dir: ''", "data-dir: # here"})
     void empty_value_is_empty_however_it_is_written(String line) throws IOException {
-        assertThat(read(line + "\nname: a")).containsExactly(entry("data-dir", ""), entry("name", "a"));
+        assertThat(parseConfigContent(line + "\nname: a")).containsExactly(entry("data-dir", ""), entry("name", "a"));
     }
 
     @Test
     void yaml_lists_become_comma_separated_values() throws IOException {
-        assertThat(read("listen-client-urls:\n  - http://a:1\n  - http://b:2\nadvertise-client-urls: [x, y]"))
+        assertThat(parseConfigContent(
+                        "listen-client-urls:\n  - http://a:1\n  - http://b:2\nadvertise-client-urls: [x, y]"))
                 .containsExactly(
                         entry("listen-client-urls", "http://a:1,http://b:2"), entry("advertise-client-urls", "x,y"));
     }
@@ -62,13 +63,14 @@ class ConfigFileParserTest {
     @ParameterizedTest
     @ValueSource(strings = {"\n", "\r\n", "\r"})
     void lf_crlf_and_cr_line_endings_are_accepted(String end) throws IOException {
-        assertThat(read("---" + end + "name: a # mine" + end + "data-dir: /x" + end + "..." + end))
+        assertThat(parseConfigContent("---" + end + "name: a # mine" + end + "data-dir: /x" + end + "..." + end))
                 .containsExactly(entry("name", "a"), entry("data-dir", "/x"));
     }
 
     @Test
     void section_must_be_empty_or_contain_settings() throws IOException {
-        assertThat(read("client-transport-security:\n  # cert-file: x\npeer-transport-security:\n  auto-tls: true"))
+        assertThat(parseConfigContent(
+                        "client-transport-security:\n  # cert-file: x\npeer-transport-security:\n  auto-tls: true"))
                 .containsExactly(entry("peer-transport-security.auto-tls", "true"));
         assertRejected("name: a\nclient-transport-security: true", "line 2", "is a section");
     }
@@ -81,7 +83,7 @@ class ConfigFileParserTest {
             for (String mark : new String[] {"", "\uFEFF"}) {
                 ByteArrayOutputStream file = new ByteArrayOutputStream();
                 file.write((mark + text).getBytes(charset));
-                assertThat(read(file.toByteArray()))
+                assertThat(parseConfigContent(file.toByteArray()))
                         .as(encoding + mark.length())
                         .containsExactly(entry("name", "n\u00FC"), entry("data-dir", "/x"));
             }
@@ -90,36 +92,37 @@ class ConfigFileParserTest {
 
     @Test
     void latin_1_is_accepted_in_comments_and_rejected_in_values() throws IOException {
-        assertThat(read("# f\u00FCr uns\nname: a".getBytes(StandardCharsets.ISO_8859_1)))
+        assertThat(parseConfigContent("# f\u00FCr uns\nname: a".getBytes(StandardCharsets.ISO_8859_1)))
                 .containsExactly(entry("name", "a"));
         assertThatExceptionOfType(StartException.class)
-                .isThrownBy(() -> read("\nname: f\u00FCr".getBytes(StandardCharsets.ISO_8859_1)))
+                .isThrownBy(() -> parseConfigContent("\nname: f\u00FCr".getBytes(StandardCharsets.ISO_8859_1)))
                 .withMessageContaining("line 2")
                 .withMessageContaining("save the file as UTF-8");
     }
 
     @Test
     void invalid_tab_indentation_is_named_in_the_error() {
-        assertThatThrownBy(() -> read("name: a\n\tdata-dir: /x\n")).hasMessageContainingAll("line 2", "with a tab");
+        assertThatThrownBy(() -> parseConfigContent("name: a\n\tdata-dir: /x\n"))
+                .hasMessageContainingAll("line 2", "with a tab");
     }
 
     @Test
     void tabs_and_no_break_spaces_are_treated_as_spaces() throws IOException {
-        assertThat(read("name:\ta\ndata-dir:\u00A0/x\ninitial-cluster:\n\t- a=http://a:1\n"))
+        assertThat(parseConfigContent("name:\ta\ndata-dir:\u00A0/x\ninitial-cluster:\n\t- a=http://a:1\n"))
                 .containsExactly(entry("name", "a"), entry("data-dir", "/x"), entry("initial-cluster", "a=http://a:1"));
-        assertThat(read("{\n\t\"name\": \"a\",\n\t\"data-dir\": \"/x\"\n}"))
+        assertThat(parseConfigContent("{\n\t\"name\": \"a\",\n\t\"data-dir\": \"/x\"\n}"))
                 .containsExactly(entry("name", "a"), entry("data-dir", "/x"));
     }
 
     @Test
     void option_names_accept_flag_and_environment_variable_spelling() throws IOException {
-        assertThat(read("--name: a\nData_Dir: /x\nlog\u2013level: warn"))
+        assertThat(parseConfigContent("--name: a\nData_Dir: /x\nlog\u2013level: warn"))
                 .containsExactly(entry("name", "a"), entry("data-dir", "/x"), entry("log-level", "warn"));
     }
 
     @Test
     void initial_cluster_can_be_a_yaml_mapping() throws IOException {
-        assertThat(read("initial-cluster:\n  a: http://a:1\n  b: http://b:1"))
+        assertThat(parseConfigContent("initial-cluster:\n  a: http://a:1\n  b: http://b:1"))
                 .containsExactly(entry("initial-cluster", "a=http://a:1,b=http://b:1"));
     }
 

@@ -31,29 +31,31 @@ public final class Certificates {
     /** Creates a CA and writes its certificate to {@code NAME.crt}. */
     public Certificates(Path directory, String name) throws Exception {
         this.directory = directory;
-        this.authority = builder(name).setIsCertificateAuthority(true).buildSelfSigned();
+        this.authority =
+                certificateBuilder(name).setIsCertificateAuthority(true).buildSelfSigned();
         Files.writeString(certificateFile(name), authority.getCertificatePEM());
     }
 
-    private static CertificateBuilder builder(String name) {
+    private static CertificateBuilder certificateBuilder(String name) {
         return new CertificateBuilder().ecp256().subject("CN=" + name);
     }
 
     /** Signs a certificate for localhost, and writes {@code NAME.crt} and {@code NAME.key}. */
-    public X509Bundle sign(String name) throws Exception {
-        return sign(name, builder -> builder.addSanDnsName("localhost").addSanIpAddress("127.0.0.1"));
+    public X509Bundle issueCertificate(String name) throws Exception {
+        return issueCertificate(
+                name, builder -> builder.addSanDnsName("localhost").addSanIpAddress("127.0.0.1"));
     }
 
     /** Signs a customized certificate, and writes {@code NAME.crt} and {@code NAME.key}. */
-    public X509Bundle sign(String name, UnaryOperator<CertificateBuilder> customizer) throws Exception {
-        X509Bundle signed = customizer.apply(builder(name)).buildIssuedBy(authority);
+    public X509Bundle issueCertificate(String name, UnaryOperator<CertificateBuilder> customizer) throws Exception {
+        X509Bundle signed = customizer.apply(certificateBuilder(name)).buildIssuedBy(authority);
         Files.writeString(certificateFile(name), signed.getCertificatePEM());
         Files.writeString(keyFile(name), signed.getPrivateKeyPEM());
         return signed;
     }
 
     /** Writes a DER-encoded revocation list of these certificates to {@code revoked.crl}. */
-    public Path revoke(X509Bundle... certificates) throws Exception {
+    public Path writeRevocationList(X509Bundle... certificates) throws Exception {
         Date now = Date.from(Instant.now().minus(1, ChronoUnit.HOURS));
         JcaX509v2CRLBuilder list =
                 new JcaX509v2CRLBuilder(authority.getCertificate().getSubjectX500Principal(), now);

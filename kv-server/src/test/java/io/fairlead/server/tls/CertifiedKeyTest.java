@@ -38,10 +38,10 @@ class CertifiedKeyTest {
     @BeforeEach
     void createCertificates() throws Exception {
         certificates = new Certificates(directory, "authority");
-        bundle = certificates.sign("mine");
+        bundle = certificates.issueCertificate("mine");
     }
 
-    private CertifiedKey read(Path certificate, Path key) {
+    private CertifiedKey readCertificateAndKey(Path certificate, Path key) {
         return CertifiedKey.read(new KeyFiles(
                 new OptionFile("cert-file", certificate.toString()), new OptionFile("key-file", key.toString())));
     }
@@ -53,15 +53,17 @@ class CertifiedKeyTest {
     @ParameterizedTest
     @EnumSource(names = {"rsa2048", "ecp256", "ecp384", "ed25519"})
     void keys_of_each_algorithm_are_read_in_pkcs8_and_traditional_format(Algorithm algorithm) throws Exception {
-        X509Bundle other = certificates.sign("other", builder -> builder.algorithm(algorithm));
+        X509Bundle other = certificates.issueCertificate("other", builder -> builder.algorithm(algorithm));
 
         Path older = writeFile(
                 Certificates.toPem(toTraditionalFormat(other.getKeyPair().getPrivate())));
 
-        assertThat(read(certificates.certificateFile("other"), certificates.keyFile("other"))
+        assertThat(readCertificateAndKey(certificates.certificateFile("other"), certificates.keyFile("other"))
                         .chain())
                 .containsExactly(other.getCertificate());
-        assertThat(read(certificates.certificateFile("other"), older).chain()).containsExactly(other.getCertificate());
+        assertThat(readCertificateAndKey(certificates.certificateFile("other"), older)
+                        .chain())
+                .containsExactly(other.getCertificate());
     }
 
     /**
@@ -89,7 +91,7 @@ class CertifiedKeyTest {
                 + Files.readString(certificates.certificateFile("authority"));
         Path file = writeFile(all.replace("\n", " \r\n"));
 
-        assertThat(read(file, file).chain()).hasSize(2).startsWith(bundle.getCertificate());
+        assertThat(readCertificateAndKey(file, file).chain()).hasSize(2).startsWith(bundle.getCertificate());
     }
 
     @Test
@@ -115,12 +117,12 @@ class CertifiedKeyTest {
                 "contains binary data, but must contain a certificate in PEM format: convert DER with"
                         + " 'openssl x509 -inform der");
         assertRejected(
-                writeFile(signingRequest()),
+                writeFile(createCsrPem()),
                 key,
                 "contains a certificate signing request, but must contain a certificate");
     }
 
-    private String signingRequest() throws Exception {
+    private String createCsrPem() throws Exception {
         return Certificates.toPem(new JcaPKCS10CertificationRequestBuilder(
                         bundle.getCertificate().getSubjectX500Principal(),
                         bundle.getKeyPair().getPublic())
@@ -151,7 +153,7 @@ class CertifiedKeyTest {
 
     @Test
     void key_must_belong_to_the_first_certificate() throws Exception {
-        certificates.sign("other");
+        certificates.issueCertificate("other");
         Path other = certificates.certificateFile("other");
         Path both = writeFile(Files.readString(other) + "\n" + Files.readString(certificates.certificateFile("mine")));
 
@@ -167,7 +169,7 @@ class CertifiedKeyTest {
 
     private void assertRejected(Path certificate, Path key, String message) {
         assertThatExceptionOfType(StartException.class)
-                .isThrownBy(() -> read(certificate, key))
+                .isThrownBy(() -> readCertificateAndKey(certificate, key))
                 .withMessageContaining(message);
     }
 

@@ -66,14 +66,14 @@ class TlsPortTest {
     @BeforeEach
     void createCertificates() throws Exception {
         certificates = new Certificates(directory, "authority");
-        certificates.sign("server");
+        certificates.issueCertificate("server");
         log.list = new CopyOnWriteArrayList<>();
         log.start();
         logger().addAppender(log);
     }
 
     @AfterEach
-    void stop() {
+    void detachLogAndStopThreads() {
         logger().detachAppender(log);
         var unused = loop.shutdownGracefully();
         handshakes.shutdown();
@@ -94,7 +94,7 @@ class TlsPortTest {
                         .anySatisfy(line -> assertThat(line).contains(parts)));
     }
 
-    private TlsRules tlsRules(boolean needsCertificates, List<String> names, List<String> hosts, String revoked) {
+    private TlsRules buildTlsRules(boolean needsCertificates, List<String> names, List<String> hosts, String revoked) {
         return new TlsRules(
                 new KeyFiles(
                         new OptionFile(
@@ -163,14 +163,14 @@ class TlsPortTest {
         assertThat(socket.getInputStream().read()).isEqualTo(7);
     }
 
-    private static void assertServed(int port, SSLContext client) throws IOException {
+    private static void assertTlsConnectionWorks(int port, SSLContext client) throws IOException {
         try (SSLSocket socket = connect(port, client)) {
             assertEchoes(socket);
         }
     }
 
     private static void assertRejected(int port, SSLContext client) {
-        assertThatExceptionOfType(IOException.class).isThrownBy(() -> assertServed(port, client));
+        assertThatExceptionOfType(IOException.class).isThrownBy(() -> assertTlsConnectionWorks(port, client));
     }
 
     private static X509Certificate serverCertificate(SSLSocket socket) throws IOException {
@@ -179,12 +179,12 @@ class TlsPortTest {
 
     @Test
     void mutual_tls_requires_a_certificate_from_the_trusted_ca() throws Exception {
-        int port = startEchoServer(tlsRules(true, List.of(), List.of(), ""));
+        int port = startEchoServer(buildTlsRules(true, List.of(), List.of(), ""));
         Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
         // Signed by a different CA with the same name.
-        X509Bundle untrusted = new Certificates(elsewhere, "authority").sign("stranger");
+        X509Bundle untrusted = new Certificates(elsewhere, "authority").issueCertificate("stranger");
 
-        assertServed(port, certificates.clientContext(certificates.sign("alice")));
+        assertTlsConnectionWorks(port, certificates.clientContext(certificates.issueCertificate("alice")));
 
         assertRejected(port, certificates.clientContext());
         awaitLogMessage("rejected connection on client endpoint: TLS handshake with a client failed:"
@@ -198,36 +198,36 @@ class TlsPortTest {
 
     @Test
     void ca_can_be_rotated_to_a_new_one_with_the_same_name() throws Exception {
-        int port = startEchoServer(tlsRules(true, List.of(), List.of(), ""));
-        SSLContext old = certificates.clientContext(certificates.sign("old"));
+        int port = startEchoServer(buildTlsRules(true, List.of(), List.of(), ""));
+        SSLContext old = certificates.clientContext(certificates.issueCertificate("old"));
         Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
         Certificates next = new Certificates(elsewhere, "authority");
-        X509Bundle renewed = next.sign("new");
+        X509Bundle renewed = next.issueCertificate("new");
 
         Files.writeString(
                 certificates.certificateFile("authority"),
                 Files.readString(next.certificateFile("authority")),
                 StandardOpenOption.APPEND);
 
-        assertServed(port, old);
-        assertServed(port, certificates.clientContext(renewed));
+        assertTlsConnectionWorks(port, old);
+        assertTlsConnectionWorks(port, certificates.clientContext(renewed));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
     void revoked_certificate_is_rejected_on_new_connections(String version) throws Exception {
-        X509Bundle alice = certificates.sign("alice");
+        X509Bundle alice = certificates.issueCertificate("alice");
         // Reusing this context makes the client try TLS session resumption.
         SSLContext client = certificates.clientContext(alice);
-        Path revoked = certificates.revoke();
+        Path revoked = certificates.writeRevocationList();
         int port = startEchoServer(
-                tlsRules(true, List.of(), List.of(), revoked.toString()),
+                buildTlsRules(true, List.of(), List.of(), revoked.toString()),
                 new Encryption(TlsRules.NONE, TlsRules.NONE, List.of(version), List.of(), 1));
         try (SSLSocket before = connect(port, client)) {
             assertEchoes(before);
-            assertServed(port, client);
+            assertTlsConnectionWorks(port, client);
 
-            certificates.revoke(alice);
+            certificates.writeRevocationList(alice);
 
             assertRejected(port, client);
             assertEchoes(before);
@@ -237,27 +237,27 @@ class TlsPortTest {
 
     @Test
     void only_allowed_common_names_and_host_names_are_accepted() throws Exception {
-        SSLContext alice =
-                certificates.clientContext(certificates.sign("alice", builder -> builder.addSanDnsName("a.example")));
-        SSLContext bob =
-                certificates.clientContext(certificates.sign("bob", builder -> builder.addSanDnsName("b.example")));
-        int byName = startEchoServer(tlsRules(true, List.of("carol", "alice"), List.of(), ""));
-        int byHost = startEchoServer(tlsRules(true, List.of(), List.of("b.example"), ""));
+        SSLContext alice = certificates.clientContext(
+                certificates.issueCertificate("alice", builder -> builder.addSanDnsName("a.example")));
+        SSLContext bob = certificates.clientContext(
+                certificates.issueCertificate("bob", builder -> builder.addSanDnsName("b.example")));
+        int byName = startEchoServer(buildTlsRules(true, List.of("carol", "alice"), List.of(), ""));
+        int byHost = startEchoServer(buildTlsRules(true, List.of(), List.of("b.example"), ""));
 
-        assertServed(byName, alice);
+        assertTlsConnectionWorks(byName, alice);
         assertRejected(byName, bob);
-        assertServed(byHost, bob);
+        assertTlsConnectionWorks(byHost, bob);
         assertRejected(byHost, alice);
     }
 
     @Test
     void renewed_certificate_is_used_immediately_and_open_connections_survive() throws Exception {
-        int port = startEchoServer(tlsRules(false, List.of(), List.of(), ""));
+        int port = startEchoServer(buildTlsRules(false, List.of(), List.of(), ""));
         SSLContext client = certificates.clientContext();
         try (SSLSocket before = connect(port, client)) {
             assertEchoes(before);
 
-            X509Bundle renewed = certificates.sign("server");
+            X509Bundle renewed = certificates.issueCertificate("server");
 
             try (SSLSocket after = connect(port, certificates.clientContext())) {
                 assertThat(serverCertificate(after))
@@ -271,13 +271,14 @@ class TlsPortTest {
     @Test
     void certificate_close_to_expiry_logs_a_warning() throws Exception {
         Instant now = Instant.now();
-        certificates.sign(
+        certificates.issueCertificate(
                 "server",
                 builder -> builder.addSanIpAddress("127.0.0.1")
                         .notBefore(now.minus(91, ChronoUnit.DAYS))
                         .notAfter(now.plus(9, ChronoUnit.DAYS)));
 
-        assertServed(startEchoServer(tlsRules(false, List.of(), List.of(), "")), certificates.clientContext());
+        assertTlsConnectionWorks(
+                startEchoServer(buildTlsRules(false, List.of(), List.of(), "")), certificates.clientContext());
 
         awaitLogMessage(
                 "certificate expires soon: --cert-file " + certificates.certificateFile("server") + " expires at ",
@@ -294,9 +295,9 @@ class TlsPortTest {
             Files.createSymbolicLink(directory.resolve(name), Path.of("..data", name));
         }
         Files.createSymbolicLink(directory.resolve("..data"), old);
-        int port = startEchoServer(tlsRules(false, List.of(), List.of(), ""));
-        assertServed(port, certificates.clientContext());
-        X509Bundle renewed = certificates.sign("renewed");
+        int port = startEchoServer(buildTlsRules(false, List.of(), List.of(), ""));
+        assertTlsConnectionWorks(port, certificates.clientContext());
+        X509Bundle renewed = certificates.issueCertificate("renewed");
         Files.move(certificates.certificateFile("renewed"), next.resolve("server.crt"));
         Files.move(certificates.keyFile("renewed"), next.resolve("server.key"));
 
@@ -310,12 +311,12 @@ class TlsPortTest {
 
     @Test
     void invalid_replacement_certificate_is_ignored_and_logged_once() throws Exception {
-        int port = startEchoServer(tlsRules(false, List.of(), List.of(), ""));
+        int port = startEchoServer(buildTlsRules(false, List.of(), List.of(), ""));
 
         Files.writeString(certificates.certificateFile("server"), "nonsense");
 
-        assertServed(port, certificates.clientContext());
-        assertServed(port, certificates.clientContext());
+        assertTlsConnectionWorks(port, certificates.clientContext());
+        assertTlsConnectionWorks(port, certificates.clientContext());
         assertThat(logMessages().stream().filter(line -> line.startsWith("cannot reload changed TLS files")))
                 .singleElement()
                 .asString()
@@ -324,8 +325,8 @@ class TlsPortTest {
 
     @Test
     void client_side_host_name_mismatch_is_explained_in_the_log() throws Exception {
-        certificates.sign("server", builder -> builder.addSanDnsName("n1.example"));
-        int port = startEchoServer(tlsRules(false, List.of(), List.of(), ""));
+        certificates.issueCertificate("server", builder -> builder.addSanDnsName("n1.example"));
+        int port = startEchoServer(buildTlsRules(false, List.of(), List.of(), ""));
         SSLContext client = certificates.clientContext();
 
         assertThatExceptionOfType(IOException.class).isThrownBy(() -> {
@@ -344,8 +345,8 @@ class TlsPortTest {
 
     @Test
     void outbound_connection_verifies_the_host_name_and_ca() throws Exception {
-        TlsRules rules = tlsRules(true, List.of(), List.of(), "");
-        certificates.sign("server", builder -> builder.addSanIpAddress("127.0.0.1"));
+        TlsRules rules = buildTlsRules(true, List.of(), List.of(), "");
+        certificates.issueCertificate("server", builder -> builder.addSanIpAddress("127.0.0.1"));
         int port = startEchoServer(rules);
 
         assertThat(connectAsPeer(rules, "127.0.0.1", port).isSuccess()).isTrue();
@@ -363,15 +364,15 @@ class TlsPortTest {
     @Test
     void expired_server_and_client_certificates_are_logged() throws Exception {
         Instant yesterday = Instant.now().minus(1, ChronoUnit.DAYS);
-        X509Bundle old = certificates.sign("alice", builder -> builder.notAfter(yesterday));
-        certificates.sign(
+        X509Bundle old = certificates.issueCertificate("alice", builder -> builder.notAfter(yesterday));
+        certificates.issueCertificate(
                 "server", builder -> builder.addSanIpAddress("127.0.0.1").notAfter(yesterday));
 
-        int port = startEchoServer(tlsRules(true, List.of(), List.of(), ""));
+        int port = startEchoServer(buildTlsRules(true, List.of(), List.of(), ""));
 
         awaitLogMessage(
                 "certificate has expired", "--cert-file " + certificates.certificateFile("server") + " expired at ");
-        certificates.sign("server");
+        certificates.issueCertificate("server");
         assertRejected(port, certificates.clientContext(old));
         awaitLogMessage("the certificate 'CN=alice' for no host expired at ");
     }
@@ -391,7 +392,7 @@ class TlsPortTest {
 
     @Test
     void plaintext_request_logs_a_warning_but_an_empty_connection_does_not() throws Exception {
-        int port = startEchoServer(tlsRules(false, List.of(), List.of(), ""));
+        int port = startEchoServer(buildTlsRules(false, List.of(), List.of(), ""));
         try (Socket probe = new Socket(InetAddress.getLoopbackAddress(), port)) {
             assertThat(probe.isConnected()).isTrue();
         }

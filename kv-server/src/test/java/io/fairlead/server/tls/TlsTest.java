@@ -63,13 +63,13 @@ class TlsTest {
     @BeforeEach
     void createCertificates() throws Exception {
         certificates = new Certificates(directory, "authority");
-        certificates.sign("member");
-        certificates.sign("caller");
-        alice = certificates.sign("alice");
+        certificates.issueCertificate("member");
+        certificates.issueCertificate("caller");
+        alice = certificates.issueCertificate("alice");
     }
 
     @AfterEach
-    void stop() {
+    void stopMembers() {
         members.forEach(TlsMember::close);
     }
 
@@ -86,7 +86,7 @@ class TlsTest {
             members.add(this);
         }
 
-        String peerUrl() {
+        String initialClusterEntry() {
             return name + "=https://127.0.0.1:" + peerPort;
         }
 
@@ -149,7 +149,7 @@ class TlsTest {
             return status.getLeader() == status.getHeader().getMemberId();
         }
 
-        List<Member> members() {
+        List<Member> fetchMemberList() {
             return ClusterGrpc.newBlockingStub(channel())
                     .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .memberList(MemberListRequest.getDefaultInstance())
@@ -166,14 +166,14 @@ class TlsTest {
         }
     }
 
-    private HttpClient http(HttpClient.Version version) throws Exception {
+    private HttpClient newHttpsClient(HttpClient.Version version) throws Exception {
         return HttpClient.newBuilder()
                 .version(version)
                 .sslContext(certificates.clientContext(alice))
                 .build();
     }
 
-    private static HttpRequest get(String url) {
+    private static HttpRequest newGetRequest(String url) {
         return HttpRequest.newBuilder(URI.create(url)).build();
     }
 
@@ -182,36 +182,42 @@ class TlsTest {
         TlsMember member = new TlsMember("n1");
         int plain = FreePort.next();
         String urls = "https://127.0.0.1:" + member.port + ",http://127.0.0.1:" + plain;
-        member.startWithPeerCertificates(member.peerUrl(), "--listen-client-urls=" + urls);
+        member.startWithPeerCertificates(member.initialClusterEntry(), "--listen-client-urls=" + urls);
 
         member.put("a");
 
         for (HttpClient.Version version : HttpClient.Version.values()) {
-            HttpResponse<String> health = http(version)
-                    .send(get("https://127.0.0.1:" + member.port + "/health"), HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> health = newHttpsClient(version)
+                    .send(
+                            newGetRequest("https://127.0.0.1:" + member.port + "/health"),
+                            HttpResponse.BodyHandlers.ofString());
             assertThat(health.version()).isEqualTo(version);
             assertThat(health.body()).contains("\"health\":\"true\"");
         }
         assertThat(HttpClient.newHttpClient()
-                        .send(get("http://127.0.0.1:" + plain + "/health"), HttpResponse.BodyHandlers.ofString())
+                        .send(
+                                newGetRequest("http://127.0.0.1:" + plain + "/health"),
+                                HttpResponse.BodyHandlers.ofString())
                         .statusCode())
                 .isEqualTo(200);
         assertThatExceptionOfType(IOException.class)
                 .as("TLS on a plain port")
-                .isThrownBy(() -> http(HttpClient.Version.HTTP_2)
-                        .send(get("https://127.0.0.1:" + plain + "/health"), HttpResponse.BodyHandlers.ofString()));
+                .isThrownBy(() -> newHttpsClient(HttpClient.Version.HTTP_2)
+                        .send(
+                                newGetRequest("https://127.0.0.1:" + plain + "/health"),
+                                HttpResponse.BodyHandlers.ofString()));
         HttpRequest range = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + member.port + "/v3/kv/range"))
                 .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"YQ==\"}"))
                 .build();
-        assertThat(http(HttpClient.Version.HTTP_2)
+        assertThat(newHttpsClient(HttpClient.Version.HTTP_2)
                         .send(range, HttpResponse.BodyHandlers.ofString())
                         .body())
                 .contains("\"count\":\"1\"");
-        assertThat(firstWatchResponse("wss://127.0.0.1:" + member.port + "/v3/watch"))
+        assertThat(watchOverWebSocketAndReadFirst("wss://127.0.0.1:" + member.port + "/v3/watch"))
                 .contains("\"created\":true");
-        assertThat(http(HttpClient.Version.HTTP_1_1)
+        assertThat(newHttpsClient(HttpClient.Version.HTTP_1_1)
                         .send(
-                                get("https://127.0.0.1:" + member.peerPort + "/members"),
+                                newGetRequest("https://127.0.0.1:" + member.peerPort + "/members"),
                                 HttpResponse.BodyHandlers.ofString())
                         .body())
                 .contains("\"peerURLs\":[\"https://127.0.0.1:" + member.peerPort + "\"]");
@@ -222,24 +228,27 @@ class TlsTest {
         TlsMember member = new TlsMember("n1");
         String address = "127.0.0.1:" + member.port;
         member.startWithPeerCertificates(
-                member.peerUrl(),
+                member.initialClusterEntry(),
                 "--listen-client-urls=https://" + address + ",http://" + address,
                 "--host-whitelist=n1.example");
 
         member.put("a");
 
         for (HttpClient.Version version : HttpClient.Version.values()) {
-            HttpResponse<Void> secure =
-                    http(version).send(get("https://" + address + "/version"), HttpResponse.BodyHandlers.discarding());
+            HttpResponse<Void> secure = newHttpsClient(version)
+                    .send(newGetRequest("https://" + address + "/version"), HttpResponse.BodyHandlers.discarding());
             assertThat(secure.version()).isEqualTo(version);
             assertThat(secure.statusCode()).isEqualTo(200);
-            assertThat(http(version)
-                            .send(get("http://" + address + "/version"), HttpResponse.BodyHandlers.discarding())
+            assertThat(newHttpsClient(version)
+                            .send(
+                                    newGetRequest("http://" + address + "/version"),
+                                    HttpResponse.BodyHandlers.discarding())
                             .statusCode())
                     .as("the host name is checked without TLS")
                     .isEqualTo(421);
         }
-        assertThat(firstWatchResponse("wss://" + address + "/v3/watch")).contains("\"created\":true");
+        assertThat(watchOverWebSocketAndReadFirst("wss://" + address + "/v3/watch"))
+                .contains("\"created\":true");
         ManagedChannel plain = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create())
                 .build();
         try {
@@ -255,7 +264,7 @@ class TlsTest {
                 .build();
         assertThatExceptionOfType(IOException.class)
                 .isThrownBy(() -> withoutCertificate.send(
-                        get("https://" + address + "/version"), HttpResponse.BodyHandlers.discarding()));
+                        newGetRequest("https://" + address + "/version"), HttpResponse.BodyHandlers.discarding()));
     }
 
     @Test
@@ -264,16 +273,18 @@ class TlsTest {
         int plain = FreePort.next();
         String urls = "https://127.0.0.1:" + member.port + ",http://127.0.0.1:" + plain;
         member.startWithPeerCertificates(
-                member.peerUrl(), "--listen-client-urls=" + urls, "--host-whitelist=n1.example");
+                member.initialClusterEntry(), "--listen-client-urls=" + urls, "--host-whitelist=n1.example");
 
-        assertThat(http(HttpClient.Version.HTTP_2)
+        assertThat(newHttpsClient(HttpClient.Version.HTTP_2)
                         .send(
-                                get("https://127.0.0.1:" + member.port + "/version"),
+                                newGetRequest("https://127.0.0.1:" + member.port + "/version"),
                                 HttpResponse.BodyHandlers.discarding())
                         .statusCode())
                 .isEqualTo(200);
         assertThat(HttpClient.newHttpClient()
-                        .send(get("http://127.0.0.1:" + plain + "/version"), HttpResponse.BodyHandlers.discarding())
+                        .send(
+                                newGetRequest("http://127.0.0.1:" + plain + "/version"),
+                                HttpResponse.BodyHandlers.discarding())
                         .statusCode())
                 .isEqualTo(421);
     }
@@ -282,23 +293,24 @@ class TlsTest {
     void json_watch_over_http_2_is_cancelled_when_the_client_closes_it() throws Exception {
         TlsMember member = new TlsMember("n1");
         int plain = FreePort.next();
-        member.startWithPeerCertificates(member.peerUrl(), "--listen-metrics-urls=http://127.0.0.1:" + plain);
+        member.startWithPeerCertificates(
+                member.initialClusterEntry(), "--listen-metrics-urls=http://127.0.0.1:" + plain);
         HttpRequest watch = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + member.port + "/v3/watch"))
                 .POST(HttpRequest.BodyPublishers.ofString("{\"create_request\":{\"key\":\"YQ==\"}}"))
                 .build();
 
-        try (InputStream events = http(HttpClient.Version.HTTP_2)
+        try (InputStream events = newHttpsClient(HttpClient.Version.HTTP_2)
                 .send(watch, HttpResponse.BodyHandlers.ofInputStream())
                 .body()) {
             assertThat(events.read()).isEqualTo('{');
-            awaitWatchers(plain, 1);
+            awaitWatcherCount(plain, 1);
         }
 
-        awaitWatchers(plain, 0);
+        awaitWatcherCount(plain, 0);
     }
 
-    private static void awaitWatchers(int metricsPort, int count) {
-        HttpRequest metrics = get("http://127.0.0.1:" + metricsPort + "/metrics");
+    private static void awaitWatcherCount(int metricsPort, int count) {
+        HttpRequest metrics = newGetRequest("http://127.0.0.1:" + metricsPort + "/metrics");
         Awaitility.await(count + " watchers")
                 .atMost(Duration.ofSeconds(TIMEOUT_SECONDS))
                 .until(() -> HttpClient.newHttpClient()
@@ -308,9 +320,9 @@ class TlsTest {
     }
 
     /** Creates a watch over a WebSocket and returns the first response. */
-    private String firstWatchResponse(String url) throws Exception {
+    private String watchOverWebSocketAndReadFirst(String url) throws Exception {
         CompletableFuture<String> first = new CompletableFuture<>();
-        WebSocket socket = http(HttpClient.Version.HTTP_1_1)
+        WebSocket socket = newHttpsClient(HttpClient.Version.HTTP_1_1)
                 .newWebSocketBuilder()
                 .buildAsync(URI.create(url), new WebSocket.Listener() {
                     @Override
@@ -331,7 +343,8 @@ class TlsTest {
     @Test
     void cluster_with_peer_certificates_survives_a_leader_stop() throws Exception {
         List<TlsMember> three = List.of(new TlsMember("n1"), new TlsMember("n2"), new TlsMember("n3"));
-        String cluster = String.join(",", three.stream().map(TlsMember::peerUrl).toList());
+        String cluster = String.join(
+                ",", three.stream().map(TlsMember::initialClusterEntry).toList());
         for (TlsMember member : three) {
             member.startWithPeerCertificates(
                     cluster,
@@ -357,11 +370,11 @@ class TlsTest {
     void new_member_joins_a_cluster_with_peer_tls(boolean withCertificates) throws Exception {
         TlsMember first = new TlsMember("n1");
         TlsMember second = new TlsMember("n2");
-        String both = first.peerUrl() + "," + second.peerUrl();
+        String both = first.initialClusterEntry() + "," + second.initialClusterEntry();
         if (withCertificates) {
-            first.startWithPeerCertificates(first.peerUrl());
+            first.startWithPeerCertificates(first.initialClusterEntry());
         } else {
-            first.start(first.peerUrl(), "--peer-auto-tls");
+            first.start(first.initialClusterEntry(), "--peer-auto-tls");
         }
         first.put("a");
         var unused = ClusterGrpc.newBlockingStub(first.channel())
@@ -380,7 +393,7 @@ class TlsTest {
                 .atMost(Duration.ofSeconds(TIMEOUT_SECONDS))
                 .ignoreExceptions()
                 .until(() -> second.hasKey("a"));
-        assertThat(second.members())
+        assertThat(second.fetchMemberList())
                 .allSatisfy(member -> assertThat(member.getPeerURLs(0)).startsWith("https://"));
     }
 }

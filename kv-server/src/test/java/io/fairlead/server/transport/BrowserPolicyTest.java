@@ -49,7 +49,7 @@ class BrowserPolicyTest {
                 "GET /v3/watch HTTP/1.1|" + FOREIGN + "Upgrade: websocket|Connection: Upgrade|"
             })
     void cross_origin_requests_are_rejected(String request) throws IOException {
-        assertThat(status(request)).isEqualTo(403);
+        assertThat(fetchStatusCode(request)).isEqualTo(403);
     }
 
     @ParameterizedTest
@@ -63,7 +63,7 @@ class BrowserPolicyTest {
                 GET + "Host: localhost.other.example:PORT|" + BROWSER
             })
     void dns_rebinding_is_rejected(String request) throws IOException {
-        assertThat(status(request)).isEqualTo(421);
+        assertThat(fetchStatusCode(request)).isEqualTo(421);
     }
 
     @ParameterizedTest
@@ -77,7 +77,7 @@ class BrowserPolicyTest {
                 GET + "Host: localhost:PORT|" + BROWSER + "Sec-Fetch-Site: cross-site|Sec-Fetch-Mode: navigate|"
             })
     void non_browser_same_origin_and_navigation_requests_are_accepted(String request) throws IOException {
-        assertThat(status(request)).isEqualTo(200);
+        assertThat(fetchStatusCode(request)).isEqualTo(200);
     }
 
     @ParameterizedTest
@@ -95,10 +95,10 @@ class BrowserPolicyTest {
                 GET + LOCAL + "Origin: http://ops.example|X-Fairlead-Origin: http://ops.example|"
             })
     void browsers_behind_a_reverse_proxy_are_served(String request) throws IOException {
-        assertThat(status(request)).isEqualTo(200);
+        assertThat(fetchStatusCode(request)).isEqualTo(200);
     }
 
-    private static int status(String request) throws IOException {
+    private static int fetchStatusCode(String request) throws IOException {
         String head = (request + "|").replace("PORT", "" + member.port()).replace("|", "\r\n");
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), member.port())) {
             socket.setSoTimeout(60_000);

@@ -1,8 +1,8 @@
 package io.fairlead.server.transport;
 
 import static io.fairlead.server.transport.FrameClient.awaitResult;
-import static io.fairlead.server.transport.FrameClient.call;
-import static io.fairlead.server.transport.FrameClient.request;
+import static io.fairlead.server.transport.FrameClient.openGrpcRequest;
+import static io.fairlead.server.transport.FrameClient.sendAndAwaitResponse;
 import static io.fairlead.server.transport.FrameClient.toGrpcFrame;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -71,33 +71,33 @@ class ConnectionsTest {
         frames.stop();
     }
 
-    private static Buffer message() {
+    private static Buffer sampleGrpcFrame() {
         return toGrpcFrame(PutRequest.newBuilder().setLease(1).build());
     }
 
     @Test
     void client_that_cancels_many_calls_keeps_its_connection() throws Exception {
-        HttpClient client = frames.client();
+        HttpClient client = frames.newHttp2Client();
         HttpConnection first = null;
         for (int i = 0; i < 1000; i++) {
-            HttpClientRequest request = request(client, "Later");
+            HttpClientRequest request = openGrpcRequest(client, "Later");
             first = first == null ? request.connection() : first;
-            awaitResult(request.write(message()));
+            awaitResult(request.write(sampleGrpcFrame()));
             awaitResult(request.reset(8));
         }
 
-        HttpClientRequest request = request(client, "Echo");
+        HttpClientRequest request = openGrpcRequest(client, "Echo");
         assertThat(request.connection()).isSameAs(first);
-        assertThat(call(request, message()).status()).isEqualTo("0");
+        assertThat(sendAndAwaitResponse(request, sampleGrpcFrame()).status()).isEqualTo("0");
     }
 
     @Test
     void connection_allows_unlimited_concurrent_streams() throws Exception {
-        HttpClient client = frames.client();
+        HttpClient client = frames.newHttp2Client();
         List<Future<HttpClientResponse>> opened = new ArrayList<>();
-        HttpConnection connection = request(client, "Chat").connection();
+        HttpConnection connection = openGrpcRequest(client, "Chat").connection();
         for (int i = 0; i < 1000; i++) {
-            HttpClientRequest request = request(client, "Chat");
+            HttpClientRequest request = openGrpcRequest(client, "Chat");
             opened.add(request.response());
             awaitResult(request.sendHead());
         }
@@ -111,9 +111,10 @@ class ConnectionsTest {
 
     @Test
     void large_grpc_metadata_is_accepted() throws Exception {
-        HttpClientRequest request = request(frames.client(), "Echo").putHeader("token", "x".repeat(1 << 20));
+        HttpClientRequest request =
+                openGrpcRequest(frames.newHttp2Client(), "Echo").putHeader("token", "x".repeat(1 << 20));
 
-        assertThat(call(request, message()).status()).isEqualTo("0");
+        assertThat(sendAndAwaitResponse(request, sampleGrpcFrame()).status()).isEqualTo("0");
     }
 
     @Test
@@ -152,7 +153,7 @@ class ConnectionsTest {
     void connections_are_spread_over_the_event_loops() throws Exception {
         int loops = TransportServer.MAX_LOOPS;
         for (int i = 0; i < 2 * loops; i++) {
-            call(request(frames.client(), "Echo"), message());
+            sendAndAwaitResponse(openGrpcRequest(frames.newHttp2Client(), "Echo"), sampleGrpcFrame());
         }
 
         assertThat(threads).hasSize(loops);
@@ -160,20 +161,20 @@ class ConnectionsTest {
 
     @Test
     void graceful_shutdown_completes_unary_calls_and_ends_streams() throws Exception {
-        HttpClient client = frames.client();
-        HttpClientRequest stream = request(client, "Chat");
+        HttpClient client = frames.newHttp2Client();
+        HttpClientRequest stream = openGrpcRequest(client, "Chat");
         Future<HttpClientResponse> streamed = stream.response();
         awaitResult(stream.sendHead());
         HttpClientResponse chat = awaitResult(streamed);
         CompletableFuture<String> chatStatus = new CompletableFuture<>();
         chat.endHandler(end -> chatStatus.complete(chat.getTrailer("grpc-status")));
-        HttpClientRequest later = request(client, "Later");
+        HttpClientRequest later = openGrpcRequest(client, "Later");
         CompletableFuture<Object> goAway = new CompletableFuture<>();
         later.connection().goAwayHandler(goAway::complete);
         Thread closing = new Thread(frames.server()::close);
         CompletableFuture<FrameClient.GrpcResponse> response = CompletableFuture.supplyAsync(() -> {
             try {
-                return call(later, message());
+                return sendAndAwaitResponse(later, sampleGrpcFrame());
             } catch (Exception e) {
                 throw new IllegalStateException(e);
             }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class DeadlinesTest {
     private final MemoryBudget budget = MemoryBudget.forHeap();
 
-    private static void advance(EmbeddedChannel channel, long seconds) {
+    private static void advanceChannelTime(EmbeddedChannel channel, long seconds) {
         channel.advanceTimeBy(seconds, TimeUnit.SECONDS);
         channel.runPendingTasks();
         channel.runPendingTasks();
@@ -33,10 +33,10 @@ class DeadlinesTest {
         channel.freezeTime();
         ConnectionGuard.of(channel, budget);
 
-        advance(channel, TransportLimits.HEAD_SECONDS.max() - 1);
+        advanceChannelTime(channel, TransportLimits.HEAD_SECONDS.max() - 1);
         channel.writeInbound(Unpooled.wrappedBuffer("GET / HT".getBytes(UTF_8)));
         assertThat(channel.isOpen()).isTrue();
-        advance(channel, 1);
+        advanceChannelTime(channel, 1);
 
         assertThat(channel.isOpen()).isFalse();
         assertThat(TransportLimits.HEAD_SECONDS.timesExceeded()).isGreaterThan(before);

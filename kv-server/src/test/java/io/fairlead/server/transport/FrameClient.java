@@ -62,11 +62,11 @@ final class FrameClient {
     }
 
     /** Returns the paths of the received requests that were not gRPC calls. */
-    Queue<String> httpPaths() {
+    Queue<String> receivedHttpPaths() {
         return httpPaths;
     }
 
-    HttpClient client(Http2Settings settings) {
+    HttpClient newHttp2Client(Http2Settings settings) {
         HttpClient client = vertx.createHttpClient(new HttpClientOptions()
                 .setProtocolVersion(HttpVersion.HTTP_2)
                 .setHttp2ClearTextUpgrade(false)
@@ -77,11 +77,11 @@ final class FrameClient {
         return client;
     }
 
-    HttpClient client() {
-        return client(new Http2Settings());
+    HttpClient newHttp2Client() {
+        return newHttp2Client(new Http2Settings());
     }
 
-    static HttpClientRequest request(HttpClient client, String method) throws Exception {
+    static HttpClientRequest openGrpcRequest(HttpClient client, String method) throws Exception {
         return awaitResult(client.request(HttpMethod.POST, "/test/" + method))
                 .putHeader("content-type", "application/grpc")
                 .putHeader("te", "trailers")
@@ -90,7 +90,7 @@ final class FrameClient {
     }
 
     /** Sends a request in the given pieces, and waits for the response. */
-    static GrpcResponse call(HttpClientRequest request, Buffer... pieces) throws Exception {
+    static GrpcResponse sendAndAwaitResponse(HttpClientRequest request, Buffer... pieces) throws Exception {
         // Attach the handler before sending the request, so that no part of the response is missed.
         Future<GrpcResponse> result = request.response()
                 .compose(response -> response.body().map(body -> {

@@ -94,7 +94,7 @@ class GrpcJavaTest {
         rpcs.<PutRequest>streaming("test/Echo", empty, empty, (caller, responses) -> new EchoHandler(responses));
         rpcs.<PutRequest>streaming("test/Count", empty, empty, (caller, responses) -> request -> {
             for (int i = 0; i < COUNT; i++) {
-                responses.send(put(i).toByteArray());
+                responses.send(putRequest(i).toByteArray());
             }
             responses.end();
         });
@@ -109,14 +109,14 @@ class GrpcJavaTest {
         frames.stop();
     }
 
-    private static PutRequest put(int number) {
+    private static PutRequest putRequest(int number) {
         return PutRequest.newBuilder()
                 .setLease(number)
                 .setValue(ByteString.copyFrom(new byte[number]))
                 .build();
     }
 
-    private static ClientCall<PutRequest, PutRequest> call(
+    private static ClientCall<PutRequest, PutRequest> newClientCall(
             Channel channel, String method, MethodType type, CallOptions options) {
         return channel.newCall(
                 MethodDescriptor.<PutRequest, PutRequest>newBuilder()
@@ -129,7 +129,8 @@ class GrpcJavaTest {
     }
 
     private StreamObserver<PutRequest> startEchoCall(CallOptions options, RecordingObserver received) {
-        return ClientCalls.asyncBidiStreamingCall(call(channel, "Echo", MethodType.BIDI_STREAMING, options), received);
+        return ClientCalls.asyncBidiStreamingCall(
+                newClientCall(channel, "Echo", MethodType.BIDI_STREAMING, options), received);
     }
 
     @Test
@@ -137,14 +138,14 @@ class GrpcJavaTest {
         RecordingObserver received = new RecordingObserver();
         StreamObserver<PutRequest> requests = startEchoCall(CallOptions.DEFAULT, received);
         for (int i = 0; i < COUNT; i++) {
-            requests.onNext(put(i));
+            requests.onNext(putRequest(i));
         }
         requests.onCompleted();
 
         assertThat(received.status.get(60, TimeUnit.SECONDS)).isEqualTo(Status.OK);
         assertThat(received.messages).hasSize(COUNT);
         for (int i = 0; i < COUNT; i++) {
-            assertThat(received.messages.get(i)).isEqualTo(put(i));
+            assertThat(received.messages.get(i)).isEqualTo(putRequest(i));
         }
         await().until(() -> closed.get() == 1);
     }
@@ -152,10 +153,10 @@ class GrpcJavaTest {
     @Test
     void server_stream_delivers_all_messages_to_a_slow_reader() {
         Iterator<PutRequest> responses = ClientCalls.blockingServerStreamingCall(
-                call(channel, "Count", MethodType.SERVER_STREAMING, CallOptions.DEFAULT), put(1));
+                newClientCall(channel, "Count", MethodType.SERVER_STREAMING, CallOptions.DEFAULT), putRequest(1));
 
         for (int i = 0; i < COUNT; i++) {
-            assertThat(responses.next()).isEqualTo(put(i));
+            assertThat(responses.next()).isEqualTo(putRequest(i));
         }
         assertThat(responses.hasNext()).isFalse();
     }
@@ -164,7 +165,7 @@ class GrpcJavaTest {
     void cancellation_and_deadline_close_the_server_side_of_a_stream() throws Exception {
         RecordingObserver cancelled = new RecordingObserver();
         StreamObserver<PutRequest> requests = startEchoCall(CallOptions.DEFAULT, cancelled);
-        requests.onNext(put(1));
+        requests.onNext(putRequest(1));
         await().until(() -> cancelled.messages.size() == 1);
         requests.onError(new IllegalStateException("enough"));
         assertThat(cancelled.status.get(60, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.CANCELLED);
@@ -174,7 +175,7 @@ class GrpcJavaTest {
         for (long millis = 200; opened.get() == 1; millis *= 2) {
             RecordingObserver late = new RecordingObserver();
             startEchoCall(CallOptions.DEFAULT.withDeadlineAfter(millis, TimeUnit.MILLISECONDS), late)
-                    .onNext(put(1));
+                    .onNext(putRequest(1));
             assertThat(late.status.get(60, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
         }
         await().until(() -> closed.get() == opened.get());
@@ -182,7 +183,8 @@ class GrpcJavaTest {
 
     @Test
     void response_headers_arrive_before_the_first_request_message() throws Exception {
-        ClientCall<PutRequest, PutRequest> call = call(channel, "Echo", MethodType.BIDI_STREAMING, CallOptions.DEFAULT);
+        ClientCall<PutRequest, PutRequest> call =
+                newClientCall(channel, "Echo", MethodType.BIDI_STREAMING, CallOptions.DEFAULT);
         CompletableFuture<Metadata> headers = new CompletableFuture<>();
         call.start(
                 new ClientCall.Listener<>() {

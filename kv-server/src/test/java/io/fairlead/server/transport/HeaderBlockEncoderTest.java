@@ -20,8 +20,8 @@ class HeaderBlockEncoderTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 50, 70, 110, 200, 4096})
     void cached_header_blocks_match_the_hpack_encoder(int tableBytes) throws Http2Exception {
-        DefaultHttp2HeadersEncoder plain = encoder(tableBytes);
-        HeaderBlockEncoder blocks = new HeaderBlockEncoder(encoder(tableBytes));
+        DefaultHttp2HeadersEncoder plain = newHpackEncoder(tableBytes);
+        HeaderBlockEncoder blocks = new HeaderBlockEncoder(newHpackEncoder(tableBytes));
         ByteBuf expected = Unpooled.buffer();
         ByteBuf written = Unpooled.buffer();
         Random random = new Random(tableBytes);
@@ -37,7 +37,7 @@ class HeaderBlockEncoderTest {
         assertThat(written).isEqualTo(expected);
     }
 
-    private static DefaultHttp2HeadersEncoder encoder(int tableBytes) throws Http2Exception {
+    private static DefaultHttp2HeadersEncoder newHpackEncoder(int tableBytes) throws Http2Exception {
         DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder();
         encoder.maxHeaderTableSize(tableBytes);
         return encoder;

@@ -44,15 +44,15 @@ class HttpAdmissionTest {
         member.close();
     }
 
-    private static Socket send(String text) throws IOException {
+    private static Socket connectAndSend(String text) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), member.port());
         socket.setSoTimeout(60_000);
         socket.getOutputStream().write(text.getBytes(UTF_8));
         return socket;
     }
 
-    private static String responseTo(String head) throws IOException {
-        try (Socket socket = send(head + "\r\nHost: localhost\r\nConnection: close\r\n\r\n")) {
+    private static String fetchRawResponse(String head) throws IOException {
+        try (Socket socket = connectAndSend(head + "\r\nHost: localhost\r\nConnection: close\r\n\r\n")) {
             BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
             StringBuilder response = new StringBuilder();
             for (String line = in.readLine(); line != null; line = line.startsWith("{") ? null : in.readLine()) {
@@ -66,16 +66,16 @@ class HttpAdmissionTest {
     void long_url_or_header_is_rejected_with_the_name_of_the_limit() throws IOException {
         String filler = "x".repeat((2 << 20) + 1);
 
-        assertThat(responseTo("GET /" + filler + " HTTP/1.1")).contains(" 414 ", "http_request_line_bytes");
-        assertThat(responseTo("GET /version HTTP/1.1\r\nX: " + filler)).contains(" 431 ", "http_header_bytes");
+        assertThat(fetchRawResponse("GET /" + filler + " HTTP/1.1")).contains(" 414 ", "http_request_line_bytes");
+        assertThat(fetchRawResponse("GET /version HTTP/1.1\r\nX: " + filler)).contains(" 431 ", "http_header_bytes");
     }
 
     @Test
     void announced_length_above_the_limit_is_rejected_before_the_body_arrives() throws IOException {
         String length = " HTTP/1.1\r\nContent-Length: 100000000";
 
-        assertThat(responseTo("PUT /config/v1/documents/a" + length)).contains(" 413 ");
-        try (Socket socket = send("POST /v3/kv/put" + length + "\r\nHost: localhost\r\n\r\n")) {
+        assertThat(fetchRawResponse("PUT /config/v1/documents/a" + length)).contains(" 413 ");
+        try (Socket socket = connectAndSend("POST /v3/kv/put" + length + "\r\nHost: localhost\r\n\r\n")) {
             assertThat(new String(socket.getInputStream().readNBytes(12), UTF_8))
                     .isEqualTo("HTTP/1.1 429");
         }
@@ -83,7 +83,7 @@ class HttpAdmissionTest {
 
     @Test
     void malformed_query_is_rejected_without_being_quoted() throws IOException {
-        assertThat(responseTo("GET /v1/kv/a?token=me:secret%zz HTTP/1.1"))
+        assertThat(fetchRawResponse("GET /v1/kv/a?token=me:secret%zz HTTP/1.1"))
                 .contains(" 400 ")
                 .doesNotContain("secret");
     }
@@ -108,9 +108,9 @@ class HttpAdmissionTest {
         try {
             for (int i = 0; i < 40; i++) {
                 String target = i % 2 == 0 ? "PUT /v1/kv/a" : "POST /v3/kv/put";
-                sockets.add(send(target + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2000000\r\n\r\n"));
+                sockets.add(connectAndSend(target + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2000000\r\n\r\n"));
             }
-            sockets.add(send("GET /version HTTP/1.1\r\nX: " + "x".repeat(50_000)));
+            sockets.add(connectAndSend("GET /version HTTP/1.1\r\nX: " + "x".repeat(50_000)));
             await().until(() -> budget.bytes(Use.REQUESTS) >= 50_000);
 
             assertThat(http.send("PUT", "/v1/kv/b", "x".repeat(400_000)).status())
@@ -142,7 +142,7 @@ class HttpAdmissionTest {
                     .put(field);
         }
 
-        try (Socket socket = send("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")) {
+        try (Socket socket = connectAndSend("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")) {
             // The server may close the connection before everything is written.
             var unused = catchThrowable(() -> socket.getOutputStream().write(out.array(), 0, out.position()));
             await().pollInterval(Duration.ofMillis(5))

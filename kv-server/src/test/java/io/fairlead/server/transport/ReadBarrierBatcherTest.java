@@ -42,8 +42,8 @@ class ReadBarrierBatcherTest {
 
     @Test
     void reads_in_one_event_loop_iteration_share_a_barrier() {
-        runOnEventLoop(() -> List.of("a", "b").forEach(this::read));
-        runOnEventLoop(() -> read("c"));
+        runOnEventLoop(() -> List.of("a", "b").forEach(this::queueRead));
+        runOnEventLoop(() -> queueRead("c"));
         assertThat(started).hasSize(2);
 
         runOnEventLoop(() -> started.get(0).complete(1L));
@@ -55,7 +55,7 @@ class ReadBarrierBatcherTest {
 
     @Test
     void barrier_failure_is_reported_to_all_batched_reads() {
-        runOnEventLoop(() -> List.of("a", "b").forEach(this::read));
+        runOnEventLoop(() -> List.of("a", "b").forEach(this::queueRead));
 
         runOnEventLoop(() -> started.get(0).completeExceptionally(new IllegalStateException("no leader")));
 
@@ -66,18 +66,18 @@ class ReadBarrierBatcherTest {
     void reads_above_the_batch_limit_get_their_own_barriers() {
         runOnEventLoop(() -> {
             for (int i = 0; i < ReadBarrierBatcher.MAX_BATCHED_READS; i++) {
-                read("many");
+                queueRead("many");
             }
         });
-        runOnEventLoop(() -> List.of("a", "b").forEach(this::read));
+        runOnEventLoop(() -> List.of("a", "b").forEach(this::queueRead));
         assertThat(started).hasSize(3);
 
         runOnEventLoop(() -> started.get(0).complete(1L));
-        runOnEventLoop(() -> List.of("c", "d").forEach(this::read));
+        runOnEventLoop(() -> List.of("c", "d").forEach(this::queueRead));
         assertThat(started).hasSize(4);
     }
 
-    private void read(String name) {
+    private void queueRead(String name) {
         barriers.afterBarrier(
                 group, failure -> completed.add(failure == null ? name : name + ": " + failure.getMessage()));
     }

@@ -24,7 +24,7 @@ class ResponseQueueTest {
     @Test
     void responses_from_another_thread_are_written_in_order_on_the_event_loop() throws Exception {
         CountDownLatch busy = new CountDownLatch(1);
-        loop.execute(() -> await(busy));
+        loop.execute(() -> awaitLatch(busy));
         for (int i = 0; i < 100; i++) {
             queue.push(numberedResponse(i));
         }
@@ -54,7 +54,7 @@ class ResponseQueueTest {
     @Test
     void failed_response_write_does_not_affect_later_responses() throws Exception {
         CountDownLatch busy = new CountDownLatch(1);
-        loop.execute(() -> await(busy));
+        loop.execute(() -> awaitLatch(busy));
         queue.push(new ResponseQueue.Entry() {
             @Override
             void write() {
@@ -72,24 +72,24 @@ class ResponseQueueTest {
     void batched_responses_are_flushed_when_the_batch_ends_or_fills_or_another_thread_pushes() {
         WakeupBatch.wrap(() -> {
                     queue.push(numberedResponse(0));
-                    assertThat(writtenSoFar()).isZero();
+                    assertThat(writtenResponseCount()).isZero();
                     Thread other = new Thread(() -> queue.push(numberedResponse(1)));
                     other.start();
                     joinThread(other);
-                    assertThat(writtenSoFar()).isEqualTo(2);
+                    assertThat(writtenResponseCount()).isEqualTo(2);
                     for (int i = 0; i < WakeupBatch.MAX_RESPONSES; i++) {
                         queue.push(numberedResponse(2 + i));
                     }
-                    assertThat(writtenSoFar()).isGreaterThan(WakeupBatch.MAX_RESPONSES);
+                    assertThat(writtenResponseCount()).isGreaterThan(WakeupBatch.MAX_RESPONSES);
                     queue.push(numberedResponse(Integer.MAX_VALUE));
                 })
                 .run();
 
-        assertThat(writtenSoFar()).isEqualTo(WakeupBatch.MAX_RESPONSES + 3);
+        assertThat(writtenResponseCount()).isEqualTo(WakeupBatch.MAX_RESPONSES + 3);
         assertThat(written).isSorted();
     }
 
-    private int writtenSoFar() {
+    private int writtenResponseCount() {
         return CompletableFuture.supplyAsync(written::size, loop).join();
     }
 
@@ -111,7 +111,7 @@ class ResponseQueueTest {
         };
     }
 
-    private static void await(CountDownLatch latch) {
+    private static void awaitLatch(CountDownLatch latch) {
         try {
             latch.await();
         } catch (InterruptedException e) {

@@ -2,7 +2,7 @@ package io.fairlead.server.transport;
 
 import static io.fairlead.server.transport.FrameClient.MAX_MESSAGE_BYTES;
 import static io.fairlead.server.transport.FrameClient.awaitResult;
-import static io.fairlead.server.transport.FrameClient.request;
+import static io.fairlead.server.transport.FrameClient.openGrpcRequest;
 import static io.fairlead.server.transport.FrameClient.toGrpcFrame;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -89,7 +89,7 @@ class StreamingCallsTest {
             response.exceptionHandler(reset -> {});
         }
 
-        private @Nullable String status() {
+        private @Nullable String awaitGrpcStatus() {
             await().until(() -> ended);
             return response.getTrailer("grpc-status");
         }
@@ -143,8 +143,8 @@ class StreamingCallsTest {
         frames.stop();
     }
 
-    private static ClientCall open(HttpClient client, String method, String... header) throws Exception {
-        HttpClientRequest request = request(client, method);
+    private static ClientCall openCall(HttpClient client, String method, String... header) throws Exception {
+        HttpClientRequest request = openGrpcRequest(client, method);
         if (header.length == 2) {
             request.putHeader(header[0], header[1]);
         }
@@ -153,8 +153,8 @@ class StreamingCallsTest {
         return awaitResult(opened);
     }
 
-    private ClientCall open() throws Exception {
-        return open(frames.client(), "Chat");
+    private ClientCall openCall() throws Exception {
+        return openCall(frames.newHttp2Client(), "Chat");
     }
 
     private ServerCall awaitServerCall() throws InterruptedException {
@@ -163,11 +163,11 @@ class StreamingCallsTest {
         return serverSide;
     }
 
-    private static Buffer message(byte... message) {
+    private static Buffer grpcFrameOf(byte... message) {
         return Buffer.buffer().appendByte((byte) 0).appendInt(message.length).appendBytes(message);
     }
 
-    private static PutRequest put(int number, int valueBytes) {
+    private static PutRequest putRequest(int number, int valueBytes) {
         return PutRequest.newBuilder()
                 .setLease(number)
                 .setValue(ByteString.copyFrom(new byte[valueBytes]))
@@ -184,7 +184,7 @@ class StreamingCallsTest {
 
     @Test
     void response_headers_are_sent_before_the_first_message() throws Exception {
-        ClientCall call = open(); // Opening the call waits for the response headers.
+        ClientCall call = openCall(); // Opening the call waits for the response headers.
 
         assertThat(call.response.getHeader("content-type")).isEqualTo("application/grpc");
         assertThat(awaitServerCall().caller.address()).contains("127.0.0.1");
@@ -192,11 +192,11 @@ class StreamingCallsTest {
 
     @Test
     void messages_are_reassembled_across_arbitrary_frame_boundaries() throws Exception {
-        ClientCall call = open();
+        ClientCall call = openCall();
         ServerCall serverSide = awaitServerCall();
         Buffer all = Buffer.buffer();
         for (int i = 0; i < 200; i++) {
-            all.appendBuffer(toGrpcFrame(put(i, i)));
+            all.appendBuffer(toGrpcFrame(putRequest(i, i)));
         }
         Random random = new Random(7);
         for (int at = 0; at < all.length(); ) {
@@ -208,15 +208,15 @@ class StreamingCallsTest {
         await().until(() -> serverSide.requests.size() == 200);
         assertThat(receivedSequenceNumbers(serverSide)).isSorted();
         for (int i = 0; i < 200; i++) {
-            assertThat(serverSide.requests.get(i)).isEqualTo(put(i, i));
+            assertThat(serverSide.requests.get(i)).isEqualTo(putRequest(i, i));
         }
     }
 
     @Test
     void client_can_send_more_than_the_initial_flow_control_window() throws Exception {
-        ClientCall call = open();
+        ClientCall call = openCall();
         ServerCall serverSide = awaitServerCall();
-        Buffer message = toGrpcFrame(put(1, 10_000));
+        Buffer message = toGrpcFrame(putRequest(1, 10_000));
         for (int i = 0; i < 1000; i++) {
             awaitResult(call.request.write(message));
         }
@@ -226,7 +226,7 @@ class StreamingCallsTest {
 
     @Test
     void half_closed_stream_still_receives_responses() throws Exception {
-        ClientCall call = open();
+        ClientCall call = openCall();
         ServerCall serverSide = awaitServerCall();
         awaitResult(call.request.end());
         await().until(() -> serverSide.ends.get() == 1);
@@ -237,21 +237,21 @@ class StreamingCallsTest {
         serverSide.responses.send(new byte[10]);
         serverSide.responses.end();
 
-        assertThat(call.status()).isEqualTo("0");
+        assertThat(call.awaitGrpcStatus()).isEqualTo("0");
         assertThat(call.size).isEqualTo(120);
         await().until(() -> serverSide.closed.get() == 1);
     }
 
     @Test
     void error_follows_earlier_messages_and_later_messages_are_dropped() throws Exception {
-        ClientCall call = open();
+        ClientCall call = openCall();
         ServerCall serverSide = awaitServerCall();
         serverSide.responses.send(new byte[10]);
         serverSide.responses.fail(new RpcError(Code.OUT_OF_RANGE, "compacted"));
         serverSide.responses.send(new byte[10]);
         serverSide.responses.end();
 
-        assertThat(call.status()).isEqualTo("11");
+        assertThat(call.awaitGrpcStatus()).isEqualTo("11");
         assertThat(call.response.getTrailer("grpc-message")).isEqualTo("compacted");
         assertThat(call.size).isEqualTo(15);
         await().until(() -> serverSide.closed.get() == 1);
@@ -260,7 +260,7 @@ class StreamingCallsTest {
 
     @Test
     void immediately_rejected_call_has_its_status_in_the_headers() throws Exception {
-        ClientCall call = open(frames.client(), "Refuse");
+        ClientCall call = openCall(frames.newHttp2Client(), "Refuse");
         ServerCall serverSide = awaitServerCall();
 
         assertThat(call.response.getHeader("grpc-status")).isEqualTo("10");
@@ -270,10 +270,10 @@ class StreamingCallsTest {
 
     @Test
     void call_is_closed_once_on_cancellation_or_disconnect() throws Exception {
-        HttpClient client = frames.client();
-        ClientCall cancelled = open(client, "Chat");
+        HttpClient client = frames.newHttp2Client();
+        ClientCall cancelled = openCall(client, "Chat");
         ServerCall first = awaitServerCall();
-        open(client, "Chat");
+        openCall(client, "Chat");
         ServerCall second = awaitServerCall();
 
         awaitResult(cancelled.request.reset(8));
@@ -285,7 +285,7 @@ class StreamingCallsTest {
 
         await().until(() -> second.closed.get() == 1);
         second.responses.end();
-        open();
+        openCall();
         awaitServerCall();
         assertThat(first.closed).hasValue(1);
         assertThat(second.closed).hasValue(1);
@@ -296,13 +296,13 @@ class StreamingCallsTest {
         for (Buffer malformed : List.of(
                 Buffer.buffer().appendByte((byte) 0).appendInt(MAX_MESSAGE_BYTES + 1),
                 Buffer.buffer().appendByte((byte) 1).appendInt(0),
-                message((byte) 0xFF))) {
-            ClientCall call = open();
+                grpcFrameOf((byte) 0xFF))) {
+            ClientCall call = openCall();
             ServerCall serverSide = awaitServerCall();
             awaitResult(call.request.write(
-                    toGrpcFrame(put(1, 1)).appendBuffer(malformed).appendBuffer(toGrpcFrame(put(2, 1)))));
+                    toGrpcFrame(putRequest(1, 1)).appendBuffer(malformed).appendBuffer(toGrpcFrame(putRequest(2, 1)))));
 
-            assertThat(call.status()).isIn("8", "13");
+            assertThat(call.awaitGrpcStatus()).isIn("8", "13");
             await().until(() -> serverSide.closed.get() == 1);
             assertThat(receivedSequenceNumbers(serverSide)).containsExactly(1);
         }
@@ -312,7 +312,7 @@ class StreamingCallsTest {
     void messages_arrive_in_order_for_any_flow_control_window() throws Exception {
         Random random = new Random(3);
         for (int window : new int[] {1, 4, 6, 1000, 65535}) {
-            ClientCall call = open(frames.client(new Http2Settings().setInitialWindowSize(window)), "Chat");
+            ClientCall call = openCall(frames.newHttp2Client(new Http2Settings().setInitialWindowSize(window)), "Chat");
             ServerCall serverSide = awaitServerCall();
             Buffer expected = Buffer.buffer();
             for (int i = 0; i < 50; i++) {
@@ -324,18 +324,18 @@ class StreamingCallsTest {
                     message.appendBytes(parts[p]);
                 }
                 serverSide.responses.send(parts);
-                expected.appendBuffer(message(message.getBytes()));
+                expected.appendBuffer(grpcFrameOf(message.getBytes()));
             }
             serverSide.responses.end();
 
-            assertThat(call.status()).isEqualTo("0");
+            assertThat(call.awaitGrpcStatus()).isEqualTo("0");
             assertThat(call.received).isEqualTo(expected);
         }
     }
 
     @Test
     void unsent_bytes_of_a_paused_reader_are_counted_exactly() throws Exception {
-        ClientCall call = open(frames.client(new Http2Settings().setInitialWindowSize(1000)), "Chat");
+        ClientCall call = openCall(frames.newHttp2Client(new Http2Settings().setInitialWindowSize(1000)), "Chat");
         ServerCall serverSide = awaitServerCall();
         AtomicInteger drained = new AtomicInteger();
         serverSide.responses.whenDrained(drained::incrementAndGet);
@@ -358,11 +358,11 @@ class StreamingCallsTest {
 
     @Test
     void paused_stream_does_not_block_other_streams_on_its_connection() throws Exception {
-        HttpClient client = frames.client(new Http2Settings().setInitialWindowSize(1000));
-        ClientCall stopped = open(client, "Chat");
+        HttpClient client = frames.newHttp2Client(new Http2Settings().setInitialWindowSize(1000));
+        ClientCall stopped = openCall(client, "Chat");
         stopped.response.pause();
         ServerCall slow = awaitServerCall();
-        ClientCall call = open(client, "Chat");
+        ClientCall call = openCall(client, "Chat");
         ServerCall quick = awaitServerCall();
         slow.responses.send(new byte[100_000]);
         for (int i = 0; i < 100; i++) {
@@ -375,11 +375,11 @@ class StreamingCallsTest {
 
     @Test
     void concurrent_senders_keep_the_message_order_of_each_stream() throws Exception {
-        List<HttpClient> clients = List.of(frames.client(), frames.client());
+        List<HttpClient> clients = List.of(frames.newHttp2Client(), frames.newHttp2Client());
         List<ClientCall> opened = new ArrayList<>();
         List<ServerCall> serverSide = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
-            opened.add(open(clients.get(i % 2), "Chat"));
+            opened.add(openCall(clients.get(i % 2), "Chat"));
             serverSide.add(awaitServerCall());
         }
         Thread[] senders = new Thread[3];
@@ -411,48 +411,51 @@ class StreamingCallsTest {
 
     @Test
     void leader_loss_ends_only_streams_that_require_a_leader() throws Exception {
-        HttpClient client = frames.client();
-        ClientCall leaderOptional = open(client, "Chat");
+        HttpClient client = frames.newHttp2Client();
+        ClientCall leaderOptional = openCall(client, "Chat");
         ServerCall other = awaitServerCall();
-        ClientCall leaderRequired = open(client, "Chat", "hasleader", "true");
+        ClientCall leaderRequired = openCall(client, "Chat", "hasleader", "true");
         ServerCall serverSide = awaitServerCall();
         hasLeader = false;
 
-        assertThat(leaderRequired.status()).isEqualTo("14");
+        assertThat(leaderRequired.awaitGrpcStatus()).isEqualTo("14");
         assertThat(leaderRequired.response.getTrailer("grpc-message")).isEqualTo("etcdserver: no leader");
         await().until(() -> serverSide.closed.get() == 1);
         other.responses.send(new byte[10]);
         await().until(() -> leaderOptional.size == 15);
-        assertThat(open(client, "Chat", "hasleader", "true").response.getHeader("grpc-status"))
+        assertThat(openCall(client, "Chat", "hasleader", "true").response.getHeader("grpc-status"))
                 .isEqualTo("14");
 
         hasLeader = true;
-        assertThat(open(client, "Chat", "hasleader", "true").response.headers().contains("grpc-status"))
+        assertThat(openCall(client, "Chat", "hasleader", "true")
+                        .response
+                        .headers()
+                        .contains("grpc-status"))
                 .isFalse();
     }
 
     @Test
     void stream_ends_at_its_deadline() throws Exception {
-        ClientCall call = open(frames.client(), "Greet", "grpc-timeout", "100m");
+        ClientCall call = openCall(frames.newHttp2Client(), "Greet", "grpc-timeout", "100m");
         ServerCall serverSide = awaitServerCall();
 
-        assertThat(call.status()).isEqualTo("4");
+        assertThat(call.awaitGrpcStatus()).isEqualTo("4");
         assertThat(call.size).isEqualTo(15);
         await().until(() -> serverSide.closed.get() == 1);
     }
 
     @Test
     void client_that_sends_without_reading_is_throttled_until_it_reads() throws Exception {
-        HttpClient client = frames.client(new Http2Settings().setInitialWindowSize(1000));
-        ClientCall paused = open(client, "Echo");
+        HttpClient client = frames.newHttp2Client(new Http2Settings().setInitialWindowSize(1000));
+        ClientCall paused = openCall(client, "Echo");
         ServerCall serverSide = awaitServerCall();
         paused.response.pause();
-        Buffer message = toGrpcFrame(put(1, 10_000));
+        Buffer message = toGrpcFrame(putRequest(1, 10_000));
         for (int i = 0; i < 1000; i++) {
             paused.request.write(message);
         }
         await().until(() -> serverSide.responses.waitingBytes() > 1 << 20);
-        ClientCall other = open(client, "Echo");
+        ClientCall other = openCall(client, "Echo");
         awaitResult(other.request.write(message));
         await().until(() -> other.size == message.length());
 

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TcpGatewayTest {
-    private static TcpGateway open(String... arguments) {
+    private static TcpGateway startGateway(String... arguments) {
         GatewayOptions options = GatewayOptions.parse(List.of(arguments));
         return TcpGateway.open(options.listen(), options.endpoints(), options.retryDelay());
     }
@@ -24,7 +24,8 @@ class TcpGatewayTest {
         try (ServerSocket member = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             member.setSoTimeout(60_000);
             String endpoints = "127.0.0.1:" + FreePort.next() + ",https://127.0.0.1:" + member.getLocalPort();
-            TcpGateway gateway = open("--endpoints=" + endpoints, "start", "--listen-addr", "127.0.0.1:" + port);
+            TcpGateway gateway =
+                    startGateway("--endpoints=" + endpoints, "start", "--listen-addr", "127.0.0.1:" + port);
             try (gateway;
                     Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 client.setSoTimeout(60_000);
@@ -40,8 +41,9 @@ class TcpGatewayTest {
 
     @Test
     void invalid_gateway_options_are_named_in_the_error() {
-        assertThatThrownBy(() -> open("start", "--endpoints=127.0.0.1:23790")).hasMessageContaining("own address");
-        assertThatThrownBy(() -> open("start", "--discovery-srv=a")).hasMessageContaining("--discovery-srv");
-        assertThatThrownBy(() -> open("stop")).hasMessageContaining("'stop'");
+        assertThatThrownBy(() -> startGateway("start", "--endpoints=127.0.0.1:23790"))
+                .hasMessageContaining("own address");
+        assertThatThrownBy(() -> startGateway("start", "--discovery-srv=a")).hasMessageContaining("--discovery-srv");
+        assertThatThrownBy(() -> startGateway("stop")).hasMessageContaining("'stop'");
     }
 }

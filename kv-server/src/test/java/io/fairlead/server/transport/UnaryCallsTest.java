@@ -2,8 +2,8 @@ package io.fairlead.server.transport;
 
 import static io.fairlead.server.transport.FrameClient.MAX_MESSAGE_BYTES;
 import static io.fairlead.server.transport.FrameClient.awaitResult;
-import static io.fairlead.server.transport.FrameClient.call;
-import static io.fairlead.server.transport.FrameClient.request;
+import static io.fairlead.server.transport.FrameClient.openGrpcRequest;
+import static io.fairlead.server.transport.FrameClient.sendAndAwaitResponse;
 import static io.fairlead.server.transport.FrameClient.toGrpcFrame;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -92,13 +92,15 @@ class UnaryCallsTest {
         frames.stop();
     }
 
-    private static PutRequest put(int valueBytes) {
+    private static PutRequest putRequest(int valueBytes) {
         byte[] value = new byte[valueBytes];
         new Random(valueBytes).nextBytes(value);
-        return put("key").toBuilder().setValue(ByteString.copyFrom(value)).build();
+        return putRequest("key").toBuilder()
+                .setValue(ByteString.copyFrom(value))
+                .build();
     }
 
-    private static PutRequest put(String key) {
+    private static PutRequest putRequest(String key) {
         return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
     }
 
@@ -109,26 +111,26 @@ class UnaryCallsTest {
 
     @Test
     void request_is_reassembled_from_arbitrary_fragments() throws Exception {
-        HttpClient client = frames.client();
-        Buffer frame = toGrpcFrame(put(300));
+        HttpClient client = frames.newHttp2Client();
+        Buffer frame = toGrpcFrame(putRequest(300));
         for (int cut : new int[] {1, 4, 5, 6, 100, frame.length() - 1}) {
-            GrpcResponse response =
-                    call(request(client, "Echo"), frame.getBuffer(0, cut), frame.getBuffer(cut, frame.length()));
+            GrpcResponse response = sendAndAwaitResponse(
+                    openGrpcRequest(client, "Echo"), frame.getBuffer(0, cut), frame.getBuffer(cut, frame.length()));
             assertThat(response).isEqualTo(new GrpcResponse(frame, "0", ""));
         }
     }
 
     @Test
     void deadline_during_a_partial_response_resets_the_stream_after_a_grace_period() throws Exception {
-        HttpClient client = frames.client();
+        HttpClient client = frames.newHttp2Client();
         Throwable failure = null;
         long millisAfterDeadline = 0;
         // Double the deadline until the response has started before it expires.
         for (long millis = 500; failure == null && millis < 60_000; millis *= 2) {
             unfinished = new UnfinishedMessage();
-            HttpClientRequest request = request(client, "Unfinished").putHeader("grpc-timeout", millis + "m");
+            HttpClientRequest request = openGrpcRequest(client, "Unfinished").putHeader("grpc-timeout", millis + "m");
             long start = System.nanoTime();
-            failure = catchThrowable(() -> call(request, toGrpcFrame(put("key"))));
+            failure = catchThrowable(() -> sendAndAwaitResponse(request, toGrpcFrame(putRequest("key"))));
             millisAfterDeadline = Duration.ofNanos(System.nanoTime() - start).toMillis() - millis;
         }
 
@@ -167,15 +169,16 @@ class UnaryCallsTest {
     @Test
     void response_arrives_intact_through_small_flow_control_windows() throws Exception {
         for (int window : new int[] {1, 3, 5, 6, 1000}) {
-            HttpClient client = frames.client(new Http2Settings().setInitialWindowSize(window));
-            Buffer frame = toGrpcFrame(put(2000));
-            assertThat(call(request(client, "Echo"), frame)).isEqualTo(new GrpcResponse(frame, "0", ""));
+            HttpClient client = frames.newHttp2Client(new Http2Settings().setInitialWindowSize(window));
+            Buffer frame = toGrpcFrame(putRequest(2000));
+            assertThat(sendAndAwaitResponse(openGrpcRequest(client, "Echo"), frame))
+                    .isEqualTo(new GrpcResponse(frame, "0", ""));
         }
     }
 
     @Test
     void small_responses_respect_the_connection_flow_control_window() throws Exception {
-        byte[] message = toGrpcFrame(put(4000)).getBytes();
+        byte[] message = toGrpcFrame(putRequest(4000)).getBytes();
         DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder();
         Http2Headers headers = new DefaultHttp2Headers()
                 .method("POST")
@@ -195,7 +198,7 @@ class UnaryCallsTest {
                 encoder.encodeHeaders(stream, headers, block);
                 writeFrame(out, Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, stream, ByteBufUtil.getBytes(block));
                 writeFrame(out, Http2FrameTypes.DATA, Http2Flags.END_STREAM, stream, message);
-                received += nextDataBytes(in);
+                received += readNextDataFrameLength(in);
             }
 
             assertThat(received).isEqualTo(Http2CodecUtil.DEFAULT_WINDOW_SIZE);
@@ -210,7 +213,7 @@ class UnaryCallsTest {
         out.write(payload);
     }
 
-    private static int nextDataBytes(DataInputStream in) throws IOException {
+    private static int readNextDataFrameLength(DataInputStream in) throws IOException {
         while (true) {
             int lengthAndType = in.readInt();
             int length = lengthAndType >>> Byte.SIZE;
@@ -223,14 +226,14 @@ class UnaryCallsTest {
 
     @Test
     void response_batch_larger_than_the_flow_control_window_is_fully_delivered() throws Exception {
-        HttpClient client = frames.client();
+        HttpClient client = frames.newHttp2Client();
         for (int round = 0; round < 3; round++) {
             List<Future<Buffer>> bodies = new ArrayList<>();
             List<PendingCall> calls = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
-                HttpClientRequest request = request(client, "Later");
+                HttpClientRequest request = openGrpcRequest(client, "Later");
                 bodies.add(request.response().compose(HttpClientResponse::body));
-                request.end(toGrpcFrame(put(round + "/" + i)));
+                request.end(toGrpcFrame(putRequest(round + "/" + i)));
             }
             for (int i = 0; i < 100; i++) {
                 calls.add(awaitPendingCall(round + "/" + i));
@@ -238,60 +241,73 @@ class UnaryCallsTest {
 
             WakeupBatch.wrap(() -> {
                         for (int i = 0; i < 100; i++) {
-                            calls.get(i).reply().send(put(80 * i).toByteArray());
+                            calls.get(i).reply().send(putRequest(80 * i).toByteArray());
                         }
                     })
                     .run();
 
             for (int i = 0; i < 100; i++) {
-                assertThat(awaitResult(bodies.get(i))).isEqualTo(toGrpcFrame(put(80 * i)));
+                assertThat(awaitResult(bodies.get(i))).isEqualTo(toGrpcFrame(putRequest(80 * i)));
             }
         }
     }
 
     @Test
     void response_larger_than_a_frame_arrives_intact() throws Exception {
-        Buffer frame = toGrpcFrame(put(500_000));
-        assertThat(call(request(frames.client(), "Echo"), frame)).isEqualTo(new GrpcResponse(frame, "0", ""));
+        Buffer frame = toGrpcFrame(putRequest(500_000));
+        assertThat(sendAndAwaitResponse(openGrpcRequest(frames.newHttp2Client(), "Echo"), frame))
+                .isEqualTo(new GrpcResponse(frame, "0", ""));
     }
 
     @Test
     void client_with_a_header_table_size_of_zero_is_served() throws Exception {
-        HttpClient client = frames.client(new Http2Settings().setHeaderTableSize(0));
-        Buffer frame = toGrpcFrame(put(10));
+        HttpClient client = frames.newHttp2Client(new Http2Settings().setHeaderTableSize(0));
+        Buffer frame = toGrpcFrame(putRequest(10));
         for (int i = 0; i < 3; i++) {
-            assertThat(call(request(client, "Echo"), frame)).isEqualTo(new GrpcResponse(frame, "0", ""));
+            assertThat(sendAndAwaitResponse(openGrpcRequest(client, "Echo"), frame))
+                    .isEqualTo(new GrpcResponse(frame, "0", ""));
         }
     }
 
     @Test
     void error_has_a_status_code_and_a_percent_encoded_message() throws Exception {
-        GrpcResponse response = call(request(frames.client(), "Fail"), toGrpcFrame(put(1)));
+        GrpcResponse response =
+                sendAndAwaitResponse(openGrpcRequest(frames.newHttp2Client(), "Fail"), toGrpcFrame(putRequest(1)));
         assertThat(response).isEqualTo(new GrpcResponse(Buffer.buffer(), "10", "100 %25 wrong: %C3%A4"));
     }
 
     @Test
     void malformed_request_is_rejected() throws Exception {
-        HttpClient client = frames.client();
+        HttpClient client = frames.newHttp2Client();
         Buffer tooLong = Buffer.buffer().appendByte((byte) 0).appendInt(MAX_MESSAGE_BYTES + 1);
         Buffer negative = Buffer.buffer().appendByte((byte) 0).appendInt(-1);
         Buffer compressed = Buffer.buffer().appendByte((byte) 1).appendInt(0);
         Buffer malformed = Buffer.buffer().appendByte((byte) 0).appendInt(1).appendByte((byte) 0xFF);
-        assertThat(call(request(client, "Echo"), tooLong).status()).isEqualTo("8");
-        assertThat(call(request(client, "Echo"), negative).status()).isEqualTo("8");
-        assertThat(call(request(client, "Echo"), compressed).status()).isEqualTo("13");
-        assertThat(call(request(client, "Echo"), malformed).status()).isEqualTo("13");
-        assertThat(call(request(client, "Echo"), Buffer.buffer(new byte[3])).status())
+        assertThat(sendAndAwaitResponse(openGrpcRequest(client, "Echo"), tooLong)
+                        .status())
+                .isEqualTo("8");
+        assertThat(sendAndAwaitResponse(openGrpcRequest(client, "Echo"), negative)
+                        .status())
+                .isEqualTo("8");
+        assertThat(sendAndAwaitResponse(openGrpcRequest(client, "Echo"), compressed)
+                        .status())
                 .isEqualTo("13");
-        assertThat(call(request(client, "Echo")).status()).isEqualTo("13");
+        assertThat(sendAndAwaitResponse(openGrpcRequest(client, "Echo"), malformed)
+                        .status())
+                .isEqualTo("13");
+        assertThat(sendAndAwaitResponse(openGrpcRequest(client, "Echo"), Buffer.buffer(new byte[3]))
+                        .status())
+                .isEqualTo("13");
+        assertThat(sendAndAwaitResponse(openGrpcRequest(client, "Echo")).status())
+                .isEqualTo("13");
     }
 
     @Test
     void response_to_a_cancelled_call_is_dropped() throws Exception {
-        HttpClient client = frames.client(new Http2Settings().setInitialWindowSize(10));
+        HttpClient client = frames.newHttp2Client(new Http2Settings().setInitialWindowSize(10));
         for (String key : new String[] {"before", "after"}) {
-            HttpClientRequest request = request(client, "Later");
-            request.end(toGrpcFrame(put(key)));
+            HttpClientRequest request = openGrpcRequest(client, "Later");
+            request.end(toGrpcFrame(putRequest(key)));
             PendingCall call = awaitPendingCall(key);
             if (key.equals("after")) {
                 call.reply().send(new byte[1000]);
@@ -304,17 +320,19 @@ class UnaryCallsTest {
             }
             assertThat(call.cancellations()).hasValue(key.equals("before") ? 1 : 0);
         }
-        Buffer frame = toGrpcFrame(put(10));
-        assertThat(call(request(client, "Echo"), frame)).isEqualTo(new GrpcResponse(frame, "0", ""));
+        Buffer frame = toGrpcFrame(putRequest(10));
+        assertThat(sendAndAwaitResponse(openGrpcRequest(client, "Echo"), frame))
+                .isEqualTo(new GrpcResponse(frame, "0", ""));
     }
 
     @Test
     void grpc_timeout_header_is_validated_and_enforced() throws Exception {
-        HttpClient client = frames.client();
+        HttpClient client = frames.newHttp2Client();
         // Double the deadline until a request reaches the method before it expires.
         for (long millis = 20; !pending.containsKey("slow"); millis *= 2) {
-            GrpcResponse response =
-                    call(request(client, "Later").putHeader("grpc-timeout", millis + "m"), toGrpcFrame(put("slow")));
+            GrpcResponse response = sendAndAwaitResponse(
+                    openGrpcRequest(client, "Later").putHeader("grpc-timeout", millis + "m"),
+                    toGrpcFrame(putRequest("slow")));
             assertThat(response).isEqualTo(new GrpcResponse(Buffer.buffer(), "4", "context deadline exceeded"));
         }
         PendingCall call = awaitPendingCall("slow");
@@ -322,16 +340,22 @@ class UnaryCallsTest {
         await().until(() -> call.cancellations().get() == 1);
         call.reply().send(new byte[1]);
 
-        assertThat(call(request(client, "Echo").putHeader("grpc-timeout", "0S"), toGrpcFrame(put(1)))
+        assertThat(sendAndAwaitResponse(
+                                openGrpcRequest(client, "Echo").putHeader("grpc-timeout", "0S"),
+                                toGrpcFrame(putRequest(1)))
                         .status())
                 .isEqualTo("4");
         for (String validTimeout : new String[] {"1H", "99999999H", "2M", "90S", "90000m", "99999999u"}) {
-            assertThat(call(request(client, "Echo").putHeader("grpc-timeout", validTimeout), toGrpcFrame(put(1)))
+            assertThat(sendAndAwaitResponse(
+                                    openGrpcRequest(client, "Echo").putHeader("grpc-timeout", validTimeout),
+                                    toGrpcFrame(putRequest(1)))
                             .status())
                     .isEqualTo("0");
         }
         for (String invalidTimeout : new String[] {"S", "1", "-1S", "1s", "123456789S", ""}) {
-            assertThat(call(request(client, "Echo").putHeader("grpc-timeout", invalidTimeout), toGrpcFrame(put(1)))
+            assertThat(sendAndAwaitResponse(
+                                    openGrpcRequest(client, "Echo").putHeader("grpc-timeout", invalidTimeout),
+                                    toGrpcFrame(putRequest(1)))
                             .status())
                     .isEqualTo("13");
         }
@@ -339,50 +363,59 @@ class UnaryCallsTest {
 
     @Test
     void client_that_requires_a_leader_is_refused_without_one() throws Exception {
-        HttpClient client = frames.client();
+        HttpClient client = frames.newHttp2Client();
         hasLeader = false;
-        assertThat(call(request(client, "Echo").putHeader("hasleader", "true"), toGrpcFrame(put(1))))
+        assertThat(sendAndAwaitResponse(
+                        openGrpcRequest(client, "Echo").putHeader("hasleader", "true"), toGrpcFrame(putRequest(1))))
                 .isEqualTo(new GrpcResponse(Buffer.buffer(), "14", "etcdserver: no leader"));
-        assertThat(call(request(client, "Echo"), toGrpcFrame(put(1))).status()).isEqualTo("0");
+        assertThat(sendAndAwaitResponse(openGrpcRequest(client, "Echo"), toGrpcFrame(putRequest(1)))
+                        .status())
+                .isEqualTo("0");
         hasLeader = true;
-        assertThat(call(request(client, "Echo").putHeader("hasleader", "true"), toGrpcFrame(put(1)))
+        assertThat(sendAndAwaitResponse(
+                                openGrpcRequest(client, "Echo").putHeader("hasleader", "true"),
+                                toGrpcFrame(putRequest(1)))
                         .status())
                 .isEqualTo("0");
     }
 
     @Test
     void unknown_method_or_encoding_returns_unimplemented() throws Exception {
-        HttpClient client = frames.client();
-        assertThat(call(request(client, "Unknown"), toGrpcFrame(put(1))))
+        HttpClient client = frames.newHttp2Client();
+        assertThat(sendAndAwaitResponse(openGrpcRequest(client, "Unknown"), toGrpcFrame(putRequest(1))))
                 .isEqualTo(new GrpcResponse(Buffer.buffer(), "12", "unknown method Unknown for service test"));
-        assertThat(call(request(client, "Echo").putHeader("grpc-encoding", "gzip"), toGrpcFrame(put(1))))
+        assertThat(sendAndAwaitResponse(
+                        openGrpcRequest(client, "Echo").putHeader("grpc-encoding", "gzip"), toGrpcFrame(putRequest(1))))
                 .isEqualTo(new GrpcResponse(
                         Buffer.buffer(), "12", "grpc: Decompressor is not installed for grpc-encoding \"gzip\""));
-        assertThat(call(request(client, "Echo").putHeader("grpc-encoding", "identity"), toGrpcFrame(put(1)))
+        assertThat(sendAndAwaitResponse(
+                                openGrpcRequest(client, "Echo").putHeader("grpc-encoding", "identity"),
+                                toGrpcFrame(putRequest(1)))
                         .status())
                 .isEqualTo("0");
     }
 
     @Test
     void content_type_routes_a_request_to_grpc_or_http() throws Exception {
-        HttpClient client = frames.client();
-        Buffer frame = toGrpcFrame(put(10));
+        HttpClient client = frames.newHttp2Client();
+        Buffer frame = toGrpcFrame(putRequest(10));
         for (String type : new String[] {"application/grpc+proto", "application/grpc;charset=utf-8"}) {
-            assertThat(call(request(client, "Echo").putHeader("content-type", type), frame))
+            assertThat(sendAndAwaitResponse(openGrpcRequest(client, "Echo").putHeader("content-type", type), frame))
                     .isEqualTo(new GrpcResponse(frame, "0", ""));
         }
-        assertThat(frames.httpPaths()).isEmpty();
+        assertThat(frames.receivedHttpPaths()).isEmpty();
 
-        call(request(client, "Echo").putHeader("content-type", "application/json"), frame);
-        call(awaitResult(client.request(HttpMethod.GET, "/page")));
-        assertThat(frames.httpPaths()).containsExactly("/test/Echo", "/page");
+        sendAndAwaitResponse(openGrpcRequest(client, "Echo").putHeader("content-type", "application/json"), frame);
+        sendAndAwaitResponse(awaitResult(client.request(HttpMethod.GET, "/page")));
+        assertThat(frames.receivedHttpPaths()).containsExactly("/test/Echo", "/page");
     }
 
     @Test
     void grpc_web_request_gets_a_grpc_web_response() throws Exception {
-        Buffer frame = toGrpcFrame(put(10));
-        HttpClientRequest request = request(frames.client(), "Echo").putHeader("content-type", "application/grpc-web");
-        Buffer response = call(request, frame).body();
+        Buffer frame = toGrpcFrame(putRequest(10));
+        HttpClientRequest request =
+                openGrpcRequest(frames.newHttp2Client(), "Echo").putHeader("content-type", "application/grpc-web");
+        Buffer response = sendAndAwaitResponse(request, frame).body();
 
         assertThat(response.getBuffer(0, frame.length())).isEqualTo(frame);
         assertThat(response.getByte(frame.length())).isEqualTo((byte) 0x80); // gRPC-Web sends trailers in the body.
@@ -392,12 +425,12 @@ class UnaryCallsTest {
     /** Compressed messages are rejected, because their decompressed size is unbounded. */
     @Test
     void compressed_grpc_web_request_is_rejected() throws Exception {
-        HttpClientRequest request = request(frames.client(), "Echo")
+        HttpClientRequest request = openGrpcRequest(frames.newHttp2Client(), "Echo")
                 .putHeader("content-type", "application/grpc-web")
                 .putHeader("grpc-encoding", "gzip");
 
         Buffer compressed = Buffer.buffer().appendByte((byte) 1).appendInt(1).appendByte((byte) 0);
 
-        assertThat(call(request, compressed).status()).isEqualTo("12");
+        assertThat(sendAndAwaitResponse(request, compressed).status()).isEqualTo("12");
     }
 }

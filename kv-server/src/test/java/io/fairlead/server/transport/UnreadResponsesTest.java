@@ -18,16 +18,16 @@ class UnreadResponsesTest {
     private final UnreadResponses responses = new UnreadResponses(budget, time);
     private final List<String> events = new ArrayList<>();
 
-    private UnreadResponses.Client client(String name) {
+    private UnreadResponses.Client openClient(String name) {
         return responses.open(() -> events.add(name + " closed"));
     }
 
     @Test
     void client_with_too_much_unread_data_is_paused_until_it_catches_up() {
-        UnreadResponses.Client reader = client("reader");
+        UnreadResponses.Client reader = openClient("reader");
         reader.add(4 * MIB);
         assertThat(reader.isBehind()).isTrue();
-        assertThat(client("other").isBehind()).isFalse();
+        assertThat(openClient("other").isBehind()).isFalse();
 
         reader.whenCaughtUp(() -> events.add("read"));
         reader.remove(2 * MIB);
@@ -38,7 +38,7 @@ class UnreadResponsesTest {
 
     @Test
     void client_that_stops_reading_is_closed_after_20_seconds() {
-        UnreadResponses.Client idle = client("idle");
+        UnreadResponses.Client idle = openClient("idle");
         idle.add(4 * MIB);
         idle.whenCaughtUp(() -> events.add("read"));
 
@@ -50,13 +50,13 @@ class UnreadResponsesTest {
 
     @Test
     void when_memory_is_short_the_client_that_does_not_read_is_closed() {
-        UnreadResponses.Client reader = client("reader");
-        client("idle").add(10 * MIB);
+        UnreadResponses.Client reader = openClient("reader");
+        openClient("idle").add(10 * MIB);
         reader.add(20 * MIB);
         time.advance(1_000);
         reader.markProgress(MIB);
 
-        client("other").add(3 * MIB);
+        openClient("other").add(3 * MIB);
 
         assertThat(events).containsExactly("idle closed");
         assertThat(budget.bytes(Use.RESPONSES)).isEqualTo(23 * MIB);
@@ -65,7 +65,7 @@ class UnreadResponsesTest {
     @Test
     void client_without_unread_data_is_paused_only_briefly_when_memory_is_full() {
         budget.open(Use.RESPONSES).charge(33 * MIB);
-        UnreadResponses.Client other = client("other");
+        UnreadResponses.Client other = openClient("other");
         assertThat(other.isBehind()).isTrue();
 
         other.whenCaughtUp(() -> events.add("read"));

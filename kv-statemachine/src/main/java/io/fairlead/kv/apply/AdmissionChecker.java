@@ -41,13 +41,13 @@ public final class AdmissionChecker {
     /**
      * Creates a checker for the current state of {@code store}.
      *
-     * @param commit writes the store's pending batch to RocksDB
+     * @param writeBatch writes the store's pending batch to RocksDB
      */
-    public AdmissionChecker(StoreWriter store, Runnable commit) {
+    public AdmissionChecker(StoreWriter store, Runnable writeBatch) {
         alarms = store.alarms();
         accounts = store.auth().accounts();
         limits = store.limits().limits();
-        attached = store.leases().attachedKeys(commit);
+        attached = store.leases().attachedKeyLookup(writeBatch);
     }
 
     /**
@@ -63,10 +63,10 @@ public final class AdmissionChecker {
      */
     public Optional<KvError> checkPermissions(String user, Need need, MessageLite request) {
         return accounts.refusal(user, need, attached)
-                .or(() -> changesLimits(request) ? accounts.refusal(user, Need.ROOT, attached) : Optional.empty());
+                .or(() -> modifiesLimitKeys(request) ? accounts.refusal(user, Need.ROOT, attached) : Optional.empty());
     }
 
-    private boolean changesLimits(MessageLite request) {
+    private boolean modifiesLimitKeys(MessageLite request) {
         if (request instanceof PutRequest put) {
             return Limits.isLimit(put.getKey());
         }
@@ -75,12 +75,12 @@ public final class AdmissionChecker {
                     delete.getKey().toByteArray(), delete.getRangeEnd().toByteArray()));
         }
         if (request instanceof AtomicWriteRequest write) {
-            return changesLimits(write.getTxn())
+            return modifiesLimitKeys(write.getTxn())
                     || write.getRemovalsList().stream().anyMatch(removal -> Limits.isLimit(removal.getKey()));
         }
         return request instanceof TxnRequest txn
                 && Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-                        .anyMatch(op -> changesLimits(
+                        .anyMatch(op -> modifiesLimitKeys(
                                 switch (op.getRequestCase()) {
                                     case REQUEST_PUT -> op.getRequestPut();
                                     case REQUEST_DELETE_RANGE -> op.getRequestDeleteRange();

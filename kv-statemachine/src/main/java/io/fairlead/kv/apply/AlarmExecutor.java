@@ -43,7 +43,7 @@ public final class AlarmExecutor {
                 .build();
         switch (request.getAction()) {
             case GET ->
-                Stream.concat(alarms.stream(), mismatchAlarms().stream())
+                Stream.concat(alarms.stream(), hashMismatchAlarms().stream())
                         .distinct()
                         .filter(alarm -> request.getAlarm() == AlarmType.NONE || alarm.getAlarm() == request.getAlarm())
                         .forEach(reported::add);
@@ -95,15 +95,15 @@ public final class AlarmExecutor {
                 store.alarms().setOrigin(request.getOrigin());
             }
         }
-        return KvResult.of(store.keys().revision());
+        return KvResult.of(store.mvccWriter().revision());
     }
 
     /**
      * Returns a CORRUPT alarm for each member whose store differs from the majority. These alarms do not block other
      * members.
      */
-    private List<AlarmMember> mismatchAlarms() {
-        return store.comparisons().latestComparison().getDifferingList().stream()
+    private List<AlarmMember> hashMismatchAlarms() {
+        return store.comparisonTable().latestComparison().getDifferingList().stream()
                 .map(member -> AlarmMember.newBuilder()
                         .setMemberID(member)
                         .setAlarm(AlarmType.CORRUPT)
@@ -112,11 +112,11 @@ public final class AlarmExecutor {
     }
 
     private boolean clearMismatchAlarm(AlarmMember requested) {
-        if (!mismatchAlarms().contains(requested)) {
+        if (!hashMismatchAlarms().contains(requested)) {
             return false;
         }
-        StoreComparison newest = store.comparisons().latestComparison();
-        store.comparisons()
+        StoreComparison newest = store.comparisonTable().latestComparison();
+        store.comparisonTable()
                 .set(newest.toBuilder()
                         .clearDiffering()
                         .addAllDiffering(newest.getDifferingList().stream()
@@ -132,6 +132,6 @@ public final class AlarmExecutor {
             byte[] bytes = alarm.toByteArray();
             out.writeMessage(ALARMS, bytes, 0, bytes.length);
         }
-        return KvResult.of(store.keys().revision(), out.toByteArray());
+        return KvResult.of(store.mvccWriter().revision(), out.toByteArray());
     }
 }

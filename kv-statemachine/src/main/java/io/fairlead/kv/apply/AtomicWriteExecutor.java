@@ -32,20 +32,20 @@ public final class AtomicWriteExecutor {
     private final KeyExecutor keyExecutor;
     private final LeaseExecutor leaseExecutor;
     private final TreeExecutor tree;
-    private final Runnable commit;
+    private final Runnable writeBatch;
     private final StoredVersion found = new StoredVersion();
 
     /**
      * Creates an executor that writes to {@code store}.
      *
-     * @param commit writes the store's pending batch to RocksDB
+     * @param writeBatch writes the store's pending batch to RocksDB
      */
-    public AtomicWriteExecutor(StoreWriter store, KeyExecutor keyExecutor, Runnable commit) {
+    public AtomicWriteExecutor(StoreWriter store, KeyExecutor keyExecutor, Runnable writeBatch) {
         this.keyExecutor = keyExecutor;
-        this.commit = commit;
-        keys = store.keys();
+        this.writeBatch = writeBatch;
+        keys = store.mvccWriter();
         leases = store.leases();
-        leaseExecutor = new LeaseExecutor(store, commit);
+        leaseExecutor = new LeaseExecutor(store, writeBatch);
         tree = new TreeExecutor(store);
     }
 
@@ -65,10 +65,10 @@ public final class AtomicWriteExecutor {
             return KvResult.failed(KvError.MALFORMED_COMMAND);
         }
         if (!Txns.comparesSucceed(keys, txn)) {
-            return keyExecutor.txn(txn, maxResponseBytes);
+            return keyExecutor.executeTxn(txn, maxResponseBytes);
         }
-        Map<Long, List<byte[]>> revoked = attachedKeys(write.getRevokesList());
-        Exemption exemption = exemptionOf(write);
+        Map<Long, List<byte[]>> revoked = collectKeysOfRevocableLeases(write.getRevokesList());
+        Exemption exemption = limitExemptionOf(write);
         List<Long> granted = new ArrayList<>();
         for (LeaseGrantRequest grant : write.getGrantsList()) {
             KvResult result =
@@ -79,7 +79,7 @@ public final class AtomicWriteExecutor {
             }
             granted.add(grant.getID());
         }
-        KvResult result = keyExecutor.txn(txn.toBuilder().clearCompare().build(), exemption, maxResponseBytes);
+        KvResult result = keyExecutor.executeTxn(txn.toBuilder().clearCompare().build(), exemption, maxResponseBytes);
         if (result.isError() && result.error() != KvError.DONE_RESPONSE_TOO_LARGE) {
             granted.forEach(leases::remove);
             return result;
@@ -93,7 +93,7 @@ public final class AtomicWriteExecutor {
      * Returns the limits from which a write is exempt. A write that ignores the storage quota must not fail at a
      * default limit either.
      */
-    private static Exemption exemptionOf(AtomicWriteRequest write) {
+    private static Exemption limitExemptionOf(AtomicWriteRequest write) {
         if (!write.getIgnoresQuota()) {
             return Exemption.NONE;
         }
@@ -101,9 +101,9 @@ public final class AtomicWriteExecutor {
     }
 
     private static boolean isWellFormed(AtomicWriteRequest write) {
-        boolean commitsFirst = Txns.mayBeLargeWrite(write.getTxn()) || Txns.readsPastRevision(write.getTxn());
-        return !(commitsFirst && write.getGrantsCount() > 0)
-                && !attachesKeyToAny(write.getTxn().getSuccessList(), write.getRevokesList())
+        boolean writesBatchFirst = Txns.mayBeLargeWrite(write.getTxn()) || Txns.readsPastRevision(write.getTxn());
+        return !(writesBatchFirst && write.getGrantsCount() > 0)
+                && !attachesKeyToAnyLease(write.getTxn().getSuccessList(), write.getRevokesList())
                 && write.getRemovalsList().stream()
                         .noneMatch(removal -> removal.getKey().isEmpty())
                 && write.getRemovalsList().stream()
@@ -113,12 +113,13 @@ public final class AtomicWriteExecutor {
                         == write.getRemovalsCount();
     }
 
-    private static boolean attachesKeyToAny(List<RequestOp> branch, List<Long> leases) {
+    private static boolean attachesKeyToAnyLease(List<RequestOp> branch, List<Long> leases) {
         return !leases.isEmpty()
                 && branch.stream()
                         .anyMatch(op -> op.hasRequestTxn()
-                                ? attachesKeyToAny(op.getRequestTxn().getSuccessList(), leases)
-                                        || attachesKeyToAny(op.getRequestTxn().getFailureList(), leases)
+                                ? attachesKeyToAnyLease(op.getRequestTxn().getSuccessList(), leases)
+                                        || attachesKeyToAnyLease(
+                                                op.getRequestTxn().getFailureList(), leases)
                                 : op.hasRequestPut()
                                         && leases.contains(op.getRequestPut().getLease()));
     }
@@ -127,14 +128,14 @@ public final class AtomicWriteExecutor {
      * Returns the keys of each lease before the write changes anything. Omits leases that are missing or have too many
      * keys to revoke.
      */
-    private Map<Long, List<byte[]>> attachedKeys(List<Long> ids) {
-        if (ids.stream().anyMatch(leases::hasUncommittedKeys)) {
-            commit.run();
+    private Map<Long, List<byte[]>> collectKeysOfRevocableLeases(List<Long> ids) {
+        if (ids.stream().anyMatch(leases::hasPendingKeyChanges)) {
+            writeBatch.run();
         }
         Map<Long, List<byte[]>> attached = new LinkedHashMap<>();
         for (long id : ids) {
             if (leases.find(id) != null) {
-                LeaseTable.KeyPage first = leases.keys(id, LeaseExecutor.MAX_KEYS, MAX_KEY_BYTES);
+                LeaseTable.KeyPage first = leases.readAttachedKeys(id, LeaseExecutor.MAX_KEYS, MAX_KEY_BYTES);
                 if (first.isLastPage()) {
                     attached.put(id, first.keys());
                 }

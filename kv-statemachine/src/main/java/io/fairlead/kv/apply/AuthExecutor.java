@@ -93,9 +93,10 @@ public final class AuthExecutor {
         try {
             if (change.getAsBoolean()) {
                 AuthState state = accounts.state();
-                table.set(state.toBuilder().setRevision(state.getRevision() + 1).build());
+                table.setAuthState(
+                        state.toBuilder().setRevision(state.getRevision() + 1).build());
             }
-            return KvResult.of(store.keys().revision());
+            return KvResult.of(store.mvccWriter().revision());
         } catch (RejectedChangeException e) {
             return e.result;
         }
@@ -104,8 +105,8 @@ public final class AuthExecutor {
     /** Applies an auth change. Returns whether the auth revision must be incremented. */
     private boolean applyChange(ChangeAuthRequest request) {
         return switch (request.getChangeCase()) {
-            case ENABLE -> enable(request.getEnable().getTokenKey());
-            case DISABLE -> disable();
+            case ENABLE -> enableAuth(request.getEnable().getTokenKey());
+            case DISABLE -> disableAuth();
             case ADD_USER -> addUser(request.getAddUser(), request.getSaslSecret());
             case DELETE_USER -> deleteUser(request.getDeleteUser().getName());
             case CHANGE_PASSWORD -> changePassword(request.getChangePassword(), request.getSaslSecret());
@@ -125,7 +126,7 @@ public final class AuthExecutor {
     }
 
     /** Enables authentication. Returns false because permissions do not change, so the auth revision stays the same. */
-    private boolean enable(ByteString tokenKey) {
+    private boolean enableAuth(ByteString tokenKey) {
         if (accounts.isEnabled()) {
             return false;
         }
@@ -136,7 +137,7 @@ public final class AuthExecutor {
         if (!root.getRolesList().contains(Accounts.ROOT)) {
             throw new RejectedChangeException(KvError.ROOT_ROLE_MISSING);
         }
-        table.set(accounts.state().toBuilder()
+        table.setAuthState(accounts.state().toBuilder()
                 .setEnabled(true)
                 .setTokenKey(tokenKey)
                 .setTokenKeyShared(store.featureLevel().supports(Feature.SHARED_TOKEN_KEY))
@@ -155,16 +156,16 @@ public final class AuthExecutor {
         if (!state.getEnabled() || state.getTokenKeyShared() || tokenKey.isEmpty()) {
             return false;
         }
-        table.set(
+        table.setAuthState(
                 state.toBuilder().setTokenKey(tokenKey).setTokenKeyShared(true).build());
         return true;
     }
 
-    private boolean disable() {
+    private boolean disableAuth() {
         if (!accounts.isEnabled()) {
             return false;
         }
-        table.set(accounts.state().toBuilder()
+        table.setAuthState(accounts.state().toBuilder()
                 .clearEnabled()
                 .clearTokenKey()
                 .clearTokenKeyShared()
@@ -173,7 +174,7 @@ public final class AuthExecutor {
     }
 
     private boolean addUser(AuthUserAddRequest request, ByteString saslSecret) {
-        requireName(request.getName(), KvError.USER_EMPTY);
+        validateName(request.getName(), KvError.USER_EMPTY);
         if (accounts.user(request.getName()) != null) {
             throw new RejectedChangeException(KvError.USER_EXISTS);
         }
@@ -181,48 +182,48 @@ public final class AuthExecutor {
         if (!request.getOptions().getNoPassword()) {
             user.setPassword(decodePasswordHash(request.getHashedPassword())).setSaslSecret(saslSecret);
         }
-        put(user.build());
+        putWithinLimits(user.build());
         return true;
     }
 
     private boolean putTokenOrAnonymousUser(User user) {
         String name = user.getName().toStringUtf8();
-        requireName(name, KvError.USER_EMPTY);
+        validateName(name, KvError.USER_EMPTY);
         User existing = accounts.user(name);
         if (existing != null && !(existing.getAnonymous() && user.getAnonymous())) {
             throw new RejectedChangeException(KvError.USER_EXISTS);
         }
         ApiToken token = user.getApiToken();
         if (user.hasApiToken() && accounts.apiToken(token.getHash()) != null) {
-            throw invalidChange("another API token has the same value");
+            throw invalidChangeException("another API token has the same value");
         }
         if (!token.getUser().isEmpty() && Accounts.isSpecial(requireUser(token.getUser()))) {
-            throw invalidChange("an API token cannot be bound to another token or to anonymous callers");
+            throw invalidChangeException("an API token cannot be bound to another token or to anonymous callers");
         }
-        user.getRolesList().forEach(role -> checkGrantable(user, role));
-        put(user);
+        user.getRolesList().forEach(role -> checkRoleGrantable(user, role));
+        putWithinLimits(user);
         return true;
     }
 
-    private void checkGrantable(User user, String role) {
+    private void checkRoleGrantable(User user, String role) {
         if (!role.equals(Accounts.ROOT)) {
             requireRole(role);
         } else if (user.getAnonymous()) {
-            throw invalidChange("anonymous callers cannot have the root role");
+            throw invalidChangeException("anonymous callers cannot have the root role");
         }
     }
 
-    private static RejectedChangeException invalidChange(String reason) {
+    private static RejectedChangeException invalidChangeException(String reason) {
         return new RejectedChangeException(KvResult.failed(KvError.INVALID_AUTH_MANAGEMENT, reason));
     }
 
-    private void put(User user) {
+    private void putWithinLimits(User user) {
         User before = accounts.user(user.getName().toStringUtf8());
         checkLimits(before, user, accounts.totals().replacing(before, user));
         table.put(user);
     }
 
-    private void put(Role role) {
+    private void putWithinLimits(Role role) {
         Role before = accounts.role(role.getName().toStringUtf8());
         checkLimits(before, role, accounts.totals().replacing(before, role));
         table.put(role);
@@ -246,7 +247,7 @@ public final class AuthExecutor {
         }
     }
 
-    private static void requireName(String name, KvError ifEmpty) {
+    private static void validateName(String name, KvError ifEmpty) {
         if (name.isEmpty()) {
             throw new RejectedChangeException(ifEmpty);
         }
@@ -292,10 +293,11 @@ public final class AuthExecutor {
     private boolean changePassword(AuthUserChangePasswordRequest request, ByteString saslSecret) {
         User user = requireUser(request.getName());
         if (Accounts.isSpecial(user)) {
-            throw invalidChange("this name stands for an API token or for anonymous callers, which have no password");
+            throw invalidChangeException(
+                    "this name stands for an API token or for anonymous callers, which have no password");
         }
         if (!user.getOptions().getNoPassword()) {
-            put(user.toBuilder()
+            putWithinLimits(user.toBuilder()
                     .setPassword(decodePasswordHash(request.getHashedPassword()))
                     .setSaslSecret(saslSecret)
                     .build());
@@ -304,22 +306,22 @@ public final class AuthExecutor {
     }
 
     private boolean grantRole(String name, String role) {
-        User user = userWithEditableRoles(name);
-        checkGrantable(user, role);
+        User user = requireRegularUser(name);
+        checkRoleGrantable(user, role);
         if (user.getRolesList().contains(role)) {
             return false;
         }
         List<String> roles = new ArrayList<>(user.getRolesList());
         roles.add(role);
         roles.sort(Comparator.naturalOrder());
-        put(user.toBuilder().clearRoles().addAllRoles(roles).build());
+        putWithinLimits(user.toBuilder().clearRoles().addAllRoles(roles).build());
         return true;
     }
 
-    private User userWithEditableRoles(String name) {
+    private User requireRegularUser(String name) {
         User user = requireUser(name);
         if (Accounts.isSpecial(user)) {
-            throw invalidChange(
+            throw invalidChangeException(
                     "the role of an API token or of anonymous callers is set with kvctl token or kvctl anonymous");
         }
         return user;
@@ -329,7 +331,7 @@ public final class AuthExecutor {
         if (accounts.isEnabled() && name.equals(Accounts.ROOT) && role.equals(Accounts.ROOT)) {
             throw new RejectedChangeException(KvError.INVALID_AUTH_MANAGEMENT);
         }
-        if (!removeRoleFromUser(userWithEditableRoles(name), role)) {
+        if (!removeRoleFromUser(requireRegularUser(name), role)) {
             throw new RejectedChangeException(KvError.ROLE_NOT_GRANTED);
         }
         return true;
@@ -346,11 +348,11 @@ public final class AuthExecutor {
     }
 
     private boolean addRole(String name) {
-        requireName(name, KvError.ROLE_EMPTY);
+        validateName(name, KvError.ROLE_EMPTY);
         if (accounts.role(name) != null) {
             throw new RejectedChangeException(KvError.ROLE_EXISTS);
         }
-        put(Role.newBuilder().setName(ByteString.copyFromUtf8(name)).build());
+        putWithinLimits(Role.newBuilder().setName(ByteString.copyFromUtf8(name)).build());
         return true;
     }
 
@@ -377,15 +379,15 @@ public final class AuthExecutor {
         if (!request.hasPerm()) {
             throw new RejectedChangeException(KvError.PERMISSION_NOT_GIVEN);
         }
-        Permission granted = validate(request.getPerm());
+        Permission granted = validatePermission(request.getPerm());
         Role role = requireRole(request.getName());
         List<Permission> permissions = permissionsExcept(role, granted.getKey(), granted.getRangeEnd());
         permissions.add(granted);
-        put(role, permissions);
+        putWithinLimits(role, permissions);
         return true;
     }
 
-    private static Permission validate(Permission granted) {
+    private static Permission validatePermission(Permission granted) {
         KeyRange range = KeyRange.of(
                 granted.getKey().toByteArray(), granted.getRangeEnd().toByteArray());
         if (granted.getKey().isEmpty() || range.isEmpty() || granted.getPermType() == Permission.Type.UNRECOGNIZED) {
@@ -394,9 +396,9 @@ public final class AuthExecutor {
         return granted;
     }
 
-    private void put(Role role, List<Permission> permissions) {
+    private void putWithinLimits(Role role, List<Permission> permissions) {
         permissions.sort(BY_KEY);
-        put(role.toBuilder()
+        putWithinLimits(role.toBuilder()
                 .clearKeyPermission()
                 .addAllKeyPermission(permissions)
                 .build());
@@ -417,10 +419,11 @@ public final class AuthExecutor {
             throw new RejectedChangeException(KvError.PERMISSION_NOT_GRANTED);
         }
         for (Permission granted : request.getPermissionsList()) {
-            permissions.add(
-                    validate(granted).toBuilder().setGrant(request.getGrant()).build());
+            permissions.add(validatePermission(granted).toBuilder()
+                    .setGrant(request.getGrant())
+                    .build());
         }
-        put(role, permissions);
+        putWithinLimits(role, permissions);
         return true;
     }
 

@@ -31,13 +31,13 @@ public final class ComparisonExecutor {
     }
 
     /** Starts a comparison of store hashes, and cancels any that is in progress. */
-    public KvResult begin(CompareStoresRequest request, long index) {
-        store.comparisons()
-                .set(withoutHashes()
+    public KvResult beginComparison(CompareStoresRequest request, long index) {
+        store.comparisonTable()
+                .set(copyComparisonWithoutHashes()
                         .setIndex(index)
                         .addAllVoters(request.getVotersList())
                         .build());
-        return KvResult.of(store.keys().revision());
+        return KvResult.of(store.mvccWriter().revision());
     }
 
     /**
@@ -46,11 +46,12 @@ public final class ComparisonExecutor {
      */
     public void onStoresRepaired() {
         boolean hasAlarm = store.alarms().activeAlarms().alarms().contains(NO_MAJORITY);
-        store.comparisons().set(withoutHashes().setRechecksAlarm(hasAlarm).build());
+        store.comparisonTable()
+                .set(copyComparisonWithoutHashes().setRechecksAlarm(hasAlarm).build());
     }
 
-    private StoreComparison.Builder withoutHashes() {
-        return store.comparisons().latestComparison().toBuilder()
+    private StoreComparison.Builder copyComparisonWithoutHashes() {
+        return store.comparisonTable().latestComparison().toBuilder()
                 .clearIndex()
                 .clearVoters()
                 .clearHashes();
@@ -58,30 +59,30 @@ public final class ComparisonExecutor {
 
     /** Records a member's store hash. Duplicates and hashes for earlier comparisons are ignored. */
     public KvResult recordHash(StoreHashRequest request) {
-        StoreComparison before = store.comparisons().latestComparison();
+        StoreComparison before = store.comparisonTable().latestComparison();
         if (request.getIndex() == before.getIndex()
                 && before.getHashesList().stream().noneMatch(other -> other.getMember() == request.getMember())) {
             StoreComparison updated = before.toBuilder().addHashes(request).build();
             evaluateHashes(findMismatches(before), updated);
         }
-        return KvResult.of(store.keys().revision());
+        return KvResult.of(store.mvccWriter().revision());
     }
 
     private void evaluateHashes(List<StoreHashRequest> knownMismatches, StoreComparison updated) {
         List<StoreHashRequest> mismatches = findMismatches(updated);
         Set<Long> differing = new TreeSet<>(updated.getDifferingList());
-        boolean isComplete = reportsOfVoters(updated).size() == updated.getVotersCount();
+        boolean isComplete = hashReportsOfVoters(updated).size() == updated.getVotersCount();
         if (majorityHash(updated) != null) {
             if (updated.getRechecksAlarm()) {
-                clearAlarm();
+                clearCorruptAlarm();
             }
             updated.getHashesList().forEach(hash -> differing.remove(hash.getMember()));
             mismatches.forEach(hash -> differing.add(hash.getMember()));
         } else if (isComplete && hasConflictingHashes(updated)) {
-            raiseAlarm();
+            raiseCorruptAlarm();
         }
         mismatches.stream().filter(hash -> !knownMismatches.contains(hash)).forEach(newMismatches::add);
-        store.comparisons()
+        store.comparisonTable()
                 .set(updated.toBuilder()
                         .clearDiffering()
                         .addAllDiffering(differing)
@@ -90,7 +91,7 @@ public final class ComparisonExecutor {
     }
 
     /** Raises the CORRUPT alarm because no hash has a majority. Writes are rejected until an operator intervenes. */
-    private void raiseAlarm() {
+    private void raiseCorruptAlarm() {
         List<AlarmMember> alarms = new ArrayList<>(store.alarms().activeAlarms().alarms());
         if (!alarms.contains(NO_MAJORITY)) {
             alarms.add(NO_MAJORITY);
@@ -98,7 +99,7 @@ public final class ComparisonExecutor {
         }
     }
 
-    private void clearAlarm() {
+    private void clearCorruptAlarm() {
         List<AlarmMember> alarms = new ArrayList<>(store.alarms().activeAlarms().alarms());
         alarms.remove(NO_MAJORITY);
         store.alarms().set(alarms);
@@ -106,20 +107,20 @@ public final class ComparisonExecutor {
 
     /** Returns whether voters have reported different hashes. Voters that cannot read their store are ignored. */
     private static boolean hasConflictingHashes(StoreComparison comparison) {
-        return hashesOfVoters(comparison).stream()
+        return readableHashesOfVoters(comparison).stream()
                         .map(StoreHashRequest::getHash)
                         .distinct()
                         .count()
                 > 1;
     }
 
-    private static List<StoreHashRequest> hashesOfVoters(StoreComparison comparison) {
-        return reportsOfVoters(comparison).stream()
+    private static List<StoreHashRequest> readableHashesOfVoters(StoreComparison comparison) {
+        return hashReportsOfVoters(comparison).stream()
                 .filter(report -> !report.getUnreadable())
                 .toList();
     }
 
-    private static List<StoreHashRequest> reportsOfVoters(StoreComparison comparison) {
+    private static List<StoreHashRequest> hashReportsOfVoters(StoreComparison comparison) {
         return comparison.getHashesList().stream()
                 .filter(hash -> comparison.getVotersList().contains(hash.getMember()))
                 .toList();
@@ -133,7 +134,7 @@ public final class ComparisonExecutor {
 
     /** Returns the hash that a majority of the voters have reported, or null if there is none so far. */
     private static @Nullable Long majorityHash(StoreComparison comparison) {
-        List<StoreHashRequest> hashes = hashesOfVoters(comparison);
+        List<StoreHashRequest> hashes = readableHashesOfVoters(comparison);
         for (StoreHashRequest hash : hashes) {
             long equal = hashes.stream()
                     .filter(other -> other.getHash() == hash.getHash())

@@ -25,18 +25,18 @@ public final class KeyExecutor {
     private final StoreWriter store;
     private final MvccWriter keys;
     private final WriteOps writeOps;
-    private final Runnable commit;
+    private final Runnable writeBatch;
     private final ProtoWriter out = new ProtoWriter(4 << 10);
 
     /**
      * Creates an executor that writes to {@code store}.
      *
-     * @param commit writes the store's pending batch to RocksDB
+     * @param writeBatch writes the store's pending batch to RocksDB
      */
-    public KeyExecutor(StoreWriter store, Runnable commit) {
+    public KeyExecutor(StoreWriter store, Runnable writeBatch) {
         this.store = store;
-        this.commit = commit;
-        keys = store.keys();
+        this.writeBatch = writeBatch;
+        keys = store.mvccWriter();
         writeOps = new WriteOps(keys, store.leases(), store.limits());
     }
 
@@ -45,7 +45,7 @@ public final class KeyExecutor {
         Optional<KvError> error = KvRequests.validate(put);
         if (error.isEmpty()) {
             store.limits().beginWrite(Exemption.NONE);
-            error = writeOps.check(put);
+            error = writeOps.checkPut(put);
         }
         if (error.isPresent()) {
             return store.limits().rejectionResult(error.get());
@@ -53,7 +53,7 @@ public final class KeyExecutor {
         out.clear(maxResponseBytes);
         keys.beginWrite();
         writeOps.put(put, out);
-        return toResult(keys.endWrite());
+        return buildResultFromOutput(keys.endWrite());
     }
 
     /** Deletes the keys of a range. */
@@ -65,29 +65,29 @@ public final class KeyExecutor {
         out.clear(maxResponseBytes);
         beginWrite(!delete.getRangeEnd().isEmpty());
         writeOps.delete(delete, out);
-        return toResult(keys.endWrite());
+        return buildResultFromOutput(keys.endWrite());
     }
 
     /** Executes a transaction: evaluates its comparisons, then runs the success or the failure branch. */
-    public KvResult txn(TxnRequest txn, int maxResponseBytes) {
-        return txn(txn, Exemption.NONE, maxResponseBytes);
+    public KvResult executeTxn(TxnRequest txn, int maxResponseBytes) {
+        return executeTxn(txn, Exemption.NONE, maxResponseBytes);
     }
 
-    KvResult txn(TxnRequest txn, Exemption exemption, int maxResponseBytes) {
+    KvResult executeTxn(TxnRequest txn, Exemption exemption, int maxResponseBytes) {
         Optional<KvError> error = KvRequests.validate(txn, Integer.MAX_VALUE);
         if (error.isPresent()) {
             return KvResult.failed(error.get());
         }
         keys.counters().add(StoreCounters.Kind.TXNS, 1);
-        if (Txns.readsPastRevision(txn) && store.hasUncommittedChanges()) {
-            commit.run(); // Reads at past revisions do not see the pending batch.
+        if (Txns.readsPastRevision(txn) && store.hasPendingChanges()) {
+            writeBatch.run(); // Reads at past revisions do not see the pending batch.
         }
         out.clear(maxResponseBytes);
         beginWrite(Txns.mayBeLargeWrite(txn));
         store.limits().beginWrite(exemption);
-        error = Txns.write(keys, writeOps, txn, out);
+        error = Txns.executeWithWrites(keys, writeOps, txn, out);
         long revision = keys.endWrite();
-        return error.isPresent() ? store.limits().rejectionResult(error.get()) : toResult(revision);
+        return error.isPresent() ? store.limits().rejectionResult(error.get()) : buildResultFromOutput(revision);
     }
 
     /**
@@ -99,8 +99,8 @@ public final class KeyExecutor {
             keys.beginWrite();
             return;
         }
-        if (store.hasUncommittedChanges()) {
-            commit.run();
+        if (store.hasPendingChanges()) {
+            writeBatch.run();
         }
         keys.beginLargeWrite();
     }
@@ -114,11 +114,11 @@ public final class KeyExecutor {
         if (revision > keys.revision()) {
             return KvResult.failed(KvError.FUTURE_REVISION);
         }
-        keys.compact(revision);
+        keys.setCompactedRevision(revision);
         return KvResult.of(keys.revision());
     }
 
-    private KvResult toResult(long revision) {
+    private KvResult buildResultFromOutput(long revision) {
         if (out.hasOverflowed()) {
             return KvResult.unanswered(revision);
         }

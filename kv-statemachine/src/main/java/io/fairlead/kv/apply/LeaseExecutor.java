@@ -55,19 +55,19 @@ public final class LeaseExecutor {
     private final LeaseTable leases;
     private final LimitTable limits;
     private final TreeExecutor tree;
-    private final Runnable commit;
+    private final Runnable writeBatch;
 
     /**
      * Creates an executor that writes to {@code store}.
      *
-     * @param commit writes the store's pending batch to RocksDB
+     * @param writeBatch writes the store's pending batch to RocksDB
      */
-    public LeaseExecutor(StoreWriter store, Runnable commit) {
-        keys = store.keys();
+    public LeaseExecutor(StoreWriter store, Runnable writeBatch) {
+        keys = store.mvccWriter();
         leases = store.leases();
         limits = store.limits();
         tree = new TreeExecutor(store);
-        this.commit = commit;
+        this.writeBatch = writeBatch;
     }
 
     /**
@@ -116,19 +116,19 @@ public final class LeaseExecutor {
         }
         boolean isEmpty = false;
         while (!isEmpty) {
-            if (leases.hasUncommittedKeys(id)) {
-                commit.run();
+            if (leases.hasPendingKeyChanges(id)) {
+                writeBatch.run();
             }
-            LeaseTable.KeyPage attached = leases.keys(id, MAX_KEYS, MAX_KEY_BYTES);
+            LeaseTable.KeyPage attached = leases.readAttachedKeys(id, MAX_KEYS, MAX_KEY_BYTES);
             if (attached.isLastPage()) {
                 keys.beginWrite();
             } else {
-                commit.run(); // A large write flushes partial batches, which must not contain earlier commands.
+                writeBatch.run(); // A large write flushes partial batches, which must not contain earlier commands.
                 keys.beginLargeWrite();
             }
-            while (!attached.isLastPage() && !TreeExecutor.hasNodes(attached.keys())) {
+            while (!attached.isLastPage() && !TreeExecutor.containsZnodeKey(attached.keys())) {
                 deleteAttachedKeys(id, attached);
-                attached = leases.keys(id, MAX_KEYS, MAX_KEY_BYTES);
+                attached = leases.readAttachedKeys(id, MAX_KEYS, MAX_KEY_BYTES);
             }
             deleteAttachedKeys(id, attached);
             keys.endWrite();
@@ -152,8 +152,8 @@ public final class LeaseExecutor {
         if (request.getTerm() != term) {
             return KvResult.failed(KvError.LEADER_CHANGED);
         }
-        if (request.getIDsList().stream().anyMatch(leases::hasUncommittedKeys)) {
-            commit.run();
+        if (request.getIDsList().stream().anyMatch(leases::hasPendingKeyChanges)) {
+            writeBatch.run();
         }
         int expired = 0;
         int deleted = 0;
@@ -182,12 +182,12 @@ public final class LeaseExecutor {
 
     private LeaseTable.KeyPage nextKeysToExpire(Lease lease) {
         if (!lease.isExpired()) {
-            LeaseTable.KeyPage all = leases.keys(lease.id(), MAX_EXPIRING_KEYS, MAX_KEY_BYTES);
+            LeaseTable.KeyPage all = leases.readAttachedKeys(lease.id(), MAX_EXPIRING_KEYS, MAX_KEY_BYTES);
             if (all.isLastPage()) {
                 return all;
             }
         }
-        return leases.keys(lease.id(), PART_KEYS, MAX_KEY_BYTES);
+        return leases.readAttachedKeys(lease.id(), PART_KEYS, MAX_KEY_BYTES);
     }
 
     private void deleteAttachedKeys(long lease, LeaseTable.KeyPage attached) {
@@ -195,7 +195,8 @@ public final class LeaseExecutor {
         keys.counters().add(StoreCounters.Kind.DELETES, attached.keys().size());
         tree.onLeaseKeysDeleted(attached.keys());
         if (!attached.isLastPage()) {
-            leases.markDeletedUpTo(lease, attached.keys().get(attached.keys().size() - 1));
+            leases.markKeysDeletedUpTo(
+                    lease, attached.keys().get(attached.keys().size() - 1));
         }
     }
 
@@ -204,7 +205,7 @@ public final class LeaseExecutor {
      *
      * @param term the term of the command's log entry
      */
-    public KvResult checkpoint(CheckpointLeasesRequest request, long term) {
+    public KvResult checkpointRemainingTtls(CheckpointLeasesRequest request, long term) {
         if (request.getTerm() != term) {
             return KvResult.failed(KvError.LEADER_CHANGED);
         }

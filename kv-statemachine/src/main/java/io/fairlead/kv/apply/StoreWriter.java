@@ -19,7 +19,7 @@ import io.fairlead.kv.table.MemberTable;
 import java.util.List;
 
 /**
- * Holds all state that commands change: the keys and the unversioned tables. Each {@link #commit} writes the pending
+ * Holds all state that commands change: the keys and the unversioned tables. Each {@link #writeBatch} writes the pending
  * changes and the applied index as one RocksDB batch, and creates a new read view.
  *
  * <p><b>Threads:</b> the applier thread only.
@@ -54,17 +54,17 @@ public final class StoreWriter {
         StoreState state = StoreState.read(db);
         appliedIndex = state.appliedIndex();
         appliedTerm = state.appliedTerm();
-        keys = new MvccWriter(db, options, state, batch, leases, limits, tables());
+        keys = new MvccWriter(db, options, state, batch, leases, limits, inMemoryTablesForView());
         try {
             keys.rollBackUnfinishedWrite();
-            limits.load(keys, leases::countCommitted);
+            limits.load(keys, leases::countStoredLeases);
         } catch (RuntimeException e) {
-            keys.committedView().release();
+            keys.lastWrittenView().release();
             throw e;
         }
     }
 
-    public MvccWriter keys() {
+    public MvccWriter mvccWriter() {
         return keys;
     }
 
@@ -82,7 +82,7 @@ public final class StoreWriter {
     }
 
     /** Returns the table of the store hashes that members have reported. */
-    public ComparisonTable comparisons() {
+    public ComparisonTable comparisonTable() {
         return comparisons;
     }
 
@@ -117,24 +117,24 @@ public final class StoreWriter {
     }
 
     /** Returns the approximate size of the changes that are not written to RocksDB yet. */
-    public int uncommittedBytes() {
+    public int pendingBatchBytes() {
         return batch.sizeBytes();
     }
 
-    public boolean hasUncommittedChanges() {
-        return batch.count() > 0 || keys.hasUncommittedChanges();
+    public boolean hasPendingChanges() {
+        return batch.count() > 0 || keys.hasPendingChanges();
     }
 
     /** Returns the read view as of the last batch that was written to RocksDB. */
-    public View committedView() {
-        return keys.committedView();
+    public View lastWrittenView() {
+        return keys.lastWrittenView();
     }
 
     /**
      * Writes all pending changes to RocksDB as one batch. Returns the new view, which the caller must publish to
      * readers.
      */
-    public View commit() {
+    public View writeBatch() {
         keys.writePendingToBatch();
         limits.writeUsage();
         StoreState state = new StoreState(
@@ -142,8 +142,8 @@ public final class StoreWriter {
         state.writeTo(batch);
         db.write(batch);
         batch.clear();
-        leases.onCommitted();
-        return keys.finishCommit(state, tables());
+        leases.clearPendingChanges();
+        return keys.finishBatchAndCreateView(state, inMemoryTablesForView());
     }
 
     /** Returns and clears the key changes that were written to RocksDB since the last call. */
@@ -157,8 +157,11 @@ public final class StoreWriter {
     }
 
     /** Returns the in-memory tables for the next view. Leases are not included, because views read them from disk. */
-    private List<Object> tables() {
+    private List<Object> inMemoryTablesForView() {
         return List.of(
-                alarms.activeAlarms(), members.namedMembers(), comparisons.latestComparison(), featureLevel.current());
+                alarms.activeAlarms(),
+                members.publishedMembers(),
+                comparisons.latestComparison(),
+                featureLevel.current());
     }
 }

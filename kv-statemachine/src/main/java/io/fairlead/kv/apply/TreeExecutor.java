@@ -45,7 +45,7 @@ public final class TreeExecutor {
 
     public TreeExecutor(StoreWriter store) {
         this.store = store;
-        keys = store.keys();
+        keys = store.mvccWriter();
         limits = store.limits();
         leases = store.leases();
         stored = new TreeEdit.StoreReader() {
@@ -81,10 +81,10 @@ public final class TreeExecutor {
         for (int i = 0; i < request.getWritesCount() && bytes < COMMAND_BYTE_BUDGET; i++) {
             TreeWriteResult.Builder result = TreeWriteResult.newBuilder().setError(rejection);
             if (rejection == 0) {
-                keys.advanceTo(request.getWrites(i).getAfterZxid());
+                keys.advanceRevisionTo(request.getWrites(i).getAfterZxid());
                 TreeEdit edit = new TreeEdit(stored, keys.revision() + 1, request, writer, isAwaited);
                 applyWrite(request.getWrites(i), edit, result, exceededLimits);
-                bytes += edit.bytes();
+                bytes += edit.bytesReadAndWritten();
             }
             if (isAwaited) {
                 response.addWrites(result.setRevision(keys.revision()));
@@ -132,8 +132,8 @@ public final class TreeExecutor {
         limits.beginWrite(edit.growsStore() ? Exemption.NONE : Exemption.ALL);
         for (var change : edit.changes().entrySet()) {
             if (change.getValue().orElse(null) instanceof Znode node) {
-                Optional<KvError> error =
-                        limits.checkPut(keys, ByteString.copyFromUtf8(change.getKey()), node.toByteString());
+                Optional<KvError> error = limits.checkPutAndReserveUsage(
+                        keys, ByteString.copyFromUtf8(change.getKey()), node.toByteString());
                 if (error.isPresent()) {
                     return limits.rejectionResult(error.get());
                 }
@@ -155,7 +155,7 @@ public final class TreeExecutor {
     }
 
     /** Returns whether any of the keys stores a ZooKeeper node. */
-    static boolean hasNodes(List<byte[]> keys) {
+    static boolean containsZnodeKey(List<byte[]> keys) {
         return keys.stream().anyMatch(key -> TreePaths.pathOf(key) != null);
     }
 
@@ -165,7 +165,7 @@ public final class TreeExecutor {
             if (value.isEmpty()) {
                 keys.delete(KeyRange.of(key));
             } else {
-                keys.put(key, value.get().toByteString(), value.get() instanceof Znode node ? ownerOf(node) : 0);
+                keys.put(key, value.get().toByteString(), value.get() instanceof Znode node ? ownerLeaseOf(node) : 0);
             }
         });
     }
@@ -174,7 +174,7 @@ public final class TreeExecutor {
      * Returns the lease of an ephemeral node, or 0 if it does not exist. A node written directly through the etcd API
      * may name any owner.
      */
-    private long ownerOf(Znode node) {
+    private long ownerLeaseOf(Znode node) {
         return node.getOwner() != 0 && leases.find(node.getOwner()) != null ? node.getOwner() : 0;
     }
 

@@ -60,7 +60,7 @@ final class KeyRanges {
      * Returns whether this union contains every key of a lease. It needs about one lookup per range, however many keys
      * the lease has.
      */
-    boolean coversKeysOf(long lease, AttachedKeys attached) {
+    boolean coversAllKeysOfLease(long lease, AttachedKeys attached) {
         byte[] from = {};
         while (true) {
             byte[] key = attached.first(lease, from);
@@ -81,7 +81,7 @@ final class KeyRanges {
     /** Returns the intersection of this union with {@code range}, in key order. */
     List<KeyRange> intersect(KeyRange range) {
         List<KeyRange> parts = new ArrayList<>();
-        for (int i = Math.max(0, countStartingUpTo(range.from()) - 1); i < ranges.size(); i++) {
+        for (int i = Math.max(0, countRangesStartingAtOrBefore(range.from()) - 1); i < ranges.size(); i++) {
             KeyRange own = ranges.get(i);
             if (!range.endsAfter(own.from(), 0, own.from().length)) {
                 break;
@@ -98,7 +98,7 @@ final class KeyRanges {
 
     /** Returns whether this union overlaps {@code range}. */
     boolean overlaps(KeyRange range) {
-        int next = countStartingUpTo(range.from());
+        int next = countRangesStartingAtOrBefore(range.from());
         return !range.isEmpty()
                 && ((next > 0 && ranges.get(next - 1).meets(range))
                         || (next < ranges.size() && ranges.get(next).meets(range)));
@@ -106,12 +106,12 @@ final class KeyRanges {
 
     /** Returns the range that contains {@code key}, or null if there is none. */
     private @Nullable KeyRange rangeContaining(byte[] key) {
-        int count = countStartingUpTo(key);
+        int count = countRangesStartingAtOrBefore(key);
         KeyRange last = count == 0 ? null : ranges.get(count - 1);
         return last != null && last.contains(key) ? last : null;
     }
 
-    private int countStartingUpTo(byte[] key) {
+    private int countRangesStartingAtOrBefore(byte[] key) {
         int low = 0;
         int high = ranges.size();
         while (low < high) {

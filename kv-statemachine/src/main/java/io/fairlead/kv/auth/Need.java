@@ -183,12 +183,12 @@ public interface Need {
 
     /** Returns the requirement for renewing or revoking a lease: write permission on all of its keys. */
     static Need ofLease(long lease) {
-        return (rights, attached) -> rights.mayWriteKeysOf(lease, attached);
+        return (rights, attached) -> rights.mayWriteLeaseKeys(lease, attached);
     }
 
     /** Returns the requirement for listing the keys of a lease: read permission on all of them. */
     static Need readingKeysOf(long lease) {
-        return (rights, attached) -> rights.mayReadKeysOf(lease, attached);
+        return (rights, attached) -> rights.mayReadLeaseKeys(lease, attached);
     }
 
     /** Returns the requirement for listing leases: read permission on all keys of all leases. */

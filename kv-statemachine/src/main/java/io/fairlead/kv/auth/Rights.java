@@ -125,12 +125,12 @@ public final class Rights {
     }
 
     /** Returns whether the user may read all keys of a lease. */
-    boolean mayReadKeysOf(long lease, AttachedKeys attached) {
-        return isRoot || readable.coversKeysOf(lease, attached);
+    boolean mayReadLeaseKeys(long lease, AttachedKeys attached) {
+        return isRoot || readable.coversAllKeysOfLease(lease, attached);
     }
 
     /** Returns whether the user may write all keys of a lease. */
-    boolean mayWriteKeysOf(long lease, AttachedKeys attached) {
-        return isRoot || writable.coversKeysOf(lease, attached);
+    boolean mayWriteLeaseKeys(long lease, AttachedKeys attached) {
+        return isRoot || writable.coversAllKeysOfLease(lease, attached);
     }
 }

@@ -40,12 +40,12 @@ public final class EtcdBuckets {
         SmallBucket roles = new SmallBucket("authRoles");
         SmallBucket users = new SmallBucket("authUsers");
         new AuthReader(view)
-                .read(
+                .visitAuthRecords(
                         role -> roles.add(role.getName().toByteArray(), role.toByteArray()),
                         state -> auth[0] = state,
                         user -> users.add(user.getName().toByteArray(), user.toByteArray()));
         return List.of(
-                alarmBucket(view.table(RaisedAlarms.class)),
+                alarmBucket(view.inMemoryTable(RaisedAlarms.class)),
                 authBucket(auth[0]),
                 roles,
                 users,
@@ -74,7 +74,9 @@ public final class EtcdBuckets {
     private static Bucket membersBucket(List<Member> members) {
         SmallBucket bucket = new SmallBucket("members");
         for (Member member : members) {
-            bucket.add(Long.toHexString(member.getID()), MemberJson.of(member).getBytes(UTF_8));
+            bucket.add(
+                    Long.toHexString(member.getID()),
+                    MemberJson.encodeMember(member).getBytes(UTF_8));
         }
         return bucket;
     }
@@ -82,11 +84,12 @@ public final class EtcdBuckets {
     private static Bucket metaBucket(View view, List<Member> members) {
         StoreState state = view.state();
         SmallBucket bucket = new SmallBucket("meta")
-                .add("confState", MemberJson.confState(members).getBytes(US_ASCII))
+                .add("confState", MemberJson.encodeConfState(members).getBytes(US_ASCII))
                 .add("consistent_index", encodeLong(state.appliedIndex()))
                 .add(
                         FEATURE_LEVEL,
-                        encodeLong(view.table(FeatureLevelTable.Level.class).number()))
+                        encodeLong(view.inMemoryTable(FeatureLevelTable.Level.class)
+                                .number()))
                 .add("storageVersion", STORAGE_VERSION.getBytes(US_ASCII))
                 .add("term", encodeLong(state.appliedTerm()));
         if (state.compactedRevision() >= 0) {

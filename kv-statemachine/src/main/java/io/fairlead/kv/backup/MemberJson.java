@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 final class MemberJson {
     private MemberJson() {}
 
-    static String of(Member member) {
+    static String encodeMember(Member member) {
         StringBuilder json = new StringBuilder("{\"id\":").append(Long.toUnsignedString(member.getID()));
         json.append(",\"peerURLs\":").append(toJsonArray(member.getPeerURLsList()));
         if (member.getIsLearner()) {
@@ -24,7 +24,7 @@ final class MemberJson {
     }
 
     /** Returns the voters and learners as the JSON of etcd's {@code raftpb.ConfState}. */
-    static String confState(List<Member> members) {
+    static String encodeConfState(List<Member> members) {
         String learners = joinIds(members, true);
         return "{\"voters\":[" + joinIds(members, false) + "]"
                 + (learners.isEmpty() ? "" : ",\"learners\":[" + learners + "]") + ",\"auto_leave\":false}";

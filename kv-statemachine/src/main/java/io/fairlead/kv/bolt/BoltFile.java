@@ -38,7 +38,7 @@ public final class BoltFile implements Closeable {
     private BoltFile(Path path, FileChannel channel) throws IOException {
         this.path = path;
         this.channel = channel;
-        meta = findMeta();
+        meta = findNewestValidMetaPage();
         long pagesInFile = channel.size() / meta.pageBytes();
         if (meta.pages() < 0 || meta.pages() > pagesInFile) {
             throw corruptionError("it is truncated: it has " + channel.size() + " bytes, " + pagesInFile
@@ -60,7 +60,7 @@ public final class BoltFile implements Closeable {
         }
     }
 
-    private MetaPage findMeta() throws IOException {
+    private MetaPage findNewestValidMetaPage() throws IOException {
         byte[] first = readMeta(0);
         String problem = MetaPage.validate(first);
         if (problem.isEmpty()) {
@@ -81,10 +81,10 @@ public final class BoltFile implements Closeable {
 
     /** Reads a meta page. Bytes past the end of the file are returned as zeros. */
     private byte[] readMeta(long offset) throws IOException {
-        return read(offset, (int) Math.max(0, Math.min(META_BYTES, channel.size() - offset)), META_BYTES);
+        return readBytes(offset, (int) Math.max(0, Math.min(META_BYTES, channel.size() - offset)), META_BYTES);
     }
 
-    private byte[] read(long offset, int length, int arrayLength) throws IOException {
+    private byte[] readBytes(long offset, int length, int arrayLength) throws IOException {
         byte[] bytes = new byte[arrayLength];
         ByteBuffer target = ByteBuffer.wrap(bytes, 0, length);
         while (target.hasRemaining()) {
@@ -100,14 +100,14 @@ public final class BoltFile implements Closeable {
     }
 
     /** Returns the size of the database's pages, excluding trailing data such as a checksum. */
-    public long bytes() {
+    public long sizeBytes() {
         return meta.pages() * meta.pageBytes();
     }
 
     /** Returns the names of all buckets, in sorted order. */
-    public List<String> buckets() throws IOException {
+    public List<String> readBucketNames() throws IOException {
         List<String> names = new ArrayList<>();
-        walk(readPage(meta.root()), (leaf, element, key) -> {
+        walkTree(readPage(meta.root()), (leaf, element, key) -> {
             names.add(new String(key, StandardCharsets.UTF_8));
             return true;
         });
@@ -115,16 +115,16 @@ public final class BoltFile implements Closeable {
     }
 
     /** Visits the records of a bucket in key order. Does nothing if the bucket does not exist. */
-    public void read(String bucket, Visitor visitor) throws IOException {
+    public void visitBucket(String bucket, Visitor visitor) throws IOException {
         byte[] name = bucket.getBytes(StandardCharsets.UTF_8);
-        walk(readPage(meta.root()), (leaf, element, key) -> {
+        walkTree(readPage(meta.root()), (leaf, element, key) -> {
             if (!Arrays.equals(key, name)) {
                 return true;
             }
             if (!leaf.isBucket(element)) {
                 throw leaf.corruptionError("has a record where the bucket " + bucket + " should be");
             }
-            walk(readRootPage(bucket, leaf.value(element)), (records, record, recordKey) -> {
+            walkTree(readRootPage(bucket, leaf.value(element)), (records, record, recordKey) -> {
                 if (records.isBucket(record)) {
                     throw records.corruptionError("has a bucket inside the bucket " + bucket);
                 }
@@ -140,8 +140,8 @@ public final class BoltFile implements Closeable {
         boolean visit(byte[] key, byte[] value) throws IOException;
     }
 
-    private void walk(StoredPage root, TreeWalker.Visitor visitor) throws IOException {
-        new TreeWalker(this::readPage, visitor).run(root);
+    private void walkTree(StoredPage root, TreeWalker.Visitor visitor) throws IOException {
+        new TreeWalker(this::readPage, visitor).walkFromRoot(root);
     }
 
     /** Returns the root page of a bucket. A small bucket has this page inline, after its header. */
@@ -160,7 +160,7 @@ public final class BoltFile implements Closeable {
         return new StoredPage(
                 new StoredPage.Source() {
                     @Override
-                    public byte[] read(long offset, int length) {
+                    public byte[] visitBucket(long offset, int length) {
                         return Arrays.copyOfRange(page, (int) offset, (int) offset + length);
                     }
 
@@ -180,22 +180,22 @@ public final class BoltFile implements Closeable {
      * @return false if the file has no checksum, and so is not a snapshot
      */
     public boolean checkDigest() throws IOException {
-        MessageDigest sha256 = sha256();
+        MessageDigest sha256 = newSha256Digest();
         long length = channel.size() - sha256.getDigestLength();
         if (length % MIN_PAGE_BYTES != 0) {
             return false;
         }
         for (long offset = 0; offset < length; offset += CHUNK_BYTES) {
             int chunkLength = (int) Math.min(CHUNK_BYTES, length - offset);
-            sha256.update(read(offset, chunkLength, chunkLength));
+            sha256.update(readBytes(offset, chunkLength, chunkLength));
         }
-        if (!Arrays.equals(sha256.digest(), read(length, sha256.getDigestLength(), sha256.getDigestLength()))) {
+        if (!Arrays.equals(sha256.digest(), readBytes(length, sha256.getDigestLength(), sha256.getDigestLength()))) {
             throw corruptionError("its SHA-256 checksum does not match its contents");
         }
         return true;
     }
 
-    private static MessageDigest sha256() {
+    private static MessageDigest newSha256Digest() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
@@ -209,7 +209,7 @@ public final class BoltFile implements Closeable {
                     "it refers to invalid page " + Long.toUnsignedString(id) + "; the page count is " + meta.pages());
         }
         long begin = id * meta.pageBytes();
-        byte[] first = read(begin, meta.pageBytes(), meta.pageBytes());
+        byte[] first = readBytes(begin, meta.pageBytes(), meta.pageBytes());
         if (BoltFormat.getLong(first, 0) != id) {
             throw corruptionError(
                     "page " + id + " has the header of page " + Long.toUnsignedString(BoltFormat.getLong(first, 0)));
@@ -221,14 +221,14 @@ public final class BoltFile implements Closeable {
         }
         long bytes = (overflowPages + 1) * meta.pageBytes();
         int headBytes = (int) Math.min(bytes, StoredPage.MAX_HEAD_BYTES);
-        byte[] head = overflowPages == 0 ? first : read(begin, headBytes, headBytes);
+        byte[] head = overflowPages == 0 ? first : readBytes(begin, headBytes, headBytes);
         return new StoredPage(
                 new StoredPage.Source() {
                     @Override
-                    public byte[] read(long offset, int length) throws IOException {
+                    public byte[] visitBucket(long offset, int length) throws IOException {
                         return offset + length <= head.length
                                 ? Arrays.copyOfRange(head, (int) offset, (int) offset + length)
-                                : BoltFile.this.read(begin + offset, length, length);
+                                : BoltFile.this.readBytes(begin + offset, length, length);
                     }
 
                     @Override

@@ -83,7 +83,7 @@ public final class BoltWriter {
         if (bucket != null) {
             throw new IllegalStateException("the current bucket has not been ended");
         }
-        Layout found = new Layout(root.finish(), out.pages());
+        Layout found = new Layout(root.finish(), out.pageCount());
         if (!layout.equals(Layout.UNKNOWN) && !layout.equals(found)) {
             throw new IllegalStateException(
                     "the backup differs from its measured layout: measured " + layout + ", written " + found);

@@ -23,29 +23,29 @@ final class BranchWriter {
     }
 
     /** Adds the next child page, whose first key is {@code key}. */
-    void add(byte[] key, long child) throws IOException {
+    void addChildPage(byte[] key, long child) throws IOException {
         if (pendingKey != null) {
             if (page.count() >= 2 && !page.hasCapacity(2, (long) pendingKey.length + key.length)) {
-                write();
+                writeBranchPage();
             }
-            put(pendingKey);
+            addPendingChildToPage(pendingKey);
         }
         pendingKey = key;
         pendingChild = child;
     }
 
-    private void put(byte[] key) {
+    private void addPendingChildToPage(byte[] key) {
         if (page.count() == 0) {
             firstKey = key;
         }
         page.add(key, pendingChild);
     }
 
-    private void write() throws IOException {
+    private void writeBranchPage() throws IOException {
         if (parentLevel == null) {
             parentLevel = new BranchWriter(out);
         }
-        parentLevel.add(firstKey, out.write(page));
+        parentLevel.addChildPage(firstKey, out.write(page));
     }
 
     /** Writes the remaining branch pages, and returns the page ID of the tree's root. */
@@ -53,8 +53,8 @@ final class BranchWriter {
         if (page.count() == 0 || pendingKey == null) {
             return pendingChild; // A single child page is the root itself, and needs no branch.
         }
-        put(pendingKey);
-        write();
+        addPendingChildToPage(pendingKey);
+        writeBranchPage();
         return parentLevel == null ? pendingChild : parentLevel.finish();
     }
 }

@@ -10,7 +10,7 @@ public record Layout(long root, long pages) {
     static final Layout UNKNOWN = new Layout(0, 0);
 
     /** Returns the file size. */
-    public long bytes() {
+    public long fileSizeBytes() {
         return pages * BoltFormat.PAGE_BYTES;
     }
 }

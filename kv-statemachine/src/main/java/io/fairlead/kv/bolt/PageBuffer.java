@@ -32,7 +32,7 @@ final class PageBuffer {
 
     /** Adds an element to a leaf. */
     void add(int flags, byte[] key, byte[] value, int valueLength) {
-        int element = newElement();
+        int element = allocateElement();
         BoltFormat.putInt(elements, element, flags);
         BoltFormat.putInt(elements, element + 4, dataBytes);
         BoltFormat.putInt(elements, element + 8, key.length);
@@ -43,17 +43,17 @@ final class PageBuffer {
 
     /** Adds a page to a branch. */
     void add(byte[] firstKey, long child) {
-        int element = newElement();
+        int element = allocateElement();
         BoltFormat.putInt(elements, element, dataBytes);
         BoltFormat.putInt(elements, element + 4, firstKey.length);
         BoltFormat.putLong(elements, element + 8, child);
         append(firstKey, firstKey.length);
     }
 
-    private int newElement() {
-        int element = elementAt(count);
+    private int allocateElement() {
+        int element = elementOffset(count);
         count++;
-        if (elementAt(count) > elements.length) {
+        if (elementOffset(count) > elements.length) {
             elements = Arrays.copyOf(elements, elements.length * 2);
         }
         return element;
@@ -73,14 +73,14 @@ final class PageBuffer {
      * @return the number of pages written, including overflow pages
      */
     long writeTo(OutputStream out, long id) throws IOException {
-        int head = elementAt(count);
+        int head = elementOffset(count);
         long pages = ((long) head + dataBytes + BoltFormat.PAGE_BYTES - 1) / BoltFormat.PAGE_BYTES;
         BoltFormat.putHeader(elements, id, type, count, (int) (pages - 1));
         int position = type == BoltFormat.LEAF ? 4 : 0;
         // Keys and values follow the last element. Make each offset relative to its own element, as bbolt requires.
         for (int i = 0; i < count; i++) {
-            int field = elementAt(i) + position;
-            BoltFormat.putInt(elements, field, BoltFormat.getInt(elements, field) + head - elementAt(i));
+            int field = elementOffset(i) + position;
+            BoltFormat.putInt(elements, field, BoltFormat.getInt(elements, field) + head - elementOffset(i));
         }
         out.write(elements, 0, head);
         out.write(data, 0, dataBytes);
@@ -93,7 +93,7 @@ final class PageBuffer {
         return pages;
     }
 
-    private static int elementAt(int number) {
+    private static int elementOffset(int number) {
         return BoltFormat.HEADER_BYTES + number * BoltFormat.ELEMENT_BYTES;
     }
 }

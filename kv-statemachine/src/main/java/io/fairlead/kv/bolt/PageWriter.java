@@ -13,7 +13,7 @@ final class PageWriter {
     }
 
     /** Returns the number of pages written, which is also the ID of the next page. */
-    long pages() {
+    long pageCount() {
         return pages;
     }
 

@@ -21,7 +21,7 @@ final class StoredPage {
     /** Provides the bytes of a page on demand. */
     interface Source {
         /** Reads {@code length} bytes at an offset within the page. */
-        byte[] read(long offset, int length) throws IOException;
+        byte[] visitBucket(long offset, int length) throws IOException;
 
         /** Creates the exception that reports a corrupt page. */
         CorruptFileException corruptionError(String problem);
@@ -43,8 +43,8 @@ final class StoredPage {
         if (type != BoltFormat.BRANCH && type != BoltFormat.LEAF) {
             throw corruptionError("is neither a branch page nor a leaf page: its flags are " + type);
         }
-        if (elementAt(count()) > bytes) {
-            throw corruptionError("has " + bytes + " bytes, too few for " + count() + " elements");
+        if (elementOffset(elementCount()) > bytes) {
+            throw corruptionError("has " + bytes + " bytes, too few for " + elementCount() + " elements");
         }
     }
 
@@ -56,38 +56,43 @@ final class StoredPage {
         return BoltFormat.getShort(head, 8) == BoltFormat.LEAF;
     }
 
-    int count() {
+    int elementCount() {
         return BoltFormat.getShort(head, 10);
     }
 
-    private static int elementAt(int number) {
+    private static int elementOffset(int number) {
         return BoltFormat.HEADER_BYTES + number * BoltFormat.ELEMENT_BYTES;
     }
 
     /** Returns the ID of the child page that a branch element points to. */
-    long child(int number) {
-        return BoltFormat.getLong(head, elementAt(number) + 8);
+    long childPageId(int number) {
+        return BoltFormat.getLong(head, elementOffset(number) + 8);
     }
 
     /** Whether the value of a leaf's element is a bucket. */
     boolean isBucket(int number) {
-        return (BoltFormat.getInt(head, elementAt(number)) & BoltFormat.IS_BUCKET) != 0;
+        return (BoltFormat.getInt(head, elementOffset(number)) & BoltFormat.IS_BUCKET) != 0;
     }
 
     byte[] key(int number) throws IOException {
-        int element = elementAt(number);
+        int element = elementOffset(number);
         int fields = isLeaf() ? element + 4 : element;
         return read(
-                number, "key", keyAt(element, fields), BoltFormat.getInt(head, fields + 4), BoltFormat.MAX_KEY_BYTES);
+                number,
+                "key",
+                keyOffset(element, fields),
+                BoltFormat.getInt(head, fields + 4),
+                BoltFormat.MAX_KEY_BYTES);
     }
 
     byte[] value(int number) throws IOException {
-        int element = elementAt(number);
-        long valueOffset = keyAt(element, element + 4) + Integer.toUnsignedLong(BoltFormat.getInt(head, element + 8));
+        int element = elementOffset(number);
+        long valueOffset =
+                keyOffset(element, element + 4) + Integer.toUnsignedLong(BoltFormat.getInt(head, element + 8));
         return read(number, "value", valueOffset, BoltFormat.getInt(head, element + 12), MAX_VALUE_BYTES);
     }
 
-    private long keyAt(int element, int fields) {
+    private long keyOffset(int element, int fields) {
         return element + Integer.toUnsignedLong(BoltFormat.getInt(head, fields));
     }
 
@@ -97,12 +102,12 @@ final class StoredPage {
         if (length > maxLength) {
             throw corruptionError("has a " + fieldName + " of " + length + " bytes; the limit is " + maxLength);
         }
-        if (offset < elementAt(count()) || offset + length > bytes) {
+        if (offset < elementOffset(elementCount()) || offset + length > bytes) {
             throw corruptionError(
                     "has " + bytes + " bytes, but the " + fieldName + " of element " + number + " is at offset "
                             + offset
                             + " with length " + length);
         }
-        return source.read(offset, (int) length);
+        return source.visitBucket(offset, (int) length);
     }
 }

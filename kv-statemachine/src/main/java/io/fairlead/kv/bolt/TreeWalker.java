@@ -31,7 +31,7 @@ final class TreeWalker {
         this.visitor = visitor;
     }
 
-    void run(StoredPage root) throws IOException {
+    void walkFromRoot(StoredPage root) throws IOException {
         walk(root, new byte[0], null, 0);
     }
 
@@ -43,15 +43,15 @@ final class TreeWalker {
         if (depth > MAX_DEPTH) {
             throw page.corruptionError("is " + depth + " levels deep");
         }
-        if (page.count() == 0 && (depth > 0 || !page.isLeaf())) {
+        if (page.elementCount() == 0 && (depth > 0 || !page.isLeaf())) {
             throw page.corruptionError("is empty");
         }
-        byte[] key = page.count() == 0 ? from : page.key(0);
+        byte[] key = page.elementCount() == 0 ? from : page.key(0);
         if (Arrays.compareUnsigned(key, from) < 0) {
             throw page.corruptionError("begins with a key that belongs on an earlier page");
         }
-        for (int i = 0; i < page.count(); i++) {
-            boolean isLast = i + 1 == page.count();
+        for (int i = 0; i < page.elementCount(); i++) {
+            boolean isLast = i + 1 == page.elementCount();
             byte[] next = isLast ? to : page.key(i + 1);
             if (next != null && Arrays.compareUnsigned(key, next) >= 0) {
                 throw page.corruptionError(
@@ -61,7 +61,7 @@ final class TreeWalker {
             }
             boolean shouldContinue = page.isLeaf()
                     ? visitor.visit(page, i, key)
-                    : walk(pages.readPage(page.child(i)), key, next, depth + 1);
+                    : walk(pages.readPage(page.childPageId(i)), key, next, depth + 1);
             if (!shouldContinue) {
                 return false;
             }

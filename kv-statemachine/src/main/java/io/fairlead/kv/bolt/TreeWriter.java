@@ -42,7 +42,7 @@ final class TreeWriter {
     }
 
     private void writeLeaf() throws IOException {
-        branches.add(firstKey, out.write(leaf));
+        branches.addChildPage(firstKey, out.write(leaf));
     }
 
     /** Writes the remaining pages and returns the root page ID. The root of an empty tree is an empty leaf. */

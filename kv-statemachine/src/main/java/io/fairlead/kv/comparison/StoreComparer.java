@@ -80,7 +80,7 @@ public final class StoreComparer implements AutoCloseable {
         worker = workers.start("store-comparison");
         store.onComparison(new Listener());
         worker.schedule(schedule.pollInterval().toNanos(), this::compareIfDue);
-        worker.schedule(PAUSE_NANOS, this::checkForCorruption);
+        worker.schedule(PAUSE_NANOS, this::requestComparisonIfCorrupt);
         worker.schedule(PAUSE_NANOS, this::repairTokenKey);
         if (schedule.isAtStart() || store.awaitsAlarmRecheck()) {
             worker.execute(this::proposeComparisonWithRetry);
@@ -102,13 +102,13 @@ public final class StoreComparer implements AutoCloseable {
      * Requests a comparison if a local store file is corrupt, to find out whether the majority has intact data. A
      * leader first transfers leadership: it cannot send snapshots of corrupt files, which could block the comparison.
      */
-    private void checkForCorruption() {
+    private void requestComparisonIfCorrupt() {
         if (group.isStopped()) {
             return; // Stopping the group has closed the store.
         }
         if (!store.isDamaged()) {
             verifySnapshot();
-            worker.schedule(PAUSE_NANOS, this::checkForCorruption);
+            worker.schedule(PAUSE_NANOS, this::requestComparisonIfCorrupt);
             return;
         }
         LOG.error("corrupt file detected in this member's store; requesting a data comparison so that it can"
@@ -117,7 +117,7 @@ public final class StoreComparer implements AutoCloseable {
             var unused = group.transferLeadership(0); // If the transfer fails, keep leading rather than have no leader.
         }
         proposeComparisonWithRetry();
-        worker.schedule(ComparisonSchedule.MISMATCH_INTERVAL.toNanos(), this::checkForCorruption);
+        worker.schedule(ComparisonSchedule.MISMATCH_INTERVAL.toNanos(), this::requestComparisonIfCorrupt);
     }
 
     /**
@@ -128,9 +128,9 @@ public final class StoreComparer implements AutoCloseable {
             return;
         }
         RaftStatus status = group.status();
-        if (status.role() == Role.LEADER && TokenKeys.isPending(store)) {
-            var unused = group.propose(
-                    KvCommand.encode(KvCommand.Kind.SET_TOKEN_KEY, KvCommand.Origin.NONE, TokenKeys.request(store)));
+        if (status.role() == Role.LEADER && TokenKeys.needsSharedKey(store)) {
+            var unused = group.propose(KvCommand.encode(
+                    KvCommand.Kind.SET_TOKEN_KEY, KvCommand.Origin.NONE, TokenKeys.buildSetTokenKeyRequest(store)));
         } else if (status.role() == Role.LEADER && status.term() != recheckedTerm && store.awaitsAlarmRecheck()) {
             recheckedTerm = status.term(); // Once per term: a new comparison cancels the running one.
             LOG.info("all members now have the same token key; the CORRUPT alarm is cleared if their stores agree");

@@ -23,8 +23,8 @@ public final class TokenKeys {
         return ByteString.copyFrom(key);
     }
 
-    /** Returns whether the cluster-wide key for login tokens still has to be set with a {@link #request}. */
-    public static boolean isPending(KvStore store) {
+    /** Returns whether the cluster-wide key for login tokens still has to be set with a {@link #buildSetTokenKeyRequest}. */
+    public static boolean needsSharedKey(KvStore store) {
         AuthState state = store.accounts().state();
         return state.getEnabled() && !state.getTokenKeyShared() && store.supports(Feature.SHARED_TOKEN_KEY);
     }
@@ -33,7 +33,7 @@ public final class TokenKeys {
      * Returns a request that sets the token key. It uses this member's key if there is one, so that upgrading a healthy
      * cluster invalidates no token.
      */
-    public static SetTokenKeyRequest request(KvStore store) {
+    public static SetTokenKeyRequest buildSetTokenKeyRequest(KvStore store) {
         ByteString own = store.accounts().state().getTokenKey();
         return SetTokenKeyRequest.newBuilder()
                 .setTokenKey(own.isEmpty() ? generate() : own)

@@ -25,7 +25,7 @@ final class LeaseBatchRequest {
     static ByteBuffer encode(List<LeaseCallBatcher.Call> calls) {
         ByteBuffer bytes = ByteBuffer.allocate(1 + LEASE_BYTES * calls.size()).put(FORMAT);
         for (LeaseCallBatcher.Call call : calls) {
-            bytes.put((byte) (call.isRenewal() ? 1 : 0)).putLong(call.lease());
+            bytes.put((byte) (call.isRenewal() ? 1 : 0)).putLong(call.leaseId());
         }
         return bytes.flip();
     }
@@ -46,7 +46,7 @@ final class LeaseBatchRequest {
         return bytes.get(1 + position * LEASE_BYTES) != 0;
     }
 
-    long lease(int position) {
+    long leaseIdAt(int position) {
         return bytes.getLong(2 + position * LEASE_BYTES);
     }
 

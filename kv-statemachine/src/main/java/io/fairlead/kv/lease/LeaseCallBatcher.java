@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * calls that arrive meanwhile are batched into the next. Calls are safe to repeat, so they are retried until they time
  * out.
  *
- * <p><b>Threads:</b> any thread may use {@link #call} and {@link #close}; everything else runs on the lease worker
+ * <p><b>Threads:</b> any thread may use {@link #enqueueCall} and {@link #close}; everything else runs on the lease worker
  * thread.
  */
 final class LeaseCallBatcher {
@@ -110,7 +110,7 @@ final class LeaseCallBatcher {
             this.deadlineNanos = deadlineNanos;
         }
 
-        long lease() {
+        long leaseId() {
             return lease;
         }
 
@@ -120,7 +120,7 @@ final class LeaseCallBatcher {
     }
 
     /** Requests the TTL of a lease from the leader, which first renews the lease if {@code renewal} is true. */
-    CompletionStage<TimeToLive> call(long lease, boolean renewal) {
+    CompletionStage<TimeToLive> enqueueCall(long lease, boolean renewal) {
         if (pendingCount.incrementAndGet() > MAX_CALLS) {
             pendingCount.decrementAndGet();
             return CompletableFuture.failedFuture(new NotAcceptedException(
@@ -141,19 +141,19 @@ final class LeaseCallBatcher {
     /** Fails all pending and future calls. The worker must already be closed. */
     void close() {
         closed = true;
-        inFlight.forEach(this::failStopped);
-        retries.forEach(this::failStopped);
+        inFlight.forEach(this::failCallAsStopped);
+        retries.forEach(this::failCallAsStopped);
         failNewCalls();
     }
 
     private void failNewCalls() {
         for (Call call = newCalls.poll(); call != null; call = newCalls.poll()) {
-            failStopped(call);
+            failCallAsStopped(call);
         }
     }
 
-    private void failStopped(Call call) {
-        fail(call, new GroupStoppedException("this member has stopped processing lease requests", Effect.UNKNOWN));
+    private void failCallAsStopped(Call call) {
+        failCall(call, new GroupStoppedException("this member has stopped processing lease requests", Effect.UNKNOWN));
     }
 
     /** Sends the pending calls, unless a request is in flight or the batching interval has not elapsed. */
@@ -188,7 +188,7 @@ final class LeaseCallBatcher {
                     if (number == requestNumber) {
                         onResponse(calls, response, failure);
                     } else if (response != null) {
-                        complete(calls, response);
+                        completeCalls(calls, response);
                     }
                 });
                 return true;
@@ -223,12 +223,12 @@ final class LeaseCallBatcher {
             RaftException raftFailure = toRaftException(failure);
             lastFailure = raftFailure;
             if (raftFailure instanceof GroupStoppedException) {
-                calls.forEach(call -> fail(call, raftFailure));
+                calls.forEach(call -> failCall(call, raftFailure));
             } else {
                 scheduleRetry(calls);
             }
         } else {
-            complete(calls, response);
+            completeCalls(calls, response);
             scheduleRetry(calls.stream().filter(call -> !call.response.isDone()).toList());
         }
         sendPendingCalls();
@@ -237,7 +237,7 @@ final class LeaseCallBatcher {
     /**
      * Completes the calls from the leader's response. A call whose lease is being deleted stays pending for a retry.
      */
-    private void complete(List<Call> calls, ByteBuffer response) {
+    private void completeCalls(List<Call> calls, ByteBuffer response) {
         ByteBuffer times = response.slice();
         for (Call call : calls) {
             TimeToLive time = LeaseBatchRequest.readTimeToLive(times);
@@ -298,7 +298,7 @@ final class LeaseCallBatcher {
             return false;
         }
         RaftException raftFailure = lastFailure;
-        fail(
+        failCall(
                 call,
                 raftFailure != null
                         ? raftFailure
@@ -306,7 +306,7 @@ final class LeaseCallBatcher {
         return true;
     }
 
-    private void fail(Call call, RaftException failure) {
+    private void failCall(Call call, RaftException failure) {
         if (call.response.completeExceptionally(failure)) {
             pendingCount.decrementAndGet();
         }

@@ -58,7 +58,7 @@ final class LeaseDeadlines {
 
     /** Receives the leases that have expired or need a TTL checkpoint. */
     interface Visitor {
-        /** Called when a lease has expired. The lease is now marked as {@linkplain #isEnding ending}. */
+        /** Called when a lease has expired. The lease is now marked as {@linkplain #isExpiryPending ending}. */
         void onExpired(long id);
 
         /** Called when the remaining TTL of a lease should be checkpointed in the log. */
@@ -73,7 +73,7 @@ final class LeaseDeadlines {
     }
 
     /** The slot of a lease, valid until the next lease is removed; negative if there is none. */
-    int find(long id) {
+    int findSlot(long id) {
         int bucket = bucketOf(id);
         return slots[bucket] - 1;
     }
@@ -88,7 +88,7 @@ final class LeaseDeadlines {
         int bucket = bucketOf(id);
         if (slots[bucket] == 0) {
             if (size >= slots.length / 4 * 3) {
-                grow();
+                growHashTable();
                 bucket = bucketOf(id);
             }
             slots[bucket] = newSlot() + 1;
@@ -120,17 +120,17 @@ final class LeaseDeadlines {
     }
 
     long grantedSeconds(int slot) {
-        return state(slot) >>> GRANTED_SHIFT;
+        return packedState(slot) >>> GRANTED_SHIFT;
     }
 
     /** Returns the last checkpointed TTL of a lease, or 0 if there has been no checkpoint since its renewal. */
     long checkpointSeconds(int slot) {
-        return (state(slot) >>> CHECKPOINT_SHIFT) & CHECKPOINT_MASK;
+        return (packedState(slot) >>> CHECKPOINT_SHIFT) & CHECKPOINT_MASK;
     }
 
     /** Returns whether the lease has been reported to a visitor as expired. */
-    boolean isEnding(int slot) {
-        return (state(slot) & ENDING) != 0;
+    boolean isExpiryPending(int slot) {
+        return (packedState(slot) & ENDING) != 0;
     }
 
     long expiryMillis(int slot) {
@@ -138,14 +138,14 @@ final class LeaseDeadlines {
     }
 
     /** Postpones the expiry of a lease. An earlier time has no effect. */
-    void extend(int slot, long expiryMillis) {
+    void extendExpiry(int slot, long expiryMillis) {
         long[] expiries = pages[slot >> PAGE_BITS].expiries;
         expiries[slot & PAGE_MASK] = Math.max(expiries[slot & PAGE_MASK], expiryMillis);
     }
 
     /** Clears the TTL checkpoint of a lease, unless a checkpoint with a different value has replaced it. */
     void clearCheckpoint(long id, long checkpointSeconds) {
-        int slot = find(id);
+        int slot = findSlot(id);
         if (slot >= 0 && checkpointSeconds(slot) == checkpointSeconds) {
             Page page = pages[slot >> PAGE_BITS];
             page.states[slot & PAGE_MASK] &= ~(CHECKPOINT_MASK << CHECKPOINT_SHIFT);
@@ -155,7 +155,7 @@ final class LeaseDeadlines {
 
     /** Clears the ending flag of a lease whose expiry was not applied, so that it is reported again. */
     void retryExpiry(long id) {
-        int slot = find(id);
+        int slot = findSlot(id);
         if (slot >= 0) {
             Page page = pages[slot >> PAGE_BITS];
             page.states[slot & PAGE_MASK] &= ~ENDING;
@@ -165,7 +165,7 @@ final class LeaseDeadlines {
 
     /** Keeps a lease that was reported as expired alive until {@code untilMillis}. */
     void suspendExpiry(long id, long untilMillis) {
-        int slot = find(id);
+        int slot = findSlot(id);
         if (slot >= 0) {
             pages[slot >> PAGE_BITS].expiries[slot & PAGE_MASK] = untilMillis;
             retryExpiry(id);
@@ -195,10 +195,10 @@ final class LeaseDeadlines {
             int i = slot & PAGE_MASK;
             long remainingMillis = page.expiries[i] - nowMillis;
             if (page.ids[i] != 0
-                    && !isEnding(slot)
+                    && !isExpiryPending(slot)
                     && remainingMillis > 0
                     && 3 * remainingMillis < 2_000 * grantedSeconds(slot)) {
-                reportLease(page, i, nowMillis, visitor);
+                reportExpiryOrCheckpoint(page, i, nowMillis, visitor);
                 reported++;
             }
         }
@@ -211,19 +211,19 @@ final class LeaseDeadlines {
             if (page.ids[i] == 0) {
                 continue;
             }
-            if (dueMillis(page, i) <= now) {
+            if (nextDueMillis(page, i) <= now) {
                 if (!visitor.hasCapacity()) {
                     return false;
                 }
-                reportLease(page, i, now, visitor);
+                reportExpiryOrCheckpoint(page, i, now, visitor);
             }
-            dueMillis = Math.min(dueMillis, dueMillis(page, i));
+            dueMillis = Math.min(dueMillis, nextDueMillis(page, i));
         }
         page.dueMillis = dueMillis;
         return true;
     }
 
-    private static void reportLease(Page page, int i, long now, Visitor visitor) {
+    private static void reportExpiryOrCheckpoint(Page page, int i, long now, Visitor visitor) {
         long remainingMillis = page.expiries[i] - now;
         if (remainingMillis <= 0) {
             page.states[i] |= ENDING;
@@ -237,10 +237,10 @@ final class LeaseDeadlines {
     }
 
     private static void updatePageDueTime(Page page, int i) {
-        page.dueMillis = Math.min(page.dueMillis, dueMillis(page, i));
+        page.dueMillis = Math.min(page.dueMillis, nextDueMillis(page, i));
     }
 
-    private static long dueMillis(Page page, int i) {
+    private static long nextDueMillis(Page page, int i) {
         long state = page.states[i];
         if ((state & ENDING) != 0) {
             return NEVER;
@@ -253,7 +253,7 @@ final class LeaseDeadlines {
         return page.expiries[i] - 1000 * Math.max(0, startSeconds - intervalSeconds);
     }
 
-    private long state(int slot) {
+    private long packedState(int slot) {
         return pages[slot >> PAGE_BITS].states[slot & PAGE_MASK];
     }
 
@@ -278,13 +278,13 @@ final class LeaseDeadlines {
     private int bucketOf(long id) {
         int mask = slots.length - 1;
         int bucket = hash(id) & mask;
-        while (slots[bucket] != 0 && idAt(bucket) != id) {
+        while (slots[bucket] != 0 && leaseIdInBucket(bucket) != id) {
             bucket = (bucket + 1) & mask;
         }
         return bucket;
     }
 
-    private long idAt(int bucket) {
+    private long leaseIdInBucket(int bucket) {
         int slot = slots[bucket] - 1;
         return pages[slot >> PAGE_BITS].ids[slot & PAGE_MASK];
     }
@@ -295,7 +295,7 @@ final class LeaseDeadlines {
         int gap = emptied;
         slots[gap] = 0;
         for (int bucket = (gap + 1) & mask; slots[bucket] != 0; bucket = (bucket + 1) & mask) {
-            int home = hash(idAt(bucket)) & mask;
+            int home = hash(leaseIdInBucket(bucket)) & mask;
             if (((bucket - home) & mask) >= ((bucket - gap) & mask)) {
                 slots[gap] = slots[bucket];
                 slots[bucket] = 0;
@@ -304,7 +304,7 @@ final class LeaseDeadlines {
         }
     }
 
-    private void grow() {
+    private void growHashTable() {
         int[] old = slots;
         slots = new int[old.length * 2];
         for (int slot : old) {

@@ -52,7 +52,7 @@ final class LeaseExpiryProposer implements LeaseDeadlines.Visitor {
     private final Worker worker;
     private final Clock clock;
     private final QuorumClock leaseClock;
-    private final LeaseDeadlines times;
+    private final LeaseDeadlines deadlines;
     private final long term;
     private final LeaseBrake brake;
     private ExpireLeasesRequest.Builder expired = ExpireLeasesRequest.newBuilder();
@@ -69,7 +69,7 @@ final class LeaseExpiryProposer implements LeaseDeadlines.Visitor {
             Worker worker,
             Clock clock,
             QuorumClock leaseClock,
-            LeaseDeadlines times,
+            LeaseDeadlines deadlines,
             long term,
             LeaseBrake brake) {
         this.group = group;
@@ -77,7 +77,7 @@ final class LeaseExpiryProposer implements LeaseDeadlines.Visitor {
         this.worker = worker;
         this.clock = clock;
         this.leaseClock = leaseClock;
-        this.times = times;
+        this.deadlines = deadlines;
         this.term = term;
         this.brake = brake;
     }
@@ -96,7 +96,7 @@ final class LeaseExpiryProposer implements LeaseDeadlines.Visitor {
     private void proposeBatch(long nowMillis) {
         expired = ExpireLeasesRequest.newBuilder().setTerm(term);
         checkpoints = CheckpointLeasesRequest.newBuilder().setTerm(term);
-        times.visitDueLeases(nowMillis, this);
+        deadlines.visitDueLeases(nowMillis, this);
         CompletionStage<KvResult> last = null;
         if (checkpoints.getCheckpointsCount() > 0) {
             // A later checkpoint replaces a failed one.
@@ -123,7 +123,7 @@ final class LeaseExpiryProposer implements LeaseDeadlines.Visitor {
         }
         boolean isDone = result != null && !result.isError();
         int expiredCount = isDone && expiries.getIDsCount() > 0 ? parseExpiredCount(result) : 0;
-        expiries.getIDsList().subList(expiredCount, expiries.getIDsCount()).forEach(times::retryExpiry);
+        expiries.getIDsList().subList(expiredCount, expiries.getIDsCount()).forEach(deadlines::retryExpiry);
         long applied = store.appliedIndex();
         long pauseNanos =
                 elapsedNanos + (applied > expectedIndex ? Math.min(2 * elapsedNanos, MAX_EXTRA_PAUSE_NANOS) : 0);
@@ -147,7 +147,7 @@ final class LeaseExpiryProposer implements LeaseDeadlines.Visitor {
      */
     CompletionStage<Boolean> checkpointIdleLeases() {
         checkpoints = CheckpointLeasesRequest.newBuilder().setTerm(term);
-        times.visitIdleLeases(leaseClock.confirmedMillis(), MAX_IDLE_CHECKPOINTS, this);
+        deadlines.visitIdleLeases(leaseClock.confirmedMillis(), MAX_IDLE_CHECKPOINTS, this);
         return checkpoints.getCheckpointsCount() == 0
                 ? CompletableFuture.completedFuture(true)
                 : propose(KvCommand.Kind.LEASE_CHECKPOINT, checkpoints.build()).thenApply(result -> !result.isError());
@@ -156,7 +156,7 @@ final class LeaseExpiryProposer implements LeaseDeadlines.Visitor {
     @Override
     public void onExpired(long id) {
         if (brake.holds(id)) {
-            times.suspendExpiry(id, leaseClock.confirmedMillis() + LeaseBrake.HOLD_MILLIS - JITTER_MILLIS);
+            deadlines.suspendExpiry(id, leaseClock.confirmedMillis() + LeaseBrake.HOLD_MILLIS - JITTER_MILLIS);
         } else {
             expired.addIDs(id);
         }
@@ -190,7 +190,7 @@ final class LeaseExpiryProposer implements LeaseDeadlines.Visitor {
                         Refusal.NOT_LEADER, 0, result.error().message());
             }
             worker.execute(() -> obsolete.forEach(
-                    checkpoint -> times.clearCheckpoint(checkpoint.getID(), checkpoint.getRemainingTTL())));
+                    checkpoint -> deadlines.clearCheckpoint(checkpoint.getID(), checkpoint.getRemainingTTL())));
             return true;
         });
     }

@@ -106,7 +106,7 @@ public final class LeaseKeeper implements AutoCloseable {
                 clock::nanoTime, MAX_CONFIRMATION_GAP, Duration.ofMillis(Math.max(MIN_GRACE_MILLIS, electionMillis)));
         store.onLeaseChanges(changes -> worker.execute(() -> {
             if (leader != null) {
-                leader.onChanges(changes);
+                leader.onLeaseChanges(changes);
             }
         }));
         group.answerAsLeader(this::answer);
@@ -120,12 +120,12 @@ public final class LeaseKeeper implements AutoCloseable {
      */
     public CompletionStage<Long> renew(long lease) {
         counters.add(StoreCounters.Kind.LEASE_RENEWALS, 1);
-        return calls.call(lease, true).thenApply(TimeToLive::grantedSeconds);
+        return calls.enqueueCall(lease, true).thenApply(TimeToLive::grantedSeconds);
     }
 
     /** {@return the remaining time to live of a lease, according to the leader} */
     public CompletionStage<TimeToLive> timeToLive(long lease) {
-        return calls.call(lease, false);
+        return calls.enqueueCall(lease, false);
     }
 
     /**

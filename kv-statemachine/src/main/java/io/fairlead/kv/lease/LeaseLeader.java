@@ -33,7 +33,7 @@ final class LeaseLeader {
     private final KvStore store;
     private final Worker worker;
     private final QuorumClock clock;
-    private final LeaseDeadlines times;
+    private final LeaseDeadlines deadlines;
     private final LeaseExpiryProposer expiryProposer;
     private final LeadershipConfirmation confirmation;
     private final long graceMillis;
@@ -60,23 +60,23 @@ final class LeaseLeader {
         this.store = store;
         this.worker = worker;
         this.clock = leaseClock;
-        times = new LeaseDeadlines(clock.nanoTime());
+        deadlines = new LeaseDeadlines(clock.nanoTime());
         long recentMillis = electionMillis / RECENT_DIVISOR;
         confirmation = new LeadershipConfirmation(group, worker, clock, leaseClock, term, recentMillis * 1_000_000);
         graceMillis = electionMillis + recentMillis;
         this.brake = brake;
-        expiryProposer = new LeaseExpiryProposer(group, store, worker, clock, this.clock, times, term, brake);
+        expiryProposer = new LeaseExpiryProposer(group, store, worker, clock, this.clock, deadlines, term, brake);
         loadLeases(Long.MIN_VALUE);
-        tick();
+        confirmLeadershipAndExpire();
     }
 
     /**
      * Confirms leadership, then proposes due expiries. Ticks may overlap, so that even a distant quorum responds once
      * per tick.
      */
-    private void tick() {
+    private void confirmLeadershipAndExpire() {
         if (!isStopped) {
-            worker.schedule(LeaseExpiryProposer.TICK_NANOS, this::tick);
+            worker.schedule(LeaseExpiryProposer.TICK_NANOS, this::confirmLeadershipAndExpire);
             confirmation.confirmLeadership(failure -> {
                 if (failure == null) {
                     expiryProposer.proposeDueExpiries();
@@ -104,7 +104,7 @@ final class LeaseLeader {
         long[] last = {0};
         int[] count = {0};
         store.leases(from, lease -> {
-            if (times.find(lease.id()) < 0) {
+            if (deadlines.findSlot(lease.id()) < 0) {
                 startTimer(lease);
             }
             last[0] = lease.id();
@@ -123,32 +123,33 @@ final class LeaseLeader {
         long maxMillis = lease.isExpired() ? 0 : lease.remainingSeconds() * 1000 + graceMillis;
         long remaining = Math.min(maxMillis, brake.leftMillis(lease.id()));
         long checkpointSeconds = Math.max(0, lease.checkpointSeconds());
-        return times.put(lease.id(), lease.grantedSeconds(), checkpointSeconds, clock.millis() + remaining);
+        return deadlines.put(lease.id(), lease.grantedSeconds(), checkpointSeconds, clock.millis() + remaining);
     }
 
     /** Starts the timers of granted leases and removes those of ended leases, in order. */
-    void onChanges(List<LeaseChange> changes) {
+    void onLeaseChanges(List<LeaseChange> changes) {
         for (LeaseChange change : changes) {
             if (change.isEnd()) {
-                times.remove(change.id());
+                deadlines.remove(change.id());
             } else {
                 long seconds = change.grantedSeconds();
-                times.put(change.id(), seconds, 0, clock.millis() + seconds * 1000);
+                deadlines.put(change.id(), seconds, 0, clock.millis() + seconds * 1000);
             }
         }
     }
 
     /** Performs a write if a lease has not been renewed for {@code idleMillis}. See {@link LeaseKeeper#ifIdle}. */
     void writeIfIdle(long id, long idleMillis, Supplier<CompletionStage<?>> write, CompletableFuture<Long> result) {
-        if (completeUnlessIdle(id, clock.millis() - idleMillis, result)) {
+        if (completeUnlessLeaseIdle(id, clock.millis() - idleMillis, result)) {
             return;
         }
         confirmation.confirmLeadership(failure -> {
             if (failure != null) {
                 result.completeExceptionally(failure);
-            } else if (!completeUnlessIdle(id, clock.confirmedMillis() - idleMillis, result)) {
+            } else if (!completeUnlessLeaseIdle(id, clock.confirmedMillis() - idleMillis, result)) {
                 fenced.add(id);
-                unblockRenewalsAfter(CompletableFuture.completedFuture(id).thenCompose(any -> write.get()), id, result);
+                unblockRenewalsAfterWrite(
+                        CompletableFuture.completedFuture(id).thenCompose(any -> write.get()), id, result);
             }
         });
     }
@@ -157,8 +158,8 @@ final class LeaseLeader {
      * Returns false if the lease has been idle since {@code sinceMillis} and the caller should start its write.
      * Otherwise completes {@code result} and returns true.
      */
-    private boolean completeUnlessIdle(long id, long sinceMillis, CompletableFuture<Long> result) {
-        int slot = times.find(id);
+    private boolean completeUnlessLeaseIdle(long id, long sinceMillis, CompletableFuture<Long> result) {
+        int slot = deadlines.findSlot(id);
         if (slot < 0) {
             slot = store.lease(id).map(this::startTimer).orElse(-1);
         }
@@ -166,7 +167,7 @@ final class LeaseLeader {
             result.complete(0L);
             return true;
         }
-        long renewedMillis = times.expiryMillis(slot) - times.grantedSeconds(slot) * 1000;
+        long renewedMillis = deadlines.expiryMillis(slot) - deadlines.grantedSeconds(slot) * 1000;
         long remaining = renewedMillis - sinceMillis;
         if (remaining > 0) {
             // While the clock is stopped, a short remainder would make the caller poll in a tight loop.
@@ -180,7 +181,7 @@ final class LeaseLeader {
      * Unblocks renewals once the outcome of {@code write} is final. A failed write may still commit, until a later
      * entry of this term is applied.
      */
-    private void unblockRenewalsAfter(CompletionStage<?> write, long id, CompletableFuture<Long> result) {
+    private void unblockRenewalsAfterWrite(CompletionStage<?> write, long id, CompletableFuture<Long> result) {
         var unused = write.whenComplete((any, failure) -> worker.execute(() -> {
             if (failure == null || isStopped) {
                 fenced.remove(id);
@@ -188,7 +189,7 @@ final class LeaseLeader {
             } else {
                 worker.schedule(
                         LeaseExpiryProposer.TICK_NANOS,
-                        () -> unblockRenewalsAfter(expiryProposer.clearCheckpoints(List.of()), id, result));
+                        () -> unblockRenewalsAfterWrite(expiryProposer.clearCheckpoints(List.of()), id, result));
             }
         }));
     }
@@ -206,7 +207,7 @@ final class LeaseLeader {
         long now = clock.millis();
         boolean onlyRenews = true;
         for (int i = 0; i < request.size(); i++) {
-            int slot = request.isRenewal(i) ? times.find(request.lease(i)) : -1;
+            int slot = request.isRenewal(i) ? deadlines.findSlot(request.leaseIdAt(i)) : -1;
             if (slot >= 0) {
                 renew(slot, now);
             } else {
@@ -229,12 +230,12 @@ final class LeaseLeader {
 
     private void renew(int slot, long now) {
         if (!hasExpired(slot, now)) {
-            times.extend(slot, now + times.grantedSeconds(slot) * 1000);
+            deadlines.extendExpiry(slot, now + deadlines.grantedSeconds(slot) * 1000);
         }
     }
 
     private boolean hasExpired(int slot, long now) {
-        return times.isEnding(slot) || times.expiryMillis(slot) <= now;
+        return deadlines.isExpiryPending(slot) || deadlines.expiryMillis(slot) <= now;
     }
 
     private void respond(LeaseBatchRequest request, long receivedMillis, CompletableFuture<ByteBuffer> response) {
@@ -242,7 +243,7 @@ final class LeaseLeader {
         ByteBuffer bytes = request.allocateResponse();
         for (int i = 0; i < request.size(); i++) {
             LeaseBatchRequest.writeTimeToLive(
-                    bytes, renewOrQuery(request.lease(i), request.isRenewal(i), receivedMillis, obsolete));
+                    bytes, renewOrQuery(request.leaseIdAt(i), request.isRenewal(i), receivedMillis, obsolete));
         }
         bytes.flip();
         if (obsolete.isEmpty()) {
@@ -256,7 +257,7 @@ final class LeaseLeader {
 
     /** Renews or queries one lease. If a renewed lease has a TTL checkpoint, adds it to {@code obsolete}. */
     private TimeToLive renewOrQuery(long id, boolean isRenewal, long receivedMillis, List<LeaseCheckpoint> obsolete) {
-        int slot = times.find(id);
+        int slot = deadlines.findSlot(id);
         if (slot < 0) {
             Lease lease = store.lease(id).orElse(null);
             if (lease == null) {
@@ -264,10 +265,10 @@ final class LeaseLeader {
             }
             slot = startTimer(lease);
         }
-        long granted = times.grantedSeconds(slot);
+        long granted = deadlines.grantedSeconds(slot);
         long now = clock.millis();
         if (!isRenewal) {
-            long remaining = hasExpired(slot, now) ? 0 : (times.expiryMillis(slot) - now) / 1000;
+            long remaining = hasExpired(slot, now) ? 0 : (deadlines.expiryMillis(slot) - now) / 1000;
             return new TimeToLive(Math.min(remaining, granted), granted);
         }
         if (hasExpired(slot, now) || fenced.contains(id)) {
@@ -276,7 +277,7 @@ final class LeaseLeader {
         // Renew again: when the request arrived, the lease may not have been loaded yet, or its expiry not yet
         // suspended.
         renew(slot, receivedMillis);
-        long checkpointSeconds = times.checkpointSeconds(slot);
+        long checkpointSeconds = deadlines.checkpointSeconds(slot);
         if (checkpointSeconds != 0) {
             obsolete.add(LeaseCheckpoint.newBuilder()
                     .setID(id)

@@ -32,12 +32,12 @@ public final class Limits {
     /** How much a status update may add to an item that is at its size limit. */
     public static final int STATUS_BYTES = 64 << 10;
 
-    private static final byte[] ALL = bytes("@sys/limits/");
+    private static final byte[] ALL = toUtf8("@sys/limits/");
     private static final ByteString ALL_BYTES = ByteString.copyFrom(ALL);
-    private static final byte[] PREFIX = bytes("@sys/limits/prefix/");
-    private static final byte[] USER = bytes("@sys/limits/user/");
-    private static final byte[] AUTH = bytes("@sys/limits/auth");
-    private static final byte[] CLUSTER = bytes("@sys/limits/cluster");
+    private static final byte[] PREFIX = toUtf8("@sys/limits/prefix/");
+    private static final byte[] USER = toUtf8("@sys/limits/user/");
+    private static final byte[] AUTH = toUtf8("@sys/limits/auth");
+    private static final byte[] CLUSTER = toUtf8("@sys/limits/cluster");
 
     private final ConcurrentNavigableMap<byte[], Limit> limits = new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
     /** The lengths of the limited prefixes. Finding the limits of a key takes one lookup per length. */
@@ -49,7 +49,7 @@ public final class Limits {
     private final Map<DefaultLimit, Limit> overridden = new ConcurrentHashMap<>();
     private final Map<DefaultLimit, Usage> usage = new ConcurrentHashMap<>();
 
-    private static byte[] bytes(String text) {
+    private static byte[] toUtf8(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
@@ -111,7 +111,7 @@ public final class Limits {
     }
 
     private void onLimitChanged(byte[] key, @Nullable Limit before, @Nullable Limit after) {
-        memberLimits += (isPerMember(after) ? 1 : 0) - (isPerMember(before) ? 1 : 0);
+        memberLimits += (isEnforcedPerMember(after) ? 1 : 0) - (isEnforcedPerMember(before) ? 1 : 0);
         hasMemberLimits = memberLimits > 0;
         if (startsWith(key, PREFIX) && (before == null) != (after == null)) {
             prefixesByLength.merge(
@@ -129,7 +129,7 @@ public final class Limits {
         }
     }
 
-    private static boolean isPerMember(@Nullable Limit limit) {
+    private static boolean isEnforcedPerMember(@Nullable Limit limit) {
         return limit != null && (limit.isOf(Kind.REQUESTS) || limit.isOf(Kind.WATCHES));
     }
 
@@ -187,7 +187,7 @@ public final class Limits {
 
     /** Returns the limit of a user, or null if there is none. */
     public @Nullable Limit ofUser(String name) {
-        return name.isEmpty() ? null : limits.get(join(USER, bytes(name)));
+        return name.isEmpty() ? null : limits.get(concat(USER, toUtf8(name)));
     }
 
     /**
@@ -202,7 +202,7 @@ public final class Limits {
         List<Limit> found = new ArrayList<>();
         for (int length : possible) {
             if (length <= range.from().length) {
-                Limit limit = limits.get(join(PREFIX, Arrays.copyOf(range.from(), length)));
+                Limit limit = limits.get(concat(PREFIX, Arrays.copyOf(range.from(), length)));
                 if (limit != null && containsRange(limit.range(), range)) {
                     found.add(limit);
                 }
@@ -215,7 +215,7 @@ public final class Limits {
         return prefix.to() == null || (range.to() != null && Arrays.compareUnsigned(range.to(), prefix.to()) <= 0);
     }
 
-    private static byte[] join(byte[] first, byte[] second) {
+    private static byte[] concat(byte[] first, byte[] second) {
         byte[] joined = Arrays.copyOf(first, first.length + second.length);
         System.arraycopy(second, 0, joined, first.length, second.length);
         return joined;

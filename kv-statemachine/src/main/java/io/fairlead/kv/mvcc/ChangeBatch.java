@@ -51,17 +51,17 @@ public final class ChangeBatch {
     }
 
     /** Returns whether the batch holds its changes in memory. If not, they must be read from disk. */
-    public boolean isComplete() {
+    public boolean holdsAllChanges() {
         return complete;
     }
 
-    /** Returns the changes, or an empty list if the batch is not {@linkplain #isComplete complete}. */
+    /** Returns the changes, or an empty list if the batch is not {@linkplain #holdsAllChanges complete}. */
     public List<Change> changes() {
         return changes;
     }
 
     /** Returns the approximate memory size of the changes. */
-    public long bytes() {
+    public long estimatedBytes() {
         return complete ? bytes : 0;
     }
 }

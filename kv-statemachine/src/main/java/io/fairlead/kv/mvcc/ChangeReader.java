@@ -40,10 +40,10 @@ public final class ChangeReader {
      */
     public void read(KeyRange range, long from, boolean withPrevious, Consumer<Event> events) {
         try (RocksIterator changes = db.iterator(Family.REV, readOptions)) {
-            for (changes.seek(Records.revisionKey(from, 0)); db.isValid(changes); changes.next()) {
+            for (changes.seek(Records.revisionKey(from, 0)); db.isIteratorValid(changes); changes.next()) {
                 byte[] record = changes.value();
-                change.read(record, 0, record.length - Records.TRAILER_BYTES, 0, false);
-                if (change.compareKey(range.from()) >= 0 && change.isBeforeEndOf(range)) {
+                change.parseFrom(record, 0, record.length - Records.TRAILER_BYTES, 0, false);
+                if (change.compareKey(range.from()) >= 0 && change.isKeyBeforeRangeEnd(range)) {
                     events.accept(toEvent(changes.key(), record, withPrevious));
                 }
             }
@@ -58,7 +58,7 @@ public final class ChangeReader {
      */
     public void read(long main, int sub, Visitor visitor) {
         try (RocksIterator changes = db.iterator(Family.REV, readOptions)) {
-            for (changes.seek(Records.revisionKey(main, sub)); db.isValid(changes); changes.next()) {
+            for (changes.seek(Records.revisionKey(main, sub)); db.isIteratorValid(changes); changes.next()) {
                 byte[] revision = changes.key();
                 long changeMain = Records.getLong(revision, 0);
                 int changeSub = (int) Records.getLong(revision, 9);
@@ -67,7 +67,7 @@ public final class ChangeReader {
                 }
                 byte[] record = changes.value();
                 int length = record.length - Records.TRAILER_BYTES;
-                change.read(record, 0, length, 0, false);
+                change.parseFrom(record, 0, length, 0, false);
                 byte[] key = change.key();
                 if (visitor.acceptsKey(key)) {
                     boolean isDeletion = revision.length == Records.TOMBSTONE_KEY_BYTES;
@@ -84,9 +84,10 @@ public final class ChangeReader {
 
     /** Reads the serialized version that a change replaced or deleted. That version must exist in the view. */
     public byte[] readPreviousVersion(Change successor) {
-        buffers.readChange(db, readOptions, successor.previousRevision(), successor.previousSubRevision(), change);
+        buffers.readVersionAtRevision(
+                db, readOptions, successor.previousRevision(), successor.previousSubRevision(), change);
         byte[] previous = change.toBytes();
-        buffers.trim();
+        buffers.shrinkOversizedBuffers();
         return previous;
     }
 
@@ -107,20 +108,20 @@ public final class ChangeReader {
         Event.Builder event = Event.newBuilder();
         if (revision.length == Records.TOMBSTONE_KEY_BYTES) {
             event.setType(Event.EventType.DELETE);
-            event.setKv(keyValue(change).toBuilder().setModRevision(main));
+            event.setKv(parseKeyValue(change).toBuilder().setModRevision(main));
         } else {
-            event.setKv(keyValue(change));
+            event.setKv(parseKeyValue(change));
         }
         long previousRevision = Records.previousRevision(record, record.length);
         if (withPrevious && previousRevision != 0 && main - 1 >= compacted) {
-            buffers.readChange(
+            buffers.readVersionAtRevision(
                     db, readOptions, previousRevision, Records.previousSubRevision(record, record.length), change);
-            event.setPrevKv(keyValue(change));
+            event.setPrevKv(parseKeyValue(change));
         }
         return event.build();
     }
 
-    private static KeyValue keyValue(StoredVersion version) {
+    private static KeyValue parseKeyValue(StoredVersion version) {
         try {
             return KeyValue.parseFrom(version.toBytes());
         } catch (InvalidProtocolBufferException e) {

@@ -35,27 +35,27 @@ final class CompactedDeletions {
      */
     private static final byte[] COVERAGE = "deletions-known".getBytes(StandardCharsets.US_ASCII);
 
-    /** The spans of deleted keys, indexed by the {@link #recordKey} of their first key. */
+    /** The spans of deleted keys, indexed by the {@link #spanRecordKey} of their first key. */
     private final NavigableMap<byte[], Span> spans = new TreeMap<>(Arrays::compareUnsigned);
 
     private final long lastUntrackedRevision;
 
-    /** A span of deleted keys: the revision of its latest deletion, and the {@link #recordKey} of its last key. */
+    /** A span of deleted keys: the revision of its latest deletion, and the {@link #spanRecordKey} of its last key. */
     @SuppressWarnings("ArrayRecordComponent") // The array is never modified, and spans are never compared.
-    private record Span(long revision, byte[] lastDeletionRevision) {
+    private record Span(long revision, byte[] lastKey) {
         static Span parse(byte[] value) {
             return new Span(Records.getLong(value, 0), Arrays.copyOfRange(value, Long.BYTES, value.length));
         }
 
         boolean endsAtOrAfter(byte[] recordKey) {
-            return Arrays.compareUnsigned(lastDeletionRevision, recordKey) >= 0;
+            return Arrays.compareUnsigned(lastKey, recordKey) >= 0;
         }
     }
 
     CompactedDeletions(KvDatabase db) {
         lastUntrackedRevision = lastUntrackedRevision(db, null);
         try (RocksIterator records = db.iterator(Family.META, null)) {
-            for (records.seek(SPANS); isAtSpan(db, records); records.next()) {
+            for (records.seek(SPANS); isIteratorAtSpanRecord(db, records); records.next()) {
                 spans.put(records.key(), Span.parse(records.value()));
             }
         }
@@ -74,7 +74,7 @@ final class CompactedDeletions {
     }
 
     /** Returns the database key for a span boundary. Long keys are truncated, which preserves their order. */
-    private static byte[] recordKey(byte[] key) {
+    private static byte[] spanRecordKey(byte[] key) {
         int length = Math.min(key.length, MAX_KEY_BYTES);
         return ByteBuffer.allocate(SPANS.length + length)
                 .put(SPANS)
@@ -82,8 +82,8 @@ final class CompactedDeletions {
                 .array();
     }
 
-    private static boolean isAtSpan(KvDatabase db, RocksIterator records) {
-        return db.isValid(records) && commonPrefixLength(records.key(), SPANS) == SPANS.length;
+    private static boolean isIteratorAtSpanRecord(KvDatabase db, RocksIterator records) {
+        return db.isIteratorValid(records) && commonPrefixLength(records.key(), SPANS) == SPANS.length;
     }
 
     private static int commonPrefixLength(byte[] left, byte[] right) {
@@ -92,27 +92,27 @@ final class CompactedDeletions {
     }
 
     /** Records a deletion in the batch that removes it from the history. */
-    void add(BatchBuffer batch, byte[] key, long revision) {
-        byte[] recordKey = recordKey(key);
+    void recordDeletion(BatchBuffer batch, byte[] key, long revision) {
+        byte[] recordKey = spanRecordKey(key);
         Map.Entry<byte[], Span> before = spans.floorEntry(recordKey);
         if (before == null || !before.getValue().endsAtOrAfter(recordKey)) {
-            put(batch, recordKey, new Span(revision, recordKey));
+            putSpan(batch, recordKey, new Span(revision, recordKey));
         } else if (before.getValue().revision < revision) {
-            put(batch, before.getKey(), new Span(revision, before.getValue().lastDeletionRevision));
+            putSpan(batch, before.getKey(), new Span(revision, before.getValue().lastKey));
         }
         if (spans.size() > MAX_SPANS) {
             mergeClosestSpans(batch);
         }
     }
 
-    private void put(BatchBuffer batch, byte[] first, Span span) {
+    private void putSpan(BatchBuffer batch, byte[] first, Span span) {
         spans.put(first, span);
         batch.put(
                 Family.META,
                 first,
-                ByteBuffer.allocate(Long.BYTES + span.lastDeletionRevision.length)
+                ByteBuffer.allocate(Long.BYTES + span.lastKey.length)
                         .putLong(span.revision)
-                        .put(span.lastDeletionRevision)
+                        .put(span.lastKey)
                         .array());
     }
 
@@ -135,17 +135,17 @@ final class CompactedDeletions {
                 spans.subMap(firsts.get(best), true, firsts.get(best + MERGED_SPANS - 1), true);
         Span merged = new Span(
                 run.values().stream().mapToLong(Span::revision).max().orElseThrow(),
-                run.lastEntry().getValue().lastDeletionRevision);
+                run.lastEntry().getValue().lastKey);
         run.keySet().forEach(first -> batch.delete(Family.META, first, first.length));
         run.clear();
-        put(batch, firsts.get(best), merged);
+        putSpan(batch, firsts.get(best), merged);
     }
 
     /**
      * Records that the spans are complete up to {@code progress}. Every batch that advances the compactor must include
      * this record.
      */
-    void markProgress(BatchBuffer batch, long progress) {
+    void recordCompactionProgress(BatchBuffer batch, long progress) {
         batch.put(
                 Family.META,
                 COVERAGE,
@@ -159,13 +159,13 @@ final class CompactedDeletions {
     static long lastDeletionRevision(View view, KeyRange range) {
         KvDatabase db = view.database();
         long last = lastUntrackedRevision(db, view.readOptions());
-        byte[] from = recordKey(range.from());
+        byte[] from = spanRecordKey(range.from());
         try (RocksIterator records = db.iterator(Family.META, view.readOptions())) {
             records.seekForPrev(from);
-            if (!isAtSpan(db, records)) {
+            if (!isIteratorAtSpanRecord(db, records)) {
                 records.seek(from);
             }
-            for (; isAtSpan(db, records); records.next()) {
+            for (; isIteratorAtSpanRecord(db, records); records.next()) {
                 byte[] first = records.key();
                 if (!range.endsAfter(first, SPANS.length, first.length - SPANS.length)) {
                     break;

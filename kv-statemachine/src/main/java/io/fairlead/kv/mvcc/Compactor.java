@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * expect the size to drop.
  *
  * <p><b>Threads:</b> the applier thread calls {@link #requestCompaction} and {@link #close}; any thread may call
- * {@link #whenCompacted} and {@link #reclaim}. The work runs on the compactor's own thread.
+ * {@link #whenCompacted} and {@link #reclaimSpace}. The work runs on the compactor's own thread.
  */
 public final class Compactor {
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
@@ -89,8 +89,8 @@ public final class Compactor {
      */
     public void requestCompaction(long revision) {
         if (revision > finished.value()) {
-            finished.resume();
-            executor.execute(() -> runStep(revision, true));
+            finished.clearFailure();
+            executor.execute(() -> runCompactionStep(revision, true));
         }
     }
 
@@ -119,19 +119,19 @@ public final class Compactor {
     }
 
     /** Frees the space of all deleted versions, however few, and flushes the memtables. */
-    public CompletableFuture<Void> reclaim() {
+    public CompletableFuture<Void> reclaimSpace() {
         long number = reclaimsRequested.incrementAndGet();
         try {
-            reclaimed.resume();
+            reclaimed.clearFailure();
             CompletableFuture<Void> done = reclaimed.whenReached(number);
-            executor.execute(() -> reclaim(number));
+            executor.execute(() -> reclaimSpace(number));
             return done;
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private void reclaim(long number) {
+    private void reclaimSpace(long number) {
         reclaimsBegun = Math.max(reclaimsBegun, number);
         try {
             if (deletedBytes > 0 || mayHaveOldDeletions) {
@@ -141,7 +141,7 @@ public final class Compactor {
                 reclaimed.advanceTo(number);
             }
         } catch (RuntimeException e) {
-            reclaimed.fail(e);
+            reclaimed.failWaiters(e);
         }
     }
 
@@ -168,11 +168,11 @@ public final class Compactor {
         }
         db.release();
         IllegalStateException failure = new IllegalStateException("the store was closed or replaced");
-        finished.fail(failure);
-        reclaimed.fail(failure);
+        finished.failWaiters(failure);
+        reclaimed.failWaiters(failure);
     }
 
-    private void runStep(long target, boolean isFirst) {
+    private void runCompactionStep(long target, boolean isFirst) {
         if (closed || finished.value() >= target) {
             return;
         }
@@ -188,8 +188,8 @@ public final class Compactor {
             pauseStartSequence = db.newestSequence();
             finished.advanceTo(reached);
             if (reached < target) {
-                long pause = pauseNanos(System.nanoTime() - beganNanos, concurrentWrites);
-                var unused = executor.schedule(() -> runStep(target, false), pause, TimeUnit.NANOSECONDS);
+                long pause = pauseBetweenStepsNanos(System.nanoTime() - beganNanos, concurrentWrites);
+                var unused = executor.schedule(() -> runCompactionStep(target, false), pause, TimeUnit.NANOSECONDS);
                 return;
             }
             LOG.info("finished scheduled compaction: revision={}", target);
@@ -200,7 +200,7 @@ public final class Compactor {
             if (!closed) {
                 LOG.error("compaction failed: target={}", target, e);
             }
-            finished.fail(e);
+            finished.failWaiters(e);
         }
     }
 
@@ -210,7 +210,7 @@ public final class Compactor {
      *
      * @param concurrentWrites the number of records written during the previous pause
      */
-    private long pauseNanos(long elapsedNanos, long concurrentWrites) {
+    private long pauseBetweenStepsNanos(long elapsedNanos, long concurrentWrites) {
         long minPause = TimeUnit.MILLISECONDS.toNanos(options.compactionPauseMillis());
         return concurrentWrites > options.compactionBatch() / 2
                 ? minPause
@@ -251,7 +251,7 @@ public final class Compactor {
                 LOG.warn("cannot reclaim the disk space of deleted versions yet; will retry", e);
             }
             mayHaveOldDeletions = true;
-            reclaimed.fail(e);
+            reclaimed.failWaiters(e);
         }
         isRewritePending = false;
     }
@@ -264,7 +264,7 @@ public final class Compactor {
         boolean hasFlushed = false;
         StoredVersion change = new StoredVersion();
         try (RocksIterator changes = db.uncachedIterator(Family.REV)) {
-            for (changes.seek(Records.revisionKey(Math.max(from, 0), 0)); db.isValid(changes); changes.next()) {
+            for (changes.seek(Records.revisionKey(Math.max(from, 0), 0)); db.isIteratorValid(changes); changes.next()) {
                 byte[] key = changes.key();
                 long main = Records.getLong(key, 0);
                 if (main > target) {
@@ -282,10 +282,10 @@ public final class Compactor {
                 done = main;
                 if (main > from) {
                     byte[] record = changes.value();
-                    change.read(record, 0, record.length - Records.TRAILER_BYTES, 0, false);
+                    change.parseFrom(record, 0, record.length - Records.TRAILER_BYTES, 0, false);
                     deletePreviousVersion(record, change.key());
                     if (key.length == Records.TOMBSTONE_KEY_BYTES) {
-                        deletions.add(batch, change.key(), main);
+                        deletions.recordDeletion(batch, change.key(), main);
                     }
                     deletedBytes += Math.max(record.length, averageBytes);
                 }
@@ -296,7 +296,7 @@ public final class Compactor {
         }
         long reached = isLast ? target : done;
         RevisionTimes.deleteCompactedMarks(db, batch, from, reached);
-        deletions.markProgress(batch, reached);
+        deletions.recordCompactionProgress(batch, reached);
         batch.put(Family.META, PROGRESS, Records.encodeLong(reached));
         db.write(batch);
         return reached;

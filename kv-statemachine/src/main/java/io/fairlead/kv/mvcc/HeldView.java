@@ -20,7 +20,7 @@ public final class HeldView {
 
     /** Lets the store abort the read from now on. A read that finishes in one step does not need this call. */
     public void allowAbort() {
-        view.database().abortableReads().put(abort, view.sequence());
+        view.database().abortableReads().put(abort, view.snapshotSequenceNumber());
     }
 
     private void abort() {

@@ -66,7 +66,7 @@ final class HotVersionCache {
             int length = old.lengths[slot];
             if (length > 0) {
                 byte[] keyValue = Arrays.copyOfRange(old.bytes, slot * SLOT_BYTES, slot * SLOT_BYTES + length);
-                version.read(keyValue, 0, length, old.subs[slot], false);
+                version.parseFrom(keyValue, 0, length, old.subs[slot], false);
                 int next = bigger.claimSlot(version.key());
                 used += bigger.stamps[next] == 0 ? 1 : 0;
                 bigger.write(next, keyValue, length, old.subs[slot]);
@@ -99,7 +99,7 @@ final class HotVersionCache {
         if ((long) STAMP.getOpaque(slots.stamps, slot) != stamp) {
             return false;
         }
-        found.read(target, 0, length, sub, false);
+        found.parseFrom(target, 0, length, sub, false);
         return found.modRevision() <= revision && found.compareKey(key) == 0;
     }
 
@@ -128,13 +128,13 @@ final class HotVersionCache {
             bytes = new byte[slots * SLOT_BYTES];
         }
 
-        private int firstSlot(int hash) {
+        private int firstSlotOfSet(int hash) {
             return ((hash >>> 21) * WAYS) & (stamps.length - 1);
         }
 
         /** Returns the slot with this hash, or -1 if there is none. */
         int slotOf(int hash) {
-            int first = firstSlot(hash);
+            int first = firstSlotOfSet(hash);
             for (int slot = first; slot < first + WAYS; slot++) {
                 if (hashes[slot] == hash) {
                     return slot;
@@ -148,7 +148,7 @@ final class HotVersionCache {
             int hash = hash(key);
             int slot = slotOf(hash);
             if (slot < 0) {
-                slot = chooseSlotToFill(firstSlot(hash));
+                slot = chooseSlotToFill(firstSlotOfSet(hash));
                 hashes[slot] = hash;
             }
             return slot;

@@ -79,10 +79,10 @@ final class KeyCounts {
         }
         byte[] from = range.from();
         byte[] to = range.to();
-        int firstChunk = chunkOf(from);
-        int first = chunks[firstChunk].bucketOf(from);
+        int firstChunk = chunkIndexOf(from);
+        int first = chunks[firstChunk].bucketIndexOf(from);
         byte[] firstFence = chunks[firstChunk].fences[first];
-        byte[] firstEnd = nextFence(firstChunk, first);
+        byte[] firstEnd = nextBucketStartKey(firstChunk, first);
         if (to != null && (firstEnd == null || Arrays.compareUnsigned(to, firstEnd) < 0)) {
             return counter.count(from, to);
         }
@@ -90,9 +90,9 @@ final class KeyCounts {
         if (firstEnd == null) {
             return count;
         }
-        int lastChunk = to == null ? chunks.length - 1 : chunkOf(to);
-        int last = to == null ? chunks[lastChunk].counts.length : chunks[lastChunk].bucketOf(to);
-        count += sum(firstChunk, first + 1, lastChunk, last);
+        int lastChunk = to == null ? chunks.length - 1 : chunkIndexOf(to);
+        int last = to == null ? chunks[lastChunk].counts.length : chunks[lastChunk].bucketIndexOf(to);
+        count += sumBucketCounts(firstChunk, first + 1, lastChunk, last);
         if (to != null) {
             byte[] lastFence = chunks[lastChunk].fences[last];
             count += Arrays.equals(to, lastFence) ? 0 : counter.count(lastFence, to);
@@ -100,7 +100,7 @@ final class KeyCounts {
         return count;
     }
 
-    private long sum(int firstChunk, int first, int lastChunk, int last) {
+    private long sumBucketCounts(int firstChunk, int first, int lastChunk, int last) {
         long sum = 0;
         for (int c = firstChunk; c <= lastChunk; c++) {
             Chunk chunk = chunks[c];
@@ -116,14 +116,14 @@ final class KeyCounts {
         return sum;
     }
 
-    private byte @Nullable [] nextFence(int chunk, int bucket) {
+    private byte @Nullable [] nextBucketStartKey(int chunk, int bucket) {
         if (bucket + 1 < chunks[chunk].fences.length) {
             return chunks[chunk].fences[bucket + 1];
         }
         return chunk + 1 < chunks.length ? chunks[chunk + 1].fences[0] : null;
     }
 
-    private int chunkOf(byte[] key) {
+    private int chunkIndexOf(byte[] key) {
         int low = 0;
         int high = chunks.length - 1;
         while (low < high) {
@@ -177,12 +177,12 @@ final class KeyCounts {
                 return empty();
             }
             List<Chunk> chunks = new ArrayList<>();
-            addChunks(fences, counts, chunks);
+            groupBucketsIntoChunks(fences, counts, chunks);
             return new KeyCounts(chunks);
         }
     }
 
-    private static void addChunks(List<byte[]> fences, List<Integer> counts, List<Chunk> target) {
+    private static void groupBucketsIntoChunks(List<byte[]> fences, List<Integer> counts, List<Chunk> target) {
         int size = fences.size();
         int parts = size <= MAX_CHUNK ? 1 : (size + MAX_CHUNK / 2 - 1) / (MAX_CHUNK / 2);
         for (int part = 0; part < parts; part++) {
@@ -212,7 +212,7 @@ final class KeyCounts {
             total = sum;
         }
 
-        int bucketOf(byte[] key) {
+        int bucketIndexOf(byte[] key) {
             int low = 0;
             int high = fences.length - 1;
             while (low < high) {
@@ -248,7 +248,7 @@ final class KeyCounts {
             int[] changed = chunk.counts.clone();
             boolean[] touched = new boolean[size];
             for (Change change : changes) {
-                int bucket = chunk.bucketOf(change.key);
+                int bucket = chunk.bucketIndexOf(change.key);
                 changed[bucket] += change.delta;
                 touched[bucket] = true;
             }
@@ -257,31 +257,31 @@ final class KeyCounts {
                 if (!touched[i]) {
                     addBucket(chunk.fences[i], changed[i]);
                 } else if (changed[i] > MAX_BUCKET) {
-                    split(chunk.fences[i], i + 1 < size ? chunk.fences[i + 1] : end);
+                    splitBucket(chunk.fences[i], i + 1 < size ? chunk.fences[i + 1] : end);
                 } else if (changed[i] == 0 && !isFirstOfAll) {
-                    remove(chunk.fences[i]);
+                    deleteBucketRecord(chunk.fences[i]);
                 } else if (!counts.isEmpty() && changed[i] + counts.get(counts.size() - 1) <= MERGED_BUCKET) {
                     int last = counts.size() - 1;
-                    remove(chunk.fences[i]);
+                    deleteBucketRecord(chunk.fences[i]);
                     counts.set(last, counts.get(last) + changed[i]);
-                    write(fences.get(last), counts.get(last));
+                    writeBucketCount(fences.get(last), counts.get(last));
                 } else {
                     addBucket(chunk.fences[i], changed[i]);
-                    write(chunk.fences[i], changed[i]);
+                    writeBucketCount(chunk.fences[i], changed[i]);
                 }
             }
             if (!fences.isEmpty()) {
-                addChunks(fences, counts, target);
+                groupBucketsIntoChunks(fences, counts, target);
             }
         }
 
-        private void split(byte[] from, byte @Nullable [] to) {
+        private void splitBucket(byte[] from, byte @Nullable [] to) {
             byte[][] fence = {from};
             int[] count = {0};
             keySpace.scan(KeyRange.between(from, to), 0, false, version -> {
                 if (count[0] == NEW_BUCKET) {
                     addBucket(fence[0], count[0]);
-                    write(fence[0], count[0]);
+                    writeBucketCount(fence[0], count[0]);
                     fence[0] = version.key();
                     count[0] = 0;
                 }
@@ -289,7 +289,7 @@ final class KeyCounts {
                 return true;
             });
             addBucket(fence[0], count[0]);
-            write(fence[0], count[0]);
+            writeBucketCount(fence[0], count[0]);
         }
 
         private void addBucket(byte[] fence, int count) {
@@ -297,19 +297,19 @@ final class KeyCounts {
             counts.add(count);
         }
 
-        private void write(byte[] fence, int count) {
+        private void writeBucketCount(byte[] fence, int count) {
             byte[] value = new byte[4];
             Records.putInt(value, 0, count);
-            byte[] key = recordKey(fence);
+            byte[] key = bucketRecordKey(fence);
             batch.put(Family.COUNT, key, value);
         }
 
-        private void remove(byte[] fence) {
-            byte[] key = recordKey(fence);
+        private void deleteBucketRecord(byte[] fence) {
+            byte[] key = bucketRecordKey(fence);
             batch.delete(Family.COUNT, key, key.length);
         }
 
-        private static byte[] recordKey(byte[] fence) {
+        private static byte[] bucketRecordKey(byte[] fence) {
             byte[] key = new byte[fence.length + 1];
             key[0] = FENCE_PREFIX;
             System.arraycopy(fence, 0, key, 1, fence.length);

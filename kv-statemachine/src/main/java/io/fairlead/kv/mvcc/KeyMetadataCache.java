@@ -47,7 +47,7 @@ final class KeyMetadataCache {
 
     /** Looks up a key. After a hit, accessors such as {@link #modRevision} return its metadata. */
     boolean find(KeyHash key) {
-        int first = firstSlot(key.low);
+        int first = firstSlotOfSet(key.low);
         for (int slot = first; slot < first + WAYS * LONGS; slot += LONGS) {
             if (slots[slot + LOW] == key.low && slots[slot + HIGH] == key.high && slots[slot + MOD] != 0) {
                 found = slot;
@@ -93,7 +93,7 @@ final class KeyMetadataCache {
     }
 
     /** Records that a key does not exist in RocksDB. */
-    void putAbsent(KeyHash key) {
+    void markAbsent(KeyHash key) {
         put(key, 0, ABSENT, 0, 0);
     }
 
@@ -106,7 +106,7 @@ final class KeyMetadataCache {
 
     /** Returns a slot for a new key, evicting another key if the set is full. */
     private int claimSlot(long low) {
-        int first = firstSlot(low);
+        int first = firstSlotOfSet(low);
         for (int slot = first; slot < first + WAYS * LONGS; slot += LONGS) {
             if (slots[slot + MOD] == 0) {
                 used++;
@@ -129,7 +129,7 @@ final class KeyMetadataCache {
         }
     }
 
-    private int firstSlot(long low) {
+    private int firstSlotOfSet(long low) {
         return ((int) low & setMask) * WAYS * LONGS;
     }
 }

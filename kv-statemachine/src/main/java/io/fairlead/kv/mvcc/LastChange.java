@@ -26,7 +26,7 @@ public final class LastChange {
     }
 
     /** Returns a revision after which no key in the ranges has changed. See {@code KvStore.lastChange}. */
-    public static long of(View view, List<KeyRange> ranges) {
+    public static long findRevision(View view, List<KeyRange> ranges) {
         LastChange search = new LastChange(view);
         for (KeyRange range : ranges) {
             if (!range.isEmpty() && !search.isDone()) {
@@ -72,7 +72,7 @@ public final class LastChange {
             RocksIterator history = inRange.get();
             history.seek(Records.historyLowerBound(range.from()));
             byte[] previous = null;
-            while (db.isValid(history) && recordRevision(Records.getLong(history.value(), 0))) {
+            while (db.isIteratorValid(history) && recordRevision(Records.getLong(history.value(), 0))) {
                 byte[] entry = history.key();
                 byte[] key = Records.userKeyOfHistoryKey(entry, entry.length);
                 // The newest version of a key comes first. A seek costs more than a step, so it skips only long

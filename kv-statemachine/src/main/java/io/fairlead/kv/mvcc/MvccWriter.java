@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksIterator;
 
 /**
- * Writes keys. All changes between two calls of {@link #finishCommit} form one RocksDB batch, and are visible only
+ * Writes keys. All changes between two calls of {@link #finishBatchAndCreateView} form one RocksDB batch, and are visible only
  * through this writer until then. The changes between {@link #beginWrite} and {@link #endWrite} share one revision.
  *
  * <p>A large write is flushed to the database in several batches. Readers see none of them until the last is published.
@@ -58,7 +58,7 @@ public final class MvccWriter implements KeySpace {
     private final byte[] trailer = new byte[Records.TRAILER_BYTES];
 
     private StoreCounters counters = new StoreCounters();
-    private View committed;
+    private View lastWrittenView;
     private long revision;
     private long compactedRevision;
     private SkippedRevisions skipped;
@@ -81,7 +81,7 @@ public final class MvccWriter implements KeySpace {
      *
      * @param state the stored revision and applied index
      * @param batch the pending RocksDB batch, which the unversioned tables share
-     * @param tables the in-memory tables for the first view; see {@link #finishCommit}
+     * @param tables the in-memory tables for the first view; see {@link #finishBatchAndCreateView}
      */
     public MvccWriter(
             KvDatabase db,
@@ -99,8 +99,8 @@ public final class MvccWriter implements KeySpace {
         revision = state.revision();
         compactedRevision = state.compactedRevision();
         skipped = state.skipped();
-        counts = readCounts();
-        committed = new View(db, state, counts, hot, tables);
+        counts = readKeyCounts();
+        lastWrittenView = new View(db, state, counts, hot, tables);
         changeBatch = new ChangeBatch(revision);
     }
 
@@ -115,12 +115,12 @@ public final class MvccWriter implements KeySpace {
     }
 
     /** Returns the read view as of the last complete batch that was written to RocksDB. */
-    public View committedView() {
-        return committed;
+    public View lastWrittenView() {
+        return lastWrittenView;
     }
 
-    public boolean hasUncommittedChanges() {
-        return !pending.isEmpty() || revision != committed.state().revision();
+    public boolean hasPendingChanges() {
+        return !pending.isEmpty() || revision != lastWrittenView.state().revision();
     }
 
     /** Returns the latest revision, including the write in progress if it has changed a key. */
@@ -180,10 +180,10 @@ public final class MvccWriter implements KeySpace {
         long create = change.isLive() ? change.create : main;
         long version = change.isLive() ? change.version + 1 : 1;
         byte[] keyValue = Records.encodeKeyValue(key, create, main, version, value, lease);
-        supersedeVersion(key, change, main, PastVersionReader.shouldIndexPrevious(version, valueLength));
+        linkToPreviousVersion(key, change, main, PastVersionReader.shouldIndexPrevious(version, valueLength));
         change.set(keyValue, create, main, sub, version, valueLength, lease);
         Records.revisionKey(revisionKey, main, sub);
-        putChange(Records.REVISION_KEY_BYTES, keyValue);
+        putChangeRecord(Records.REVISION_KEY_BYTES, keyValue);
         changeBatch.add(new Change(key, keyValue, main, false, prevMain, prevSub));
         flushIfLarge();
     }
@@ -205,17 +205,17 @@ public final class MvccWriter implements KeySpace {
         }
         long deleted = 0;
         KeyRange remaining = range;
-        List<byte[]> keys = firstKeys(remaining);
+        List<byte[]> keys = nextKeysToDelete(remaining);
         while (!keys.isEmpty()) {
             deleteExistingKeys(keys);
             deleted += keys.size();
             remaining = remaining.behind(keys.get(keys.size() - 1));
-            keys = keys.size() < DELETE_BATCH_SIZE ? List.of() : firstKeys(remaining);
+            keys = keys.size() < DELETE_BATCH_SIZE ? List.of() : nextKeysToDelete(remaining);
         }
         return deleted;
     }
 
-    private List<byte[]> firstKeys(KeyRange range) {
+    private List<byte[]> nextKeysToDelete(KeyRange range) {
         List<byte[]> keys = new ArrayList<>();
         scan(range, 0, false, version -> {
             keys.add(version.key());
@@ -238,14 +238,14 @@ public final class MvccWriter implements KeySpace {
         long main = revision + 1;
         int sub = changeCount++;
         PendingVersion change = pendingVersionOf(key);
-        supersedeVersion(key, change, main, true);
+        linkToPreviousVersion(key, change, main, true);
         if (change.lease != 0) {
             attachments.onLeaseChanged(key, change.lease, 0);
         }
         Records.revisionKey(revisionKey, main, sub);
         revisionKey[Records.REVISION_KEY_BYTES] = 't';
         byte[] tombstone = Records.encodeKeyValue(key, 0, 0, 0, ByteString.EMPTY, 0);
-        putChange(Records.TOMBSTONE_KEY_BYTES, tombstone);
+        putChangeRecord(Records.TOMBSTONE_KEY_BYTES, tombstone);
         changeBatch.add(new Change(key, tombstone, main, true, change.mod, change.sub));
         change.delete();
         flushIfLarge();
@@ -260,10 +260,10 @@ public final class MvccWriter implements KeySpace {
      */
     public long importChange(Revision original, boolean isDeletion, byte[] keyValue) {
         StoredVersion imported = new StoredVersion();
-        imported.read(keyValue, 0, keyValue.length, original.sub(), false);
+        imported.parseFrom(keyValue, 0, keyValue.length, original.sub(), false);
         byte[] key = imported.key();
         PendingVersion change = pendingVersionOf(key);
-        supersedeVersion(
+        linkToPreviousVersion(
                 key,
                 change,
                 original.main(),
@@ -285,18 +285,18 @@ public final class MvccWriter implements KeySpace {
                     imported.valueLength(),
                     imported.lease());
         }
-        putChange(isDeletion ? Records.TOMBSTONE_KEY_BYTES : Records.REVISION_KEY_BYTES, keyValue);
+        putChangeRecord(isDeletion ? Records.TOMBSTONE_KEY_BYTES : Records.REVISION_KEY_BYTES, keyValue);
         revision = original.main();
         return imported.lease();
     }
 
     /** Advances to at least the given revision during a restore, where the backup may have no record of it. */
-    public void skipTo(long reached) {
+    public void advanceRevisionForRestore(long reached) {
         revision = Math.max(revision, reached);
     }
 
     /** Advances to a revision, if it is higher. Unlike after a restore, no write was lost, so watchers continue. */
-    public void advanceTo(long target) {
+    public void advanceRevisionTo(long target) {
         if (target > revision) {
             revision = target;
             changeBatch.skipTo(revision);
@@ -344,14 +344,14 @@ public final class MvccWriter implements KeySpace {
         StoredVersion change = new StoredVersion();
         boolean any = false;
         try (RocksIterator changed = db.iterator(Family.REV, null)) {
-            for (changed.seekToLast(); db.isValid(changed); changed.prev()) {
+            for (changed.seekToLast(); db.isIteratorValid(changed); changed.prev()) {
                 byte[] record = changed.key();
                 if (Arrays.compareUnsigned(record, reached) < 0) {
                     break;
                 }
                 any = true;
                 byte[] value = changed.value();
-                change.read(value, 0, value.length - Records.TRAILER_BYTES, 0, false);
+                change.parseFrom(value, 0, value.length - Records.TRAILER_BYTES, 0, false);
                 restorePreviousVersion(
                         change.key(),
                         Records.previousRevision(value, value.length),
@@ -364,8 +364,8 @@ public final class MvccWriter implements KeySpace {
         }
         if (any) {
             flushBatch();
-            committed.release();
-            committed = new View(db, committed.state(), counts, hot, committed.tables());
+            lastWrittenView.release();
+            lastWrittenView = new View(db, lastWrittenView.state(), counts, hot, lastWrittenView.inMemoryTables());
         }
     }
 
@@ -378,7 +378,7 @@ public final class MvccWriter implements KeySpace {
         } else {
             byte[] historyKey = Records.historyKey(key, main, sub);
             batch.delete(Family.HISTORY, historyKey, historyKey.length);
-            buffers.readChange(db, null, main, sub, found);
+            buffers.readVersionAtRevision(db, null, main, sub, found);
             current.set(
                     found.toBytes(),
                     found.createRevision(),
@@ -397,7 +397,7 @@ public final class MvccWriter implements KeySpace {
      * Links the next change record to the key's current version, if any, and adds that version to the history index if
      * requested.
      */
-    private void supersedeVersion(byte[] key, PendingVersion previous, long endMain, boolean isIndexed) {
+    private void linkToPreviousVersion(byte[] key, PendingVersion previous, long endMain, boolean isIndexed) {
         Records.writeTrailer(
                 trailer, previous.isLive() ? previous.mod : 0, previous.isLive() ? previous.sub : 0, isIndexed);
         if (previous.isLive() && isIndexed) {
@@ -405,18 +405,18 @@ public final class MvccWriter implements KeySpace {
         }
     }
 
-    private void putChange(int keyLength, byte[] keyValue) {
-        batch.putHeader(Family.REV, revisionKey, keyLength, keyValue.length + trailer.length);
-        batch.append(keyValue, 0, keyValue.length);
-        batch.append(trailer, 0, trailer.length);
+    private void putChangeRecord(int keyLength, byte[] keyValue) {
+        batch.beginPut(Family.REV, revisionKey, keyLength, keyValue.length + trailer.length);
+        batch.appendValueBytes(keyValue, 0, keyValue.length);
+        batch.appendValueBytes(trailer, 0, trailer.length);
     }
 
     /** Returns the pending state of a key, initialized from its version in RocksDB on first use. */
     private PendingVersion pendingVersionOf(byte[] key) {
-        return pending.computeIfAbsent(key, this::committedVersion);
+        return pending.computeIfAbsent(key, this::loadStoredVersion);
     }
 
-    private PendingVersion committedVersion(byte[] key) {
+    private PendingVersion loadStoredVersion(byte[] key) {
         KeyMetadataCache.KeyHash keyHash = cache.hashOf(key);
         if (cache.find(keyHash)) {
             return new PendingVersion(
@@ -425,7 +425,7 @@ public final class MvccWriter implements KeySpace {
         if (absent.find(keyHash)) {
             return new PendingVersion(keyHash);
         }
-        if (buffers.readCached(hot, key, Long.MAX_VALUE, found) || readStored(key, false, found)) {
+        if (buffers.readCached(hot, key, Long.MAX_VALUE, found) || readStoredVersion(key, false, found)) {
             return new PendingVersion(
                     keyHash,
                     found.createRevision(),
@@ -438,11 +438,11 @@ public final class MvccWriter implements KeySpace {
     }
 
     /** Makes everything before a revision unreadable. */
-    public void compact(long newCompactedRevision) {
+    public void setCompactedRevision(long newCompactedRevision) {
         compactedRevision = newCompactedRevision;
     }
 
-    /** Returns and clears the key changes since the last call. Call this method right after {@link #finishCommit}. */
+    /** Returns and clears the key changes since the last call. Call this method right after {@link #finishBatchAndCreateView}. */
     public ChangeBatch takeChanges() {
         ChangeBatch taken = changeBatch;
         changeBatch = new ChangeBatch(revision);
@@ -466,7 +466,7 @@ public final class MvccWriter implements KeySpace {
             change.writeTo(batch, entry.getKey());
             absent.remove(change.keyHash);
             if (change.isLive()) {
-                hot.put(entry.getKey(), change.bytes(), change.sub);
+                hot.put(entry.getKey(), change.serializedKeyValue(), change.sub);
             } else {
                 hot.remove(entry.getKey());
             }
@@ -484,22 +484,22 @@ public final class MvccWriter implements KeySpace {
      * @param tables the current state of the in-memory tables
      * @return the new view, which the caller must publish
      */
-    public View finishCommit(StoreState state, List<Object> tables) {
+    public View finishBatchAndCreateView(StoreState state, List<Object> tables) {
         pending.clear();
         lastRead = null;
-        buffers.trim();
-        committed = new View(db, state, counts, hot, tables);
-        return committed;
+        buffers.shrinkOversizedBuffers();
+        lastWrittenView = new View(db, state, counts, hot, tables);
+        return lastWrittenView;
     }
 
     @Override
     public boolean get(byte[] key, long at, boolean withValue, StoredVersion target) {
         if (at > 0) {
-            return committedReader().get(key, at, withValue, target);
+            return lastWrittenViewReader().get(key, at, withValue, target);
         }
         PendingVersion change = pending.get(key);
         if (change != null) {
-            return change.read(target);
+            return change.readInto(target);
         }
         if (buffers.readCached(hot, key, Long.MAX_VALUE, target)) {
             return true;
@@ -508,17 +508,17 @@ public final class MvccWriter implements KeySpace {
         if (absent.find(keyHash)) {
             return false;
         }
-        if (readStored(key, withValue, target)) {
+        if (readStoredVersion(key, withValue, target)) {
             return true;
         }
-        absent.putAbsent(keyHash); // Missing keys are often created or polled next.
+        absent.markAbsent(keyHash); // Missing keys are often created or polled next.
         return false;
     }
 
-    private boolean readStored(byte[] key, boolean withValue, StoredVersion target) {
+    private boolean readStoredVersion(byte[] key, boolean withValue, StoredVersion target) {
         LastRead last = lastRead;
         if (last != null) {
-            target.read(last.keyValue, 0, last.keyValue.length, last.sub, false);
+            target.parseFrom(last.keyValue, 0, last.keyValue.length, last.sub, false);
             if (target.compareKey(key) == 0) {
                 return true;
             }
@@ -536,7 +536,7 @@ public final class MvccWriter implements KeySpace {
             return;
         }
         if (at > 0) {
-            committedReader().scan(range, at, withValues, visitor);
+            lastWrittenViewReader().scan(range, at, withValues, visitor);
             return;
         }
         Iterator<Map.Entry<byte[], PendingVersion>> pendingEntries =
@@ -547,7 +547,7 @@ public final class MvccWriter implements KeySpace {
         try (BoundedIterator inRange = new BoundedIterator(db, Family.KEY, null, range.to())) {
             RocksIterator keys = inRange.get();
             keys.seek(range.from());
-            boolean hasStored = readStored(keys, range, withValues, stored);
+            boolean hasStored = readStoredVersion(keys, range, withValues, stored);
             while (hasStored || next != null) {
                 int order = next == null ? -1 : hasStored ? stored.compareKey(next.getKey()) : 1;
                 if (order < 0 && !visitor.visit(stored)) {
@@ -555,31 +555,31 @@ public final class MvccWriter implements KeySpace {
                 }
                 if (order >= 0 && next != null) {
                     PendingVersion change = next.getValue();
-                    if (change.read(changed) && !visitor.visit(changed)) {
+                    if (change.readInto(changed) && !visitor.visit(changed)) {
                         return;
                     }
                     next = pendingEntries.hasNext() ? pendingEntries.next() : null;
                 }
                 if (order <= 0) {
                     keys.next();
-                    hasStored = readStored(keys, range, withValues, stored);
+                    hasStored = readStoredVersion(keys, range, withValues, stored);
                 }
             }
         }
     }
 
-    private boolean readStored(RocksIterator keys, KeyRange range, boolean withValues, StoredVersion stored) {
-        if (!db.isValid(keys)) {
+    private boolean readStoredVersion(RocksIterator keys, KeyRange range, boolean withValues, StoredVersion stored) {
+        if (!db.isIteratorValid(keys)) {
             return false;
         }
         buffers.readLatestVersion(db, null, keys, withValues, stored);
-        return stored.isBeforeEndOf(range);
+        return stored.isKeyBeforeRangeEnd(range);
     }
 
     @Override
     public long count(KeyRange range, long at) {
         if (at > 0 || range.isEmpty()) {
-            return committedReader().count(range, at);
+            return lastWrittenViewReader().count(range, at);
         }
         long count = counts.count(range, (from, to) -> ViewReader.countKeys(db, null, from, to));
         for (PendingVersion change : pendingChangesIn(range).values()) {
@@ -597,14 +597,14 @@ public final class MvccWriter implements KeySpace {
      * Returns a reader that does not see pending changes. Before reading a past revision, the caller must write them to
      * RocksDB.
      */
-    private ViewReader committedReader() {
-        return new ViewReader(committed);
+    private ViewReader lastWrittenViewReader() {
+        return new ViewReader(lastWrittenView);
     }
 
-    private KeyCounts readCounts() {
+    private KeyCounts readKeyCounts() {
         KeyCounts.Loader loader = new KeyCounts.Loader();
         try (RocksIterator records = db.iterator(Family.COUNT, null)) {
-            for (records.seekToFirst(); db.isValid(records); records.next()) {
+            for (records.seekToFirst(); db.isIteratorValid(records); records.next()) {
                 loader.add(records.key(), records.value());
             }
         }

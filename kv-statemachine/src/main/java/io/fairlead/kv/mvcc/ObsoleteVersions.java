@@ -26,7 +26,7 @@ public final class ObsoleteVersions {
         long readBytes = 0;
         int count = 0;
         try (RocksIterator changes = db.iterator(Family.REV, view.readOptions())) {
-            for (changes.seek(Records.revisionKey(done + 1, 0)); db.isValid(changes); changes.next()) {
+            for (changes.seek(Records.revisionKey(done + 1, 0)); db.isIteratorValid(changes); changes.next()) {
                 byte[] key = changes.key();
                 long main = Records.getLong(key, 0);
                 if (main > done && (count >= MAX_CHANGES || readBytes >= MAX_READ_BYTES)) {

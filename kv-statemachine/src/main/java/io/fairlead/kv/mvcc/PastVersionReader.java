@@ -65,15 +65,15 @@ final class PastVersionReader {
             RocksIterator history, byte[] key, long revision, @Nullable StoredVersion newest, StoredVersion found) {
         byte[] seekKey = Records.historyKey(key, revision, Integer.MAX_VALUE);
         history.seek(seekKey);
-        byte[] older = entryOfSameKey(history, seekKey);
+        byte[] older = historyEntryIfSameKey(history, seekKey);
         if (older != null && Records.getLong(history.value(), 0) > revision) {
-            read(older, found);
+            readIndexedVersion(older, found);
             return true;
         }
         history.seekForPrev(seekKey);
-        byte[] newer = entryOfSameKey(history, seekKey);
+        byte[] newer = historyEntryIfSameKey(history, seekKey);
         if (newer != null) {
-            read(newer, found);
+            readIndexedVersion(newer, found);
             return followLinksToRevision(revision, found);
         }
         return newest != null && findFromLiveVersion(newest, revision, found);
@@ -87,7 +87,7 @@ final class PastVersionReader {
         if (newest.createRevision() > revision) {
             return false;
         }
-        buffers.readChange(db, readOptions, newest.modRevision(), newest.subRevision(), found);
+        buffers.readVersionAtRevision(db, readOptions, newest.modRevision(), newest.subRevision(), found);
         return followLinksToRevision(revision, found);
     }
 
@@ -99,8 +99,8 @@ final class PastVersionReader {
         return existed;
     }
 
-    private void read(byte[] entry, StoredVersion found) {
-        buffers.readChange(
+    private void readIndexedVersion(byte[] entry, StoredVersion found) {
+        buffers.readVersionAtRevision(
                 db,
                 readOptions,
                 Records.mainRevisionOfHistoryKey(entry, entry.length),
@@ -108,8 +108,8 @@ final class PastVersionReader {
                 found);
     }
 
-    private byte @Nullable [] entryOfSameKey(RocksIterator history, byte[] seekKey) {
-        if (!db.isValid(history)) {
+    private byte @Nullable [] historyEntryIfSameKey(RocksIterator history, byte[] seekKey) {
+        if (!db.isIteratorValid(history)) {
             return null;
         }
         byte[] entry = history.key();

@@ -71,16 +71,16 @@ final class PendingVersion {
     }
 
     /** Returns the serialized key-value, or an empty array if the key is deleted. */
-    byte[] bytes() {
+    byte[] serializedKeyValue() {
         return keyValue == null ? NOTHING : keyValue;
     }
 
-    boolean read(StoredVersion target) {
+    boolean readInto(StoredVersion target) {
         byte[] bytes = keyValue;
         if (bytes == null) {
             return false;
         }
-        target.read(bytes, 0, bytes.length, sub, false);
+        target.parseFrom(bytes, 0, bytes.length, sub, false);
         return true;
     }
 
@@ -98,8 +98,8 @@ final class PendingVersion {
             header[4] = Records.VALUE_ELSEWHERE;
             bytes = Records.encodeKeyValue(key, create, mod, version, ByteString.EMPTY, lease);
         }
-        batch.putHeader(Family.KEY, key, key.length, header.length + bytes.length);
-        batch.append(header, 0, header.length);
-        batch.append(bytes, 0, bytes.length);
+        batch.beginPut(Family.KEY, key, key.length, header.length + bytes.length);
+        batch.appendValueBytes(header, 0, header.length);
+        batch.appendValueBytes(bytes, 0, bytes.length);
     }
 }

@@ -20,7 +20,7 @@ public final class RangeQuery {
     private RangeQuery() {}
 
     /** Returns the error if the requested revision is compacted or in the future. */
-    public static Optional<KvError> check(KeySpace keySpace, RangeRequest request) {
+    public static Optional<KvError> checkRequestedRevision(KeySpace keySpace, RangeRequest request) {
         return checkRevision(keySpace, request.getRevision());
     }
 
@@ -44,17 +44,17 @@ public final class RangeQuery {
                 request.getKey().toByteArray(), request.getRangeEnd().toByteArray());
         long at = Math.max(request.getRevision(), 0);
         if (request.getCountOnly()) {
-            out.writeInt64(COUNT, countOnly(keySpace, range, at));
+            out.writeInt64(COUNT, countKeys(keySpace, range, at));
         } else if (range.isSingle()) {
             writeSingleKey(keySpace, range, at, request, out);
-        } else if (isPlainScan(request)) {
+        } else if (isUnfilteredInKeyOrder(request)) {
             writeInKeyOrder(keySpace, range, at, request, out);
         } else {
             writeSorted(keySpace, range, at, request, out);
         }
     }
 
-    private static long countOnly(KeySpace keySpace, KeyRange range, long at) {
+    private static long countKeys(KeySpace keySpace, KeyRange range, long at) {
         if (range.isSingle()) {
             return keySpace.get(range.from(), at, false, new StoredVersion()) ? 1 : 0;
         }
@@ -69,14 +69,15 @@ public final class RangeQuery {
             return;
         }
         if (matchesFilters(version, request)) {
-            out.reserve(ProtoWriter.messageSize(KVS, version.size(withValue)) + ProtoWriter.int64Size(COUNT, 1));
+            out.reserve(
+                    ProtoWriter.messageSize(KVS, version.serializedSize(withValue)) + ProtoWriter.int64Size(COUNT, 1));
             version.writeTo(out, KVS, withValue);
         }
         out.writeInt64(COUNT, 1);
     }
 
     /** Returns whether a request has no filter and is in ascending key order, so that it needs no sorting. */
-    static boolean isPlainScan(RangeRequest request) {
+    static boolean isUnfilteredInKeyOrder(RangeRequest request) {
         return !hasFilter(request)
                 && request.getSortTarget() == SortTarget.KEY
                 && request.getSortOrder() != SortOrder.DESCEND;
@@ -126,7 +127,7 @@ public final class RangeQuery {
 
     private static void writeSorted(KeySpace keySpace, KeyRange range, long at, RangeRequest request, ProtoWriter out) {
         SortedKeys keys = new SortedKeys(request, out.maxBytes());
-        if (!keys.read(keySpace, range, at, version -> 0)) {
+        if (!keys.collectAndSort(keySpace, range, at, version -> 0)) {
             out.markOverflowed();
             return;
         }
@@ -137,7 +138,7 @@ public final class RangeQuery {
             version.writeTo(out, KVS, withValues);
         }
         out.writeBool(MORE, keys.hasMore());
-        out.writeInt64(COUNT, keys.count());
+        out.writeInt64(COUNT, keys.totalKeysInRange());
     }
 
     static boolean matchesFilters(StoredVersion version, RangeRequest request) {

@@ -82,13 +82,13 @@ public final class RangeStreamer {
      * @param maxKeyBytes the memory limit for sorting keys
      * @return false if that limit is exceeded or the request is canceled
      */
-    public boolean measure(long maxKeyBytes) {
+    public boolean measureResponseSize(long maxKeyBytes) {
         ViewReader keySpace = new ViewReader(view);
-        if (RangeQuery.isPlainScan(request)) {
-            return measureInOrder(keySpace);
+        if (RangeQuery.isUnfilteredInKeyOrder(request)) {
+            return measureSizeInKeyOrder(keySpace);
         } else {
             SortedKeys keys = new SortedKeys(request, maxKeyBytes);
-            if (!keys.read(keySpace, remainingRange, at, version -> sizeOf(keySpace, version))) {
+            if (!keys.collectAndSort(keySpace, remainingRange, at, version -> serializedSizeOf(keySpace, version))) {
                 return false;
             }
             for (int i = 0; i < keys.size(); i++) {
@@ -96,7 +96,7 @@ public final class RangeStreamer {
             }
             sorted = keys;
             held.allowAbort();
-            encodeTrailer(keys.hasMore(), keys.count());
+            encodeTrailer(keys.hasMore(), keys.totalKeysInRange());
         }
         return true;
     }
@@ -105,7 +105,7 @@ public final class RangeStreamer {
      * Measures a response in key order. It also builds the first part, which is usually the only one; later values are
      * not read yet.
      */
-    private boolean measureInOrder(ViewReader keySpace) {
+    private boolean measureSizeInKeyOrder(ViewReader keySpace) {
         boolean withValues = !request.getKeysOnly();
         ProtoWriter part = new ProtoWriter(512);
         KeyRange range = remainingRange;
@@ -134,7 +134,7 @@ public final class RangeStreamer {
                 if (++remainingKeys % KEYS_PER_CANCEL_CHECK == 0 && isCanceled.getAsBoolean()) {
                     return false;
                 }
-                bytes += ProtoWriter.messageSize(fields.versions, sizeOf(keySpace, version));
+                bytes += ProtoWriter.messageSize(fields.versions, serializedSizeOf(keySpace, version));
                 return true;
             });
         }
@@ -151,8 +151,8 @@ public final class RangeStreamer {
         return true;
     }
 
-    private int sizeOf(ViewReader keySpace, StoredVersion version) {
-        return request.getKeysOnly() ? version.size(false) : keySpace.sizeOf(version);
+    private int serializedSizeOf(ViewReader keySpace, StoredVersion version) {
+        return request.getKeysOnly() ? version.serializedSize(false) : keySpace.serializedSizeOf(version);
     }
 
     private void encodeTrailer(boolean more, long count) {
@@ -174,12 +174,12 @@ public final class RangeStreamer {
     }
 
     /** Returns the total size of all parts. */
-    public long bytes() {
+    public long totalBytes() {
         return bytes;
     }
 
     /** Returns the next part of the response. The array is empty after the last part and after {@link #close}. */
-    public byte[] next() {
+    public byte[] nextPart() {
         if (!held.tryRetain()) {
             return new byte[0];
         }

@@ -61,14 +61,15 @@ final class ReadBuffers {
             KvDatabase db, @Nullable ReadOptions readOptions, int length, boolean withValue, StoredVersion found) {
         boolean elsewhere = latest[4] == Records.VALUE_ELSEWHERE;
         int header = Records.LATEST_HEADER_BYTES;
-        found.read(latest, header, length - header, Records.getInt(latest, 0), elsewhere);
+        found.parseFrom(latest, header, length - header, Records.getInt(latest, 0), elsewhere);
         if (elsewhere && withValue) {
-            readChange(db, readOptions, found.modRevision(), found.subRevision(), found);
+            readVersionAtRevision(db, readOptions, found.modRevision(), found.subRevision(), found);
         }
     }
 
     /** Reads the version that was written at revision {@code main.sub}. */
-    void readChange(KvDatabase db, @Nullable ReadOptions readOptions, long main, int sub, StoredVersion found) {
+    void readVersionAtRevision(
+            KvDatabase db, @Nullable ReadOptions readOptions, long main, int sub, StoredVersion found) {
         Records.revisionKey(revisionKey, main, sub);
         int length = db.get(Family.REV, readOptions, revisionKey, revisionKey.length, change);
         if (length > change.length) {
@@ -79,7 +80,7 @@ final class ReadBuffers {
             throw new IllegalStateException(
                     "revision " + main + "." + sub + " is in the key index, but its record is missing");
         }
-        found.read(change, 0, length - Records.TRAILER_BYTES, sub, false);
+        found.parseFrom(change, 0, length - Records.TRAILER_BYTES, sub, false);
         previousRevision = Records.previousRevision(change, length);
         previousSubRevision = Records.previousSubRevision(change, length);
     }
@@ -89,18 +90,18 @@ final class ReadBuffers {
         if (previousRevision == 0) {
             return false;
         }
-        readChange(db, readOptions, previousRevision, previousSubRevision, found);
+        readVersionAtRevision(db, readOptions, previousRevision, previousSubRevision, found);
         return true;
     }
 
     /** Returns the serialized size of the version at {@code main.sub}, without copying it. */
-    int changeLength(KvDatabase db, @Nullable ReadOptions readOptions, long main, int sub) {
+    int readVersionSize(KvDatabase db, @Nullable ReadOptions readOptions, long main, int sub) {
         Records.revisionKey(revisionKey, main, sub);
         return db.get(Family.REV, readOptions, revisionKey, revisionKey.length, NOTHING) - Records.TRAILER_BYTES;
     }
 
     /** Shrinks buffers that a large value has enlarged. */
-    void trim() {
+    void shrinkOversizedBuffers() {
         if (latest.length > MAX_RETAINED_BYTES) {
             latest = new byte[INITIAL_BYTES];
         }

@@ -85,7 +85,7 @@ final class Records {
 
     /** Returns the history index key of a version. Newer versions of a key sort first. */
     static byte[] historyKey(byte[] key, long main, int sub) {
-        byte[] escaped = escape(key, HISTORY_SUFFIX_BYTES);
+        byte[] escaped = escapeZeroBytes(key, HISTORY_SUFFIX_BYTES);
         int end = escaped.length - HISTORY_SUFFIX_BYTES;
         escaped[end] = ESCAPE;
         escaped[end + 1] = TERMINATOR;
@@ -96,12 +96,12 @@ final class Records {
 
     /** Returns a lower bound for the history entries of {@code key} and all greater keys. */
     static byte[] historyLowerBound(byte[] key) {
-        return escape(key, 0);
+        return escapeZeroBytes(key, 0);
     }
 
     /** Returns a bound that sorts after the history entries of {@code key}, and before those of all greater keys. */
     static byte[] historyUpperBound(byte[] key) {
-        byte[] escaped = escape(key, 2);
+        byte[] escaped = escapeZeroBytes(key, 2);
         escaped[escaped.length - 2] = ESCAPE;
         escaped[escaped.length - 1] = AFTER_TERMINATOR;
         return escaped;
@@ -169,7 +169,7 @@ final class Records {
     }
 
     /** Replaces each zero byte by 00 FF, so that a terminator of 00 01 sorts before every continuation of the key. */
-    private static byte[] escape(byte[] key, int suffixBytes) {
+    private static byte[] escapeZeroBytes(byte[] key, int suffixBytes) {
         int zeros = 0;
         for (byte b : key) {
             if (b == ESCAPE) {

@@ -55,7 +55,7 @@ public final class RetainedChangeReader {
     public boolean read(int maxBytes, Visitor visitor) throws IOException {
         long bytes = 0;
         try (RocksIterator changes = db.iterator(Family.REV, readOptions)) {
-            for (changes.seek(next); db.isValid(changes); changes.next()) {
+            for (changes.seek(next); db.isIteratorValid(changes); changes.next()) {
                 byte[] revision = changes.key();
                 if (bytes >= maxBytes) {
                     next = revision;
@@ -84,7 +84,7 @@ public final class RetainedChangeReader {
         if (revision.length == Records.TOMBSTONE_KEY_BYTES) {
             return main == compacted;
         }
-        version.read(record, 0, keyValueLength, 0, false);
+        version.parseFrom(record, 0, keyValueLength, 0, false);
         return new ViewReader(view)
                 .wasCurrentVersionAt(version.key(), main, (int) Records.getLong(revision, 9), compacted);
     }

@@ -35,7 +35,7 @@ public final class RevisionTimes {
     public RevisionTimes(KvDatabase db, BatchBuffer batch) {
         this.batch = batch;
         try (RocksIterator records = db.iterator(Family.META, null)) {
-            Mark newest = markAt(db, records, Long.MAX_VALUE);
+            Mark newest = findMarkAtOrBefore(db, records, Long.MAX_VALUE);
             newestMillis = newest == null ? UNKNOWN : newest.millis;
         }
     }
@@ -49,19 +49,21 @@ public final class RevisionTimes {
                 && (clockMillis >= newestMillis + MARK_INTERVAL_MILLIS
                         || clockMillis < newestMillis - MAX_CLOCK_SKEW_MILLIS)) {
             newestMillis = clockMillis;
-            batch.put(Family.META, key(revision), Records.encodeLong(clockMillis));
+            batch.put(Family.META, encodeMarkKey(revision), Records.encodeLong(clockMillis));
         }
     }
 
     /** Deletes the time marks of compacted revisions, except for the last one at or before {@code end}. */
     static void deleteCompactedMarks(KvDatabase db, BatchBuffer batch, long from, long end) {
         try (RocksIterator records = db.iterator(Family.META, null)) {
-            Mark last = markAt(db, records, end);
+            Mark last = findMarkAtOrBefore(db, records, end);
             if (last == null) {
                 return;
             }
-            records.seek(key(Math.max(0, from)));
-            while (db.isValid(records) && isMark(records.key()) && revision(records.key()) < last.revision) {
+            records.seek(encodeMarkKey(Math.max(0, from)));
+            while (db.isIteratorValid(records)
+                    && isTimeMarkKey(records.key())
+                    && revisionOfMarkKey(records.key()) < last.revision) {
                 batch.delete(Family.META, records.key(), records.key().length);
                 records.next();
             }
@@ -75,7 +77,7 @@ public final class RevisionTimes {
     public static long timeOf(View view, long revision) {
         KvDatabase db = view.database();
         try (RocksIterator records = db.iterator(Family.META, view.readOptions())) {
-            Mark mark = markAt(db, records, revision);
+            Mark mark = findMarkAtOrBefore(db, records, revision);
             return mark == null ? UNKNOWN : mark.millis;
         }
     }
@@ -88,19 +90,19 @@ public final class RevisionTimes {
         KvDatabase db = view.database();
         try (RocksIterator records = db.iterator(Family.META, view.readOptions())) {
             long later = view.state().revision() + 1; // The lowest revision known to be after the requested time.
-            Mark mark = markAt(db, records, later - 1);
+            Mark mark = findMarkAtOrBefore(db, records, later - 1);
             for (int i = 0; i < LINEAR_MARKS && mark != null; i++) {
                 if (mark.millis <= millis) {
                     return later - 1;
                 }
                 later = mark.revision;
                 records.prev();
-                mark = readMark(db, records);
+                mark = readTimeMark(db, records);
             }
             long before = 0;
             while (later - before > 1) {
                 long middle = before + (later - before) / 2;
-                mark = markAt(db, records, middle);
+                mark = findMarkAtOrBefore(db, records, middle);
                 if (mark == null || mark.millis <= millis) {
                     before = middle;
                 } else {
@@ -112,28 +114,28 @@ public final class RevisionTimes {
     }
 
     /** The last mark at or before a revision; null if there is none. */
-    private static @Nullable Mark markAt(KvDatabase db, RocksIterator records, long revision) {
-        records.seekForPrev(key(revision));
-        return readMark(db, records);
+    private static @Nullable Mark findMarkAtOrBefore(KvDatabase db, RocksIterator records, long revision) {
+        records.seekForPrev(encodeMarkKey(revision));
+        return readTimeMark(db, records);
     }
 
-    private static @Nullable Mark readMark(KvDatabase db, RocksIterator records) {
-        return db.isValid(records) && isMark(records.key())
-                ? new Mark(revision(records.key()), Records.getLong(records.value(), 0))
+    private static @Nullable Mark readTimeMark(KvDatabase db, RocksIterator records) {
+        return db.isIteratorValid(records) && isTimeMarkKey(records.key())
+                ? new Mark(revisionOfMarkKey(records.key()), Records.getLong(records.value(), 0))
                 : null;
     }
 
-    private static boolean isMark(byte[] key) {
+    private static boolean isTimeMarkKey(byte[] key) {
         return key.length == PREFIX.length + 8 && Arrays.equals(key, 0, PREFIX.length, PREFIX, 0, PREFIX.length);
     }
 
-    private static byte[] key(long revision) {
+    private static byte[] encodeMarkKey(long revision) {
         byte[] key = Arrays.copyOf(PREFIX, PREFIX.length + 8);
         System.arraycopy(Records.encodeLong(revision), 0, key, PREFIX.length, 8);
         return key;
     }
 
-    private static long revision(byte[] key) {
+    private static long revisionOfMarkKey(byte[] key) {
         return Records.getLong(key, PREFIX.length);
     }
 }

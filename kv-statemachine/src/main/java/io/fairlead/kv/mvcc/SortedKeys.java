@@ -46,7 +46,7 @@ final class SortedKeys {
             this.size = size;
         }
 
-        int bytes() {
+        int estimatedBytes() {
             return OVERHEAD_BYTES + key.length + (value == key ? 0 : value.length);
         }
     }
@@ -72,7 +72,7 @@ final class SortedKeys {
      * @param size computes a version's serialized size, for {@link #versionSize}
      * @return false if the keys exceed the memory limit
      */
-    boolean read(KeySpace keySpace, KeyRange range, long at, ToIntFunction<StoredVersion> size) {
+    boolean collectAndSort(KeySpace keySpace, KeyRange range, long at, ToIntFunction<StoredVersion> size) {
         long limit = request.getLimit();
         // Without an order the limit is applied before sorting: that is what etcd does.
         boolean truncatesFirst =
@@ -83,7 +83,7 @@ final class SortedKeys {
                 Hit hit = new Hit(version, byValue, size.applyAsInt(version));
                 matched++;
                 hits.add(hit);
-                bytes += hit.bytes();
+                bytes += hit.estimatedBytes();
                 if (limit > 0 && !truncatesFirst && hits.size() / 2 - 50 > limit) {
                     sortAndTruncate();
                 }
@@ -105,7 +105,7 @@ final class SortedKeys {
         hits.sort(order);
         if (request.getLimit() > 0 && hits.size() > request.getLimit()) {
             hits = new ArrayList<>(hits.subList(0, (int) request.getLimit()));
-            bytes = hits.stream().mapToLong(Hit::bytes).sum();
+            bytes = hits.stream().mapToLong(Hit::estimatedBytes).sum();
         }
     }
 
@@ -129,7 +129,7 @@ final class SortedKeys {
     }
 
     /** Returns the number of keys in the range, ignoring filters and the limit. */
-    long count() {
+    long totalKeysInRange() {
         return count;
     }
 }

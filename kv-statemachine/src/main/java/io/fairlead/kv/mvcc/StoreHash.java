@@ -49,7 +49,7 @@ public final class StoreHash {
         hash.update(BUCKET);
         StoredVersion change = new StoredVersion();
         try (RocksIterator changes = db.iterator(Family.REV, readOptions)) {
-            for (changes.seekToFirst(); db.isValid(changes) && !isCanceled.getAsBoolean(); changes.next()) {
+            for (changes.seekToFirst(); db.isIteratorValid(changes) && !isCanceled.getAsBoolean(); changes.next()) {
                 byte[] key = changes.key();
                 long main = Records.getLong(key, 0);
                 if (main > revision) {
@@ -58,7 +58,7 @@ public final class StoreHash {
                 byte[] value = changes.value();
                 int length = value.length - Records.TRAILER_BYTES;
                 if (main <= compacted) {
-                    change.read(value, 0, length, 0, false);
+                    change.parseFrom(value, 0, length, 0, false);
                     if (!isIncludedInHash(key, main, change.key())) {
                         continue;
                     }

@@ -40,12 +40,12 @@ public record StoreState(
 
     /** Reads the state after the last written batch. */
     public static StoreState read(KvDatabase db) {
-        return of(db.get(Family.META, KEY));
+        return decode(db.get(Family.META, KEY));
     }
 
     /** Reads the state that is flushed to disk, and so would survive a crash. */
     public static StoreState readPersisted(KvDatabase db) {
-        return of(db.getPersisted(Family.META, KEY));
+        return decode(db.getPersisted(Family.META, KEY));
     }
 
     /** Puts the state into a batch. */
@@ -67,7 +67,7 @@ public record StoreState(
                 .array();
     }
 
-    private static StoreState of(byte @Nullable [] bytes) {
+    private static StoreState decode(byte @Nullable [] bytes) {
         if (bytes == null) {
             return FRESH;
         }

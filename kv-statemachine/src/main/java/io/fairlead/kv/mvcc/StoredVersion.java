@@ -39,7 +39,7 @@ public final class StoredVersion {
     private boolean valueOmitted;
 
     /** Parses a serialized key-value without copying it, replacing the previous contents. */
-    void read(byte[] source, int from, int size, int subRevision, boolean withoutValue) {
+    void parseFrom(byte[] source, int from, int size, int subRevision, boolean withoutValue) {
         bytes = source;
         offset = from;
         length = size;
@@ -57,28 +57,28 @@ public final class StoredVersion {
         lease = 0;
         reader.reset(source, from, size);
         int fieldFrom = from;
-        while (reader.next()) {
+        while (reader.nextField()) {
             readField(fieldFrom);
             fieldFrom = reader.position();
         }
     }
 
     private void readField(int fieldFrom) {
-        switch (reader.field()) {
+        switch (reader.fieldNumber()) {
             case KEY_FIELD -> {
-                keyOffset = reader.offset();
-                keyLength = reader.length();
+                keyOffset = reader.valueOffset();
+                keyLength = reader.valueLength();
             }
-            case CREATE_FIELD -> createRevision = reader.int64();
-            case MOD_FIELD -> modRevision = reader.int64();
-            case VERSION_FIELD -> version = reader.int64();
+            case CREATE_FIELD -> createRevision = reader.int64Value();
+            case MOD_FIELD -> modRevision = reader.int64Value();
+            case VERSION_FIELD -> version = reader.int64Value();
             case VALUE_FIELD -> {
                 valueFieldFrom = fieldFrom;
                 valueFieldTo = reader.position();
-                valueOffset = reader.offset();
-                valueLength = reader.length();
+                valueOffset = reader.valueOffset();
+                valueLength = reader.valueLength();
             }
-            case LEASE_FIELD -> lease = reader.int64();
+            case LEASE_FIELD -> lease = reader.int64Value();
             default -> {}
         }
     }
@@ -123,7 +123,7 @@ public final class StoredVersion {
     }
 
     /** Returns the serialized size of the key-value, with or without the value. */
-    int size(boolean withValue) {
+    int serializedSize(boolean withValue) {
         return withValue ? length : length - (valueFieldTo - valueFieldFrom);
     }
 
@@ -180,7 +180,7 @@ public final class StoredVersion {
         return valueOmitted;
     }
 
-    boolean isBeforeEndOf(KeyRange range) {
+    boolean isKeyBeforeRangeEnd(KeyRange range) {
         return range.endsAfter(bytes, keyOffset, keyLength);
     }
 }

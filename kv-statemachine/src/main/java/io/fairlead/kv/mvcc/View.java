@@ -60,7 +60,7 @@ public final class View {
     }
 
     /** Returns the immutable contents of an in-memory table, such as the alarms, as of this view. */
-    public <T> T table(Class<T> type) {
+    public <T> T inMemoryTable(Class<T> type) {
         for (Object table : tables) {
             if (type.isInstance(table)) {
                 return type.cast(table);
@@ -69,11 +69,11 @@ public final class View {
         throw new IllegalArgumentException("the view has no table of type " + type);
     }
 
-    long sequence() {
+    long snapshotSequenceNumber() {
         return snapshot.getSequenceNumber();
     }
 
-    List<Object> tables() {
+    List<Object> inMemoryTables() {
         return tables;
     }
 

@@ -71,26 +71,27 @@ public final class ViewReader implements KeySpace {
         if (isLatestRevision(revision)) {
             scanLatest(range, withValues, visitor);
         } else {
-            new PastScan(range, revision, withValues, visitor).run();
+            new PastScan(range, revision, withValues, visitor).scanAtPastRevision();
         }
-        buffers.trim();
+        buffers.shrinkOversizedBuffers();
     }
 
     /** Returns the serialized size of a version including its value, even if the value has not been read. */
-    int sizeOf(StoredVersion version) {
+    int serializedSizeOf(StoredVersion version) {
         return version.isValueOmitted()
-                ? buffers.changeLength(db, readOptions, version.modRevision(), version.subRevision())
-                : version.size(true);
+                ? buffers.readVersionSize(db, readOptions, version.modRevision(), version.subRevision())
+                : version.serializedSize(true);
     }
 
     private void scanLatest(KeyRange range, boolean withValues, Visitor visitor) {
         StoredVersion version = new StoredVersion();
         try (BoundedIterator inRange = new BoundedIterator(db, Family.KEY, readOptions, range.to())) {
             RocksIterator keys = inRange.get();
-            for (keys.seek(range.from()); db.isValid(keys); keys.next()) {
+            for (keys.seek(range.from()); db.isIteratorValid(keys); keys.next()) {
                 buffers.readLatestVersion(db, readOptions, keys, false, version);
                 if (withValues && version.isValueOmitted()) {
-                    buffers.readChange(db, readOptions, version.modRevision(), version.subRevision(), version);
+                    buffers.readVersionAtRevision(
+                            db, readOptions, version.modRevision(), version.subRevision(), version);
                 }
                 if (!visitor.visit(version)) {
                     return;
@@ -116,10 +117,10 @@ public final class ViewReader implements KeySpace {
         long growth = 0;
         StoredVersion change = new StoredVersion();
         try (RocksIterator changes = db.iterator(Family.REV, readOptions)) {
-            for (changes.seek(Records.revisionKey(revision + 1, 0)); db.isValid(changes); changes.next()) {
+            for (changes.seek(Records.revisionKey(revision + 1, 0)); db.isIteratorValid(changes); changes.next()) {
                 byte[] record = changes.value();
-                change.read(record, 0, record.length - Records.TRAILER_BYTES, 0, false);
-                if (change.compareKey(range.from()) < 0 || !change.isBeforeEndOf(range)) {
+                change.parseFrom(record, 0, record.length - Records.TRAILER_BYTES, 0, false);
+                if (change.compareKey(range.from()) < 0 || !change.isKeyBeforeRangeEnd(range)) {
                     continue;
                 }
                 if (change.modRevision() == 0) {
@@ -149,7 +150,7 @@ public final class ViewReader implements KeySpace {
         long count = 0;
         try (BoundedIterator inRange = new BoundedIterator(db, Family.KEY, readOptions, to)) {
             RocksIterator keys = inRange.get();
-            for (keys.seek(from); db.isValid(keys); keys.next()) {
+            for (keys.seek(from); db.isIteratorValid(keys); keys.next()) {
                 count++;
             }
         }
@@ -177,7 +178,7 @@ public final class ViewReader implements KeySpace {
             this.visitor = visitor;
         }
 
-        void run() {
+        void scanAtPastRevision() {
             byte[] to = range.to();
             try (BoundedIterator keysInRange = new BoundedIterator(db, Family.KEY, readOptions, to);
                     BoundedIterator historyInRange = new BoundedIterator(
@@ -186,24 +187,24 @@ public final class ViewReader implements KeySpace {
                 RocksIterator history = historyInRange.get();
                 keys.seek(range.from());
                 history.seek(Records.historyLowerBound(range.from()));
-                boolean hasLive = readLive(keys);
-                byte[] historyKey = readHistory(history);
+                boolean hasLive = readLiveVersionInRange(keys);
+                byte[] historyKey = readHistoryKeyInRange(history);
                 boolean shouldContinue = true;
                 while (shouldContinue && (hasLive || historyKey != null)) {
                     int order = !hasLive ? 1 : historyKey == null ? -1 : live.compareKey(historyKey);
                     boolean isLive = order <= 0 && live.modRevision() <= revision;
                     if (isLive) {
-                        shouldContinue = visitLive();
+                        shouldContinue = visitLiveVersion();
                     } else if (findPastVersion(history, order >= 0 ? historyKey : null, order <= 0)) {
                         shouldContinue = visitor.visit(past);
                     }
                     if (order >= 0 && historyKey != null) {
                         history.seek(Records.historyUpperBound(historyKey));
-                        historyKey = readHistory(history);
+                        historyKey = readHistoryKeyInRange(history);
                     }
                     if (order <= 0) {
                         keys.next();
-                        hasLive = readLive(keys);
+                        hasLive = readLiveVersionInRange(keys);
                     }
                 }
             }
@@ -216,24 +217,24 @@ public final class ViewReader implements KeySpace {
                     : versions.find(history, historyKey, revision, isLiveNow ? live : null, past);
         }
 
-        private boolean visitLive() {
+        private boolean visitLiveVersion() {
             if (withValues && live.isValueOmitted()) {
-                buffers.readChange(db, readOptions, live.modRevision(), live.subRevision(), past);
+                buffers.readVersionAtRevision(db, readOptions, live.modRevision(), live.subRevision(), past);
                 return visitor.visit(past);
             }
             return visitor.visit(live);
         }
 
-        private boolean readLive(RocksIterator keys) {
-            if (!db.isValid(keys)) {
+        private boolean readLiveVersionInRange(RocksIterator keys) {
+            if (!db.isIteratorValid(keys)) {
                 return false;
             }
             buffers.readLatestVersion(db, readOptions, keys, false, live);
-            return live.isBeforeEndOf(range);
+            return live.isKeyBeforeRangeEnd(range);
         }
 
-        private byte @Nullable [] readHistory(RocksIterator history) {
-            if (!db.isValid(history)) {
+        private byte @Nullable [] readHistoryKeyInRange(RocksIterator history) {
+            if (!db.isIteratorValid(history)) {
                 return null;
             }
             byte[] record = history.key();

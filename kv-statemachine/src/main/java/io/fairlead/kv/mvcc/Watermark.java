@@ -46,8 +46,8 @@ final class Watermark {
         }
     }
 
-    /** Fails the current waiters, and new waiters for unreached values until {@link #resume} is called. */
-    void fail(RuntimeException cause) {
+    /** Fails the current waiters, and new waiters for unreached values until {@link #clearFailure} is called. */
+    void failWaiters(RuntimeException cause) {
         List<Waiter> all;
         synchronized (this) {
             failure = cause;
@@ -58,7 +58,7 @@ final class Watermark {
     }
 
     /** Clears the failure, so that callers can wait for the value again. */
-    synchronized void resume() {
+    synchronized void clearFailure() {
         failure = null;
     }
 

@@ -31,7 +31,7 @@ public final class TxnValidator {
     private static boolean isConflictFree(List<RequestOp> branch) {
         return branch.isEmpty()
                 || (branch.size() == 1 && !branch.get(0).hasRequestTxn())
-                || new WriteSet().collect(branch);
+                || new WriteSet().tryAddBranchWrites(branch);
     }
 
     private static Optional<KvError> checkOps(TxnRequest txn, int maxOps) {
@@ -70,14 +70,14 @@ public final class TxnValidator {
         private final List<KeyRange> deletes = new ArrayList<>();
 
         /** Returns false if a key would be put twice, or put and deleted. */
-        boolean collect(List<RequestOp> branch) {
+        boolean tryAddBranchWrites(List<RequestOp> branch) {
             for (RequestOp op : branch) {
                 if (op.hasRequestDeleteRange()) {
                     addDelete(op.getRequestDeleteRange());
                 }
             }
             for (RequestOp op : branch) {
-                if (op.hasRequestTxn() && !collectNested(op.getRequestTxn())) {
+                if (op.hasRequestTxn() && !tryAddNestedTxnWrites(op.getRequestTxn())) {
                     return false;
                 }
             }
@@ -90,10 +90,11 @@ public final class TxnValidator {
         }
 
         /** The branches of a nested transaction exclude each other, so both may put the same key. */
-        private boolean collectNested(TxnRequest txn) {
+        private boolean tryAddNestedTxnWrites(TxnRequest txn) {
             WriteSet success = new WriteSet();
             WriteSet failure = new WriteSet();
-            if (!success.collect(txn.getSuccessList()) || !failure.collect(txn.getFailureList())) {
+            if (!success.tryAddBranchWrites(txn.getSuccessList())
+                    || !failure.tryAddBranchWrites(txn.getFailureList())) {
                 return false;
             }
             for (ByteString key : success.puts) {

@@ -56,11 +56,11 @@ public final class BatchBuffer {
     /** Sets a key's value; both are the first bytes of their arrays. */
     public void put(Family family, byte[] key, int keyLength, byte[] value, int valueLength) {
         startRecord(PUT, family, key, keyLength, valueLength);
-        append(value, 0, valueLength);
+        appendValueBytes(value, 0, valueLength);
     }
 
-    /** Starts setting a key's value, whose {@code valueLength} bytes must follow with {@link #append}. */
-    public void putHeader(Family family, byte[] key, int keyLength, int valueLength) {
+    /** Starts setting a key's value, whose {@code valueLength} bytes must follow with {@link #appendValueBytes}. */
+    public void beginPut(Family family, byte[] key, int keyLength, int valueLength) {
         startRecord(PUT, family, key, keyLength, valueLength);
     }
 
@@ -69,8 +69,8 @@ public final class BatchBuffer {
         startRecord(DELETE, family, key, keyLength, 0);
     }
 
-    /** Appends bytes to the value that {@link #putHeader} started. */
-    public void append(byte[] source, int offset, int length) {
+    /** Appends bytes to the value that {@link #beginPut} started. */
+    public void appendValueBytes(byte[] source, int offset, int length) {
         ensureCapacity(length);
         System.arraycopy(source, offset, buffer, size, length);
         size += length;

@@ -45,14 +45,14 @@ public final class Directories {
                     throw new StorageException(current + " contains an invalid database name: " + name);
                 }
                 directories.generation = Long.parseLong(name.substring(GENERATION.length()));
-                if (!Files.isDirectory(directories.current())) {
+                if (!Files.isDirectory(directories.currentDatabasePath())) {
                     throw new StorageException("the store is incomplete: the file " + current
                             + " names the database directory " + name
                             + ", which does not exist; restore the data directory or replace this member");
                 }
             } else {
-                Files.createDirectories(directories.current());
-                directories.writeCurrent();
+                Files.createDirectories(directories.currentDatabasePath());
+                directories.writeCurrentFile();
                 syncDirectory(base.resolve(".."));
             }
             directories.deleteObsolete();
@@ -63,12 +63,12 @@ public final class Directories {
     }
 
     /** Returns the directory of the active database. */
-    public Path current() {
+    public Path currentDatabasePath() {
         return base.resolve(GENERATION + generation);
     }
 
     /** Creates an empty directory for the next database generation. */
-    public Path createNext() throws IOException {
+    public Path createNextGeneration() throws IOException {
         Path next = base.resolve(GENERATION + (generation + 1));
         delete(next);
         return Files.createDirectory(next);
@@ -81,11 +81,11 @@ public final class Directories {
     }
 
     /** Activates the next database generation. Its files must already be synced. */
-    public void switchToNext() throws IOException {
+    public void switchToNextGeneration() throws IOException {
         syncDirectory(base.resolve(GENERATION + (generation + 1)));
         syncDirectory(base); // CURRENT must never name a directory that a crash can lose.
         generation++;
-        writeCurrent();
+        writeCurrentFile();
     }
 
     private void deleteObsolete() throws IOException {
@@ -93,7 +93,7 @@ public final class Directories {
             for (Path entry : (Iterable<Path>) entries::iterator) {
                 String name = entry.getFileName().toString();
                 boolean isOurs = name.startsWith(GENERATION) || name.startsWith(CHECKPOINT);
-                if (isOurs && !entry.equals(current())) {
+                if (isOurs && !entry.equals(currentDatabasePath())) {
                     delete(entry);
                 }
             }
@@ -114,7 +114,7 @@ public final class Directories {
         }
     }
 
-    private void writeCurrent() throws IOException {
+    private void writeCurrentFile() throws IOException {
         Path draft = base.resolve(CURRENT + ".new");
         Files.writeString(draft, GENERATION + generation + "\n", StandardCharsets.US_ASCII);
         syncFile(draft);

@@ -29,7 +29,7 @@ public final class FileStream {
     private FileStream() {}
 
     /** Writes a directory's files, in the order of their names. */
-    public static void write(Path directory, OutputStream target) throws IOException {
+    public static void archiveDirectory(Path directory, OutputStream target) throws IOException {
         List<Path> files;
         try (Stream<Path> entries = Files.list(directory)) {
             files = entries.filter(Files::isRegularFile).sorted().toList();
@@ -55,7 +55,7 @@ public final class FileStream {
     }
 
     /** Writes the files of a stream into a directory and makes their bytes durable. */
-    public static void read(InputStream source, Path directory) throws IOException {
+    public static void extractToDirectory(InputStream source, Path directory) throws IOException {
         CheckedInputStream checked = new CheckedInputStream(source, new CRC32C());
         DataInputStream in = new DataInputStream(checked);
         if (in.readInt() != MAGIC || in.readInt() != FORMAT) {

@@ -94,7 +94,7 @@ public final class KvDatabase {
         try {
             db = RocksDB.open(dbOptions, directory.toString(), descriptors, handles);
         } catch (RocksDBException e) {
-            closeOwned();
+            closeNativeResources();
             throw e;
         }
         for (Family family : FAMILIES) {
@@ -232,7 +232,7 @@ public final class KvDatabase {
      * Returns whether an iterator is positioned on a record. Throws on a read error, so that it is not mistaken for the
      * end of the data.
      */
-    public boolean isValid(RocksIterator iterator) {
+    public boolean isIteratorValid(RocksIterator iterator) {
         if (iterator.isValid()) {
             return true;
         }
@@ -433,7 +433,7 @@ public final class KvDatabase {
             handle.close();
         }
         db.close();
-        closeOwned();
+        closeNativeResources();
         if (obsolete) {
             try {
                 Directories.delete(directory);
@@ -456,7 +456,7 @@ public final class KvDatabase {
         return object;
     }
 
-    private void closeOwned() {
+    private void closeNativeResources() {
         for (int i = owned.size() - 1; i >= 0; i--) {
             owned.get(i).close();
         }

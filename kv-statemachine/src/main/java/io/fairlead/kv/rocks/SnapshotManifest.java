@@ -37,26 +37,27 @@ public record SnapshotManifest(long lastIncludedIndex, long appliedIndex) {
      * @param found the applied index in its files
      * @throws IOException if it is not the state at {@code claimed}; the cause is then a {@link StorageException}
      */
-    public static void check(Path database, long found, long claimed) throws IOException {
+    public static void validateOrMarkUnverified(Path database, long found, long claimed) throws IOException {
         if (found > claimed) {
-            throw mismatch(claimed, "contains index " + found);
+            throw indexMismatchException(claimed, "contains index " + found);
         }
         if (Files.exists(database.resolve(FILE))) {
             ByteBuffer manifest = ByteBuffer.wrap(Files.readAllBytes(database.resolve(FILE)));
             long takenAt = manifest.getLong();
             long expected = manifest.getLong();
             if (takenAt != UNKNOWN && takenAt != claimed) {
-                throw mismatch(claimed, "was taken at index " + takenAt);
+                throw indexMismatchException(claimed, "was taken at index " + takenAt);
             }
             if (found != expected) {
-                throw mismatch(claimed, "its last command has index " + found + " instead of " + expected);
+                throw indexMismatchException(
+                        claimed, "its last command has index " + found + " instead of " + expected);
             }
         } else if (found < claimed && claimed > 1) { // Index 1 is a restored cluster's snapshot, not a command.
             Directories.syncFile(Files.writeString(database.resolve(UNVERIFIED), Long.toString(claimed)));
         }
     }
 
-    private static IOException mismatch(long claimed, String problem) {
+    private static IOException indexMismatchException(long claimed, String problem) {
         String message = "the snapshot should end at log index " + claimed + ", but " + problem;
         return new IOException(message, new StorageException(message));
     }

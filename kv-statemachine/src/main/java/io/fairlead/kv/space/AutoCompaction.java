@@ -38,14 +38,14 @@ public final class AutoCompaction implements AutoCloseable {
     }
 
     private void compactIfDue() {
-        long target = retention.pollCompactionRevision(clock.nanoTime(), store.currentRevision());
+        long target = retention.sampleAndChooseCompactionRevision(clock.nanoTime(), store.currentRevision());
         if (target > Math.max(0, store.compactedRevision()) && group.status().role() == Role.LEADER) {
-            compact(target);
+            proposeCompaction(target);
         }
         worker.schedule(retention.pollInterval().toNanos(), this::compactIfDue);
     }
 
-    private void compact(long revision) {
+    private void proposeCompaction(long revision) {
         CompactionRequest request =
                 CompactionRequest.newBuilder().setRevision(revision).build();
         var unused = group.propose(KvCommand.encode(KvCommand.Kind.COMPACTION, KvCommand.Origin.NONE, request))

@@ -18,7 +18,7 @@ final class HistorySize {
     private final Deque<Bucket> buckets = new ArrayDeque<>();
     private long measuredRevision;
 
-    private record Bucket(long lastRevision, long bytes) {}
+    private record Bucket(long lastRevision, long obsoleteBytes) {}
 
     HistorySize(KvStore store, long quotaBytes) {
         this.store = store;
@@ -29,9 +29,9 @@ final class HistorySize {
      * Measures the next batch of revisions. Returns whether all revisions that existed before the call are now
      * measured.
      */
-    boolean update() {
+    boolean measureNextRevisions() {
         long newest = store.currentRevision();
-        measuredRevision = store.measureHistory(measuredRevision, this::add);
+        measuredRevision = store.measureHistory(measuredRevision, this::addObsoleteBytes);
         long compacted = store.compactedRevision();
         while (!buckets.isEmpty() && buckets.getFirst().lastRevision <= compacted) {
             buckets.removeFirst();
@@ -39,15 +39,15 @@ final class HistorySize {
         return measuredRevision >= newest;
     }
 
-    private void add(long revision, long bytes) {
+    private void addObsoleteBytes(long revision, long bytes) {
         Bucket last = buckets.peekLast();
-        boolean isOpen = last != null && (last.bytes < bucketBytes || last.lastRevision == revision);
-        buckets.addLast(new Bucket(revision, bytes + (isOpen ? buckets.removeLast().bytes : 0)));
+        boolean isOpen = last != null && (last.obsoleteBytes < bucketBytes || last.lastRevision == revision);
+        buckets.addLast(new Bucket(revision, bytes + (isOpen ? buckets.removeLast().obsoleteBytes : 0)));
     }
 
     /** Returns the size of the obsolete versions measured so far. */
-    long bytes() {
-        return buckets.stream().mapToLong(Bucket::bytes).sum();
+    long obsoleteBytes() {
+        return buckets.stream().mapToLong(Bucket::obsoleteBytes).sum();
     }
 
     /** Returns the oldest revision at which a compaction frees {@code bytes}, or else the one that frees the most. */
@@ -56,7 +56,7 @@ final class HistorySize {
         long revision = 0;
         for (Bucket bucket : buckets) {
             revision = bucket.lastRevision;
-            freed += bucket.bytes;
+            freed += bucket.obsoleteBytes;
             if (freed >= bytes) {
                 break;
             }

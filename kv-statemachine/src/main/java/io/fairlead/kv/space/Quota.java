@@ -53,7 +53,7 @@ public final class Quota implements AutoCloseable {
     public enum Outcome {
         /** The write can be proposed. */
         ADMITTED,
-        /** No space can be freed: {@linkplain #reject reject} the write. */
+        /** No space can be freed: {@linkplain #raiseAlarmAndReject reject} the write. */
         FULL,
         /** Space is not freed fast enough. The write can be retried. */
         OVERLOADED
@@ -94,13 +94,13 @@ public final class Quota implements AutoCloseable {
         limit = bytes < 0 ? UNLIMITED : Math.min(this.bytes, UNLIMITED);
         alarm = new QuotaAlarm(group, store, limit);
         worker = workers.start("quota");
-        compaction = compactsHistory ? new QuotaCompaction(group, store, worker, limit, this::requestCheck) : null;
+        compaction = compactsHistory ? new QuotaCompaction(group, store, worker, limit, this::requestUsageCheck) : null;
         used.set(store.dbSizeInUseBytes());
-        requestCheck();
+        requestUsageCheck();
     }
 
     /** How large the store may grow; negative for no limit. */
-    public long bytes() {
+    public long quotaBytes() {
         return bytes;
     }
 
@@ -118,7 +118,7 @@ public final class Quota implements AutoCloseable {
         long expected = used.addAndGet(cost);
         if (compaction != null) {
             if (expected >= checkAtBytes) {
-                requestCheck();
+                requestUsageCheck();
             }
             return expected < limit;
         }
@@ -134,7 +134,7 @@ public final class Quota implements AutoCloseable {
      * Returns whether the log replay at startup may still raise an old NOSPACE alarm, which a compaction could clear.
      */
     public boolean isReplayingLog() {
-        return compaction != null && alarm.isReplaying();
+        return compaction != null && alarm.isReplayingLog();
     }
 
     private static long estimateBytes(MessageLite request) {
@@ -160,7 +160,7 @@ public final class Quota implements AutoCloseable {
             // All waiters have the same timeout, so the one that times out is at the head of the queue.
             waiters.add(new Waiter(
                     cost, outcome, worker.schedule(MAX_WAIT_NANOS, () -> completeFirstWaiter(Outcome.OVERLOADED))));
-            requestCheck();
+            requestUsageCheck();
         });
         return outcome;
     }
@@ -173,7 +173,7 @@ public final class Quota implements AutoCloseable {
     }
 
     /** Raises the NOSPACE alarm, and then completes with the error for a command that does not fit. */
-    public CompletionStage<KvResult> reject(MessageLite request) {
+    public CompletionStage<KvResult> raiseAlarmAndReject(MessageLite request) {
         CompletableFuture<KvResult> rejected = new CompletableFuture<>();
         worker.execute(() -> {
             var unused = alarm.raise(used.get(), estimateBytes(request))
@@ -188,7 +188,7 @@ public final class Quota implements AutoCloseable {
      */
     public CompletionStage<Void> reclaimSpace() {
         delayAlarmClearing();
-        return QuotaCompaction.reclaim(group, store).thenRun(this::delayAlarmClearing);
+        return QuotaCompaction.reclaimSpace(group, store).thenRun(this::delayAlarmClearing);
     }
 
     /**
@@ -202,23 +202,23 @@ public final class Quota implements AutoCloseable {
         }
     }
 
-    private void requestCheck() {
+    private void requestUsageCheck() {
         if (!isCheckRequested.get() && isCheckRequested.compareAndSet(false, true)) {
             worker.execute(() -> {
                 isCheckRequested.set(false);
-                checkUsage();
+                measureAndEnforce();
             });
         }
     }
 
-    private void checkUsage() {
+    private void measureAndEnforce() {
         try {
             long usedBytes = store.dbSizeInUseBytes();
             used.set(usedBytes);
             checkAtBytes = usedBytes + limit / CHECKS_PER_QUOTA;
-            long missing = alarmHolds.get() > 0 ? 0 : alarm.update(usedBytes);
+            long missing = alarmHolds.get() > 0 ? 0 : alarm.clearIfSpaceAvailable(usedBytes);
             if (compaction != null) {
-                freeSpace(compaction, usedBytes, missing);
+                freeSpaceAndAdmitWaiters(compaction, usedBytes, missing);
             } else if (usedBytes >= limit * RECLAIM_THRESHOLD || alarm.isRaised()) {
                 store.giveRoomBack();
                 if (alarm.isRaised()) {
@@ -230,11 +230,12 @@ public final class Quota implements AutoCloseable {
                 nextCheck.cancel();
             }
             nextCheck = worker.schedule(
-                    waiters.isEmpty() && !alarm.isReplaying() ? PAUSE_NANOS : SHORT_PAUSE_NANOS, this::checkUsage);
+                    waiters.isEmpty() && !alarm.isReplayingLog() ? PAUSE_NANOS : SHORT_PAUSE_NANOS,
+                    this::measureAndEnforce);
         }
     }
 
-    private void freeSpace(QuotaCompaction compaction, long usedBytes, long missingForAlarm) {
+    private void freeSpaceAndAdmitWaiters(QuotaCompaction compaction, long usedBytes, long missingForAlarm) {
         if (store.hasAlarm(AlarmType.CORRUPT)) { // Compaction is impossible; let writes fail with CORRUPT.
             while (!waiters.isEmpty()) {
                 completeFirstWaiter(Outcome.ADMITTED);
@@ -249,9 +250,9 @@ public final class Quota implements AutoCloseable {
                 completeFirstWaiter(Outcome.ADMITTED);
             }
         }
-        Progress progress = compaction.advance(usedBytes, missing);
+        Progress progress = compaction.startNextStepIfDue(usedBytes, missing);
         if (progress == Progress.MEASURING) {
-            requestCheck();
+            requestUsageCheck();
         }
         while (progress == Progress.IDLE && missing > 0 && !waiters.isEmpty()) {
             completeFirstWaiter(Outcome.FULL);

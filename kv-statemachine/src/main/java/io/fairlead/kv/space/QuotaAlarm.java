@@ -57,17 +57,17 @@ final class QuotaAlarm {
     }
 
     /** Returns whether log entries from before startup, which may raise an alarm, are still being applied. */
-    boolean isReplaying() {
+    boolean isReplayingLog() {
         return isReplaying;
     }
 
-    /** Whether the last {@link #update} found an alarm that a quota raised. */
+    /** Whether the last {@link #clearIfSpaceAvailable} found an alarm that a quota raised. */
     boolean isRaised() {
         return !quotaAlarms.isEmpty();
     }
 
     /** Clears an alarm if there is space. Returns how many bytes must be freed before all can be cleared. */
-    long update(long used) {
+    long clearIfSpaceAvailable(long used) {
         refreshAlarms(used);
         long maxMissing = 0;
         for (AlarmOrigin origin : quotaAlarms) {
@@ -101,7 +101,7 @@ final class QuotaAlarm {
         }
         for (long member : raised) {
             if (member != 0 && (used >= quotaBytes * NEARLY_FULL || (isFromBeforeStart && isMember(member)))) {
-                inferredOrigins.putIfAbsent(member, origin(member, 0));
+                inferredOrigins.putIfAbsent(member, buildAlarmOrigin(member, 0));
             }
         }
         Map<Long, AlarmOrigin> origins = new HashMap<>(inferredOrigins);
@@ -127,14 +127,14 @@ final class QuotaAlarm {
         if (!isRaised() && pendingChange.isDone() && !store.alarms().contains(own)) {
             LOG.warn("store quota exceeded; raising the NOSPACE alarm: bytes={} quota={}", used, quotaBytes);
             // A write that could never fit must not keep the alarm raised for ever.
-            AlarmOrigin origin = origin(group.memberId(), Math.min(neededBytes, quotaBytes / 2));
+            AlarmOrigin origin = buildAlarmOrigin(group.memberId(), Math.min(neededBytes, quotaBytes / 2));
             inferredOrigins.put(group.memberId(), origin);
             proposeAlarmChange(origin, false);
         }
         return pendingChange;
     }
 
-    private AlarmOrigin origin(long member, long neededBytes) {
+    private AlarmOrigin buildAlarmOrigin(long member, long neededBytes) {
         return AlarmOrigin.newBuilder()
                 .setMember(member)
                 .setQuotaBytes(quotaBytes)

@@ -77,7 +77,7 @@ final class QuotaCompaction {
      * @param used the size of the store
      * @param missing how many bytes must be freed before writes can continue; 0 or less if none
      */
-    Progress advance(long used, long missing) {
+    Progress startNextStepIfDue(long used, long missing) {
         if (isWorking) {
             // Rewriting the files takes time, so it must be able to start before the space is used up.
             maxFreeBytes = Math.max(maxFreeBytes, quotaBytes - used);
@@ -91,8 +91,8 @@ final class QuotaCompaction {
         if (missing <= 0 && used < quotaBytes * MEASURED_FROM) {
             return Progress.IDLE;
         }
-        boolean isMeasured = history.update();
-        long historyBytes = history.bytes();
+        boolean isMeasured = history.measureNextRevisions();
+        long historyBytes = history.obsoleteBytes();
         // If a write is blocked, proceed as soon as enough history is measured: measuring gigabytes takes too long.
         if (!isMeasured && (missing <= 0 || historyBytes < missing + 10 * smallestStep)) {
             return Progress.MEASURING;
@@ -105,17 +105,18 @@ final class QuotaCompaction {
         }
         if (store.compactedRevision() != reclaimedRevision || used > reclaimedSize + 2 * smallestStep) {
             // The size may include versions that are already compacted, or overwritten records in memory.
-            return trackReclaim(reclaim());
+            return trackReclaim(reclaimSpace());
         }
         boolean helps = historyBytes >= smallestStep && (used >= quotaBytes || historyBytes * MAX_OVERHEAD >= missing);
         if (!isDue && !helps) {
             return Progress.IDLE;
         }
         long wanted = Math.max(Math.min(historyBytes - available / 2, historyBytes / 2), missing + smallestStep);
-        return trackReclaim(compact(history.findRevisionThatFrees(wanted), used).thenCompose(any -> reclaim()));
+        return trackReclaim(
+                proposeCompaction(history.findRevisionThatFrees(wanted), used).thenCompose(any -> reclaimSpace()));
     }
 
-    private CompletionStage<KvResult> compact(long revision, long used) {
+    private CompletionStage<KvResult> proposeCompaction(long revision, long used) {
         CompactionRequest request =
                 CompactionRequest.newBuilder().setRevision(revision).build();
         return group.propose(KvCommand.encode(KvCommand.Kind.COMPACTION, KvCommand.Origin.NONE, request))
@@ -135,12 +136,12 @@ final class QuotaCompaction {
                 });
     }
 
-    private CompletionStage<Long> reclaim() {
-        return reclaim(group, store);
+    private CompletionStage<Long> reclaimSpace() {
+        return reclaimSpace(group, store);
     }
 
     /** Frees the disk space of compacted versions, and completes with the compacted revision. */
-    static CompletionStage<Long> reclaim(RaftGroup<KvResult> group, KvStore store) {
+    static CompletionStage<Long> reclaimSpace(RaftGroup<KvResult> group, KvStore store) {
         long revision = store.compactedRevision();
         // The latest view pins the deleted versions until another log entry is applied, so propose a no-op alarm query.
         return store.compacted(revision)
@@ -157,17 +158,17 @@ final class QuotaCompaction {
                 worker.execute(() -> {
                     reclaimedRevision = revision;
                     reclaimedSize = Long.MAX_VALUE; // The next measurement sets the real size.
-                    finish();
+                    finishStep();
                 });
             } else {
                 LOG.debug("freeing space failed and will be retried: cause={}", failure.toString());
-                worker.schedule(RETRY_NANOS, this::finish);
+                worker.schedule(RETRY_NANOS, this::finishStep);
             }
         });
         return Progress.WORKING;
     }
 
-    private void finish() {
+    private void finishStep() {
         isWorking = false;
         onDone.run();
     }

@@ -16,7 +16,7 @@ public interface Retention {
      * @param revision the latest revision
      * @return the oldest revision to keep; 0 if no compaction is due
      */
-    long pollCompactionRevision(long nowNanos, long revision);
+    long sampleAndChooseCompactionRevision(long nowNanos, long revision);
 
     /** Keeps all history, which disables auto-compaction. */
     Retention KEEP_ALL = ofRevisions(Long.MAX_VALUE);
@@ -30,7 +30,7 @@ public interface Retention {
             }
 
             @Override
-            public long pollCompactionRevision(long nowNanos, long revision) {
+            public long sampleAndChooseCompactionRevision(long nowNanos, long revision) {
                 return Math.max(0, revision - kept);
             }
         };
@@ -70,7 +70,7 @@ public interface Retention {
         }
 
         @Override
-        public long pollCompactionRevision(long nowNanos, long revision) {
+        public long sampleAndChooseCompactionRevision(long nowNanos, long revision) {
             if (samples.isEmpty()) {
                 nextNanos = nowNanos + timeNanos;
             }

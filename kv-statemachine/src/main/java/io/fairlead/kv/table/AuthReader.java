@@ -26,7 +26,7 @@ public final class AuthReader {
     static final String STATE = "auth/state";
     static final String USER = "auth/user/";
     static final String ROLE = "auth/role/";
-    private static final KeyRange ALL = KeyRange.ofPrefix(key("auth/", ""));
+    private static final KeyRange ALL = KeyRange.ofPrefix(recordKey("auth/", ""));
 
     private final KvDatabase db;
     private final @Nullable ReadOptions readOptions;
@@ -41,13 +41,13 @@ public final class AuthReader {
         this.readOptions = readOptions;
     }
 
-    static byte[] key(String prefix, String name) {
+    static byte[] recordKey(String prefix, String name) {
         return (prefix + name).getBytes(StandardCharsets.UTF_8);
     }
 
     /** Visits all roles, then the authentication state if one is stored, then all users. */
-    public void read(Consumer<Role> roles, Consumer<AuthState> state, Consumer<User> users) {
-        scan((key, record) -> {
+    public void visitAuthRecords(Consumer<Role> roles, Consumer<AuthState> state, Consumer<User> users) {
+        scanRawRecords((key, record) -> {
             String name = new String(key, StandardCharsets.UTF_8);
             try {
                 if (name.startsWith(ROLE)) {
@@ -65,9 +65,9 @@ public final class AuthReader {
     }
 
     /** Visits the raw keys and values of all auth records. */
-    void scan(BiConsumer<byte[], byte[]> records) {
+    void scanRawRecords(BiConsumer<byte[], byte[]> records) {
         try (RocksIterator iterator = db.iterator(Family.META, readOptions)) {
-            for (iterator.seek(ALL.from()); db.isValid(iterator); iterator.next()) {
+            for (iterator.seek(ALL.from()); db.isIteratorValid(iterator); iterator.next()) {
                 byte[] key = iterator.key();
                 if (!ALL.contains(key)) {
                     return;

@@ -21,7 +21,7 @@ public final class AuthTable {
     /** Loads users and roles from the database. Changes are written to {@code batch}. */
     public AuthTable(KvDatabase db, BatchBuffer batch) {
         this.batch = batch;
-        new AuthReader(db, null).read(accounts::put, accounts::set, accounts::put);
+        new AuthReader(db, null).visitAuthRecords(accounts::put, accounts::set, accounts::put);
     }
 
     /** Returns the current users and roles, which any thread may read. */
@@ -32,29 +32,35 @@ public final class AuthTable {
     /** Adds a user, or replaces the one of that name. */
     public void put(User user) {
         accounts.put(user);
-        batch.put(Family.META, AuthReader.key(AuthReader.USER, user.getName().toStringUtf8()), user.toByteArray());
+        batch.put(
+                Family.META,
+                AuthReader.recordKey(AuthReader.USER, user.getName().toStringUtf8()),
+                user.toByteArray());
     }
 
     public void removeUser(String name) {
         accounts.removeUser(name);
-        delete(AuthReader.key(AuthReader.USER, name));
+        delete(AuthReader.recordKey(AuthReader.USER, name));
     }
 
     /** Adds a role, or replaces the one of that name. */
     public void put(Role role) {
         accounts.put(role);
-        batch.put(Family.META, AuthReader.key(AuthReader.ROLE, role.getName().toStringUtf8()), role.toByteArray());
+        batch.put(
+                Family.META,
+                AuthReader.recordKey(AuthReader.ROLE, role.getName().toStringUtf8()),
+                role.toByteArray());
     }
 
     public void removeRole(String name) {
         accounts.removeRole(name);
-        delete(AuthReader.key(AuthReader.ROLE, name));
+        delete(AuthReader.recordKey(AuthReader.ROLE, name));
     }
 
     /** Stores the authentication state. A new auth revision makes earlier changes of users and roles take effect. */
-    public void set(AuthState state) {
+    public void setAuthState(AuthState state) {
         accounts.set(state);
-        batch.put(Family.META, AuthReader.key(AuthReader.STATE, ""), state.toByteArray());
+        batch.put(Family.META, AuthReader.recordKey(AuthReader.STATE, ""), state.toByteArray());
     }
 
     private void delete(byte[] key) {

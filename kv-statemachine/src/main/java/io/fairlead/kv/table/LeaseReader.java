@@ -44,7 +44,7 @@ public final class LeaseReader implements AttachedKeys {
     /** Visits leases in ID order, starting at {@code from}, until the visitor returns false. */
     public void scan(long from, Predicate<Lease> visitor) {
         try (RocksIterator leases = db.iterator(Family.LEASE, readOptions)) {
-            for (leases.seek(LeaseRecords.encodeKey(from)); db.isValid(leases); leases.next()) {
+            for (leases.seek(LeaseRecords.encodeKey(from)); db.isIteratorValid(leases); leases.next()) {
                 if (!visitor.test(LeaseRecords.decodeLease(LeaseRecords.decodeId(leases.key()), leases.value()))) {
                     return;
                 }
@@ -62,7 +62,7 @@ public final class LeaseReader implements AttachedKeys {
         byte[] end = id == Long.MAX_VALUE ? null : LeaseRecords.encodeKey(id + 1);
         try (BoundedIterator ofLease = new BoundedIterator(db, Family.ATTACHED, readOptions, end)) {
             RocksIterator keys = ofLease.get();
-            for (keys.seek(LeaseRecords.encodeAttachment(id, from)); db.isValid(keys); keys.next()) {
+            for (keys.seek(LeaseRecords.encodeAttachment(id, from)); db.isIteratorValid(keys); keys.next()) {
                 if (!visitor.test(LeaseRecords.decodeAttachedKey(keys.key()))) {
                     return;
                 }
@@ -83,7 +83,7 @@ public final class LeaseReader implements AttachedKeys {
     @Override
     public boolean allMatch(Predicate<byte[]> test) {
         try (RocksIterator keys = db.iterator(Family.ATTACHED, readOptions)) {
-            for (keys.seekToFirst(); db.isValid(keys); keys.next()) {
+            for (keys.seekToFirst(); db.isIteratorValid(keys); keys.next()) {
                 if (!test.test(LeaseRecords.decodeAttachedKey(keys.key()))) {
                     return false;
                 }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class LeaseTable implements LeaseAttachmentListener {
     private static final byte[] NOTHING = {};
 
-    private final LeaseReader committed;
+    private final LeaseReader storedLeases;
     private final BatchBuffer batch;
     private final LimitTable limits;
     private final Map<Long, Optional<Lease>> changed = new HashMap<>();
@@ -42,28 +42,28 @@ public final class LeaseTable implements LeaseAttachmentListener {
     /** Opens the table. Changes are written to {@code batch}, and leases are counted in {@code limits}. */
     public LeaseTable(KvDatabase db, BatchBuffer batch, LimitTable limits) {
         this.limits = limits;
-        committed = new LeaseReader(db, null);
+        storedLeases = new LeaseReader(db, null);
         this.batch = batch;
     }
 
     /** Finds a lease; null if there is none. */
     public @Nullable Lease find(long id) {
         Optional<Lease> change = changed.get(id);
-        return change != null ? change.orElse(null) : committed.find(id);
+        return change != null ? change.orElse(null) : storedLeases.find(id);
     }
 
     /** Creates a lease, whose ID must not be in use. */
     public void grant(long id, long seconds, String owner) {
         leaseChanges.add(new LeaseChange(id, seconds));
         put(new Lease(id, seconds, 0, owner));
-        limits.countLease(1);
+        limits.adjustLeaseCount(1);
         countsByOwner.computeIfPresent(owner, (any, count) -> count + 1);
     }
 
     /** Counts the leases in RocksDB by reading all of them. Pending changes are not included. */
-    public long countCommitted() {
+    public long countStoredLeases() {
         long[] count = {0};
-        committed.scan(Long.MIN_VALUE, lease -> {
+        storedLeases.scan(Long.MIN_VALUE, lease -> {
             count[0]++;
             return true;
         });
@@ -77,7 +77,7 @@ public final class LeaseTable implements LeaseAttachmentListener {
     public long countOwnedBy(String user) {
         return countsByOwner.computeIfAbsent(user, any -> {
             long[] count = {0};
-            committed.scan(Long.MIN_VALUE, lease -> {
+            storedLeases.scan(Long.MIN_VALUE, lease -> {
                 count[0] += lease.owner().equals(user) && !changed.containsKey(lease.id()) ? 1 : 0;
                 return true;
             });
@@ -101,7 +101,7 @@ public final class LeaseTable implements LeaseAttachmentListener {
             countsByOwner.computeIfPresent(ended.owner(), (any, count) -> count - 1);
         }
         leaseChanges.add(new LeaseChange(id, 0));
-        limits.countLease(-1);
+        limits.adjustLeaseCount(-1);
         changed.put(id, Optional.empty());
         batch.delete(Family.LEASE, LeaseRecords.encodeKey(id), LeaseRecords.ID_BYTES);
     }
@@ -128,22 +128,22 @@ public final class LeaseTable implements LeaseAttachmentListener {
     }
 
     /**
-     * Returns whether the pending RocksDB batch attaches keys to a lease or detaches any. {@link #keys} does not see
+     * Returns whether the pending RocksDB batch attaches keys to a lease or detaches any. {@link #readAttachedKeys} does not see
      * such changes.
      */
-    public boolean hasUncommittedKeys(long id) {
+    public boolean hasPendingKeyChanges(long id) {
         return withChangedKeys.contains(id);
     }
 
     /**
      * Returns the first keys of a lease from RocksDB, stopping at {@code maxKeys} or once they total {@code maxBytes}.
-     * The scan resumes after {@link #markDeletedUpTo}, so that RocksDB does not skip the same tombstones on every call.
+     * The scan resumes after {@link #markKeysDeletedUpTo}, so that RocksDB does not skip the same tombstones on every call.
      */
-    public KeyPage keys(long id, int maxKeys, int maxBytes) {
+    public KeyPage readAttachedKeys(long id, int maxKeys, int maxBytes) {
         byte[] from = id == resumeLease ? resumeKey : NOTHING;
-        KeyPage found = keys(id, from, maxKeys, maxBytes);
+        KeyPage found = readAttachedKeysFrom(id, from, maxKeys, maxBytes);
         if (found.keys.isEmpty() && from.length > 0) {
-            return keys(id, NOTHING, maxKeys, maxBytes);
+            return readAttachedKeysFrom(id, NOTHING, maxKeys, maxBytes);
         }
         return found;
     }
@@ -151,24 +151,24 @@ public final class LeaseTable implements LeaseAttachmentListener {
     /**
      * Returns an up-to-date lookup of the keys of leases.
      *
-     * @param commit writes the pending batch to RocksDB; runs before a lookup if that batch changes the keys
+     * @param writeBatch writes the pending batch to RocksDB; runs before a lookup if that batch changes the keys
      */
-    public AttachedKeys attachedKeys(Runnable commit) {
+    public AttachedKeys attachedKeyLookup(Runnable writeBatch) {
         return new AttachedKeys() {
             @Override
             public byte @Nullable [] first(long lease, byte[] from) {
-                if (hasUncommittedKeys(lease)) {
-                    commit.run();
+                if (hasPendingKeyChanges(lease)) {
+                    writeBatch.run();
                 }
-                return committed.first(lease, from);
+                return storedLeases.first(lease, from);
             }
 
             @Override
             public boolean allMatch(Predicate<byte[]> test) {
                 if (!withChangedKeys.isEmpty()) {
-                    commit.run();
+                    writeBatch.run();
                 }
-                return committed.allMatch(test);
+                return storedLeases.allMatch(test);
             }
         };
     }
@@ -177,16 +177,16 @@ public final class LeaseTable implements LeaseAttachmentListener {
      * Records that the keys of a lease are deleted up to and including {@code last}, so that the next scan starts after
      * it.
      */
-    public void markDeletedUpTo(long id, byte[] last) {
+    public void markKeysDeletedUpTo(long id, byte[] last) {
         resumeLease = id;
         resumeKey = Arrays.copyOf(last, last.length + 1); // Exclude that key: its deletion may not be written yet.
     }
 
-    private KeyPage keys(long id, byte[] from, int maxKeys, int maxBytes) {
+    private KeyPage readAttachedKeysFrom(long id, byte[] from, int maxKeys, int maxBytes) {
         List<byte[]> keys = new ArrayList<>();
         int[] bytes = {0};
         boolean[] more = {false};
-        committed.scanKeys(id, from, key -> {
+        storedLeases.scanKeys(id, from, key -> {
             more[0] = keys.size() == maxKeys || bytes[0] >= maxBytes;
             if (!more[0]) {
                 keys.add(key);
@@ -206,7 +206,7 @@ public final class LeaseTable implements LeaseAttachmentListener {
     public record KeyPage(List<byte[]> keys, boolean isLastPage) {}
 
     /** Clears the pending changes after their batch was written to the database. */
-    public void onCommitted() {
+    public void clearPendingChanges() {
         changed.clear();
         withChangedKeys.clear();
     }

@@ -71,7 +71,7 @@ public final class LimitTable implements KeyUsageTracker {
 
     /** Adds the changed usage counts to the batch that is about to be written to RocksDB. */
     public void writeUsage() {
-        defaultUsage.write(featureLevel.current().number());
+        defaultUsage.writeChangedUsage(featureLevel.current().number());
     }
 
     /**
@@ -110,11 +110,11 @@ public final class LimitTable implements KeyUsageTracker {
      *
      * @param keys the state before the command
      */
-    public Optional<KvError> checkPut(KeySpace keys, ByteString key, ByteString value) {
+    public Optional<KvError> checkPutAndReserveUsage(KeySpace keys, ByteString key, ByteString value) {
         if (limits.isEmpty() && !key.startsWith(Limits.SYSTEM_PREFIX)) {
             return Optional.empty();
         }
-        KvResult found = check(keys, key.toByteArray(), value);
+        KvResult found = reserveOrReject(keys, key.toByteArray(), value);
         if (found == null) {
             return Optional.empty();
         }
@@ -127,7 +127,7 @@ public final class LimitTable implements KeyUsageTracker {
         return error == rejection.error() ? rejection : KvResult.failed(error);
     }
 
-    private @Nullable KvResult check(KeySpace keys, byte[] key, ByteString value) {
+    private @Nullable KvResult reserveOrReject(KeySpace keys, byte[] key, ByteString value) {
         long size = (long) key.length + value.size();
         DefaultLimit covering = enforcesDefaultLimits() ? DefaultLimit.covering(key) : null;
         if (Limits.isLimit(key)) {
@@ -144,14 +144,14 @@ public final class LimitTable implements KeyUsageTracker {
         StoredVersion version = new StoredVersion();
         long before = keys.get(key, 0, true, version) ? (long) key.length + version.valueLength() : 0;
         if (covering != null) {
-            Kind exceeded = checkDefaultLimit(covering, before, size);
+            Kind exceeded = reserveUnderDefaultLimit(covering, before, size);
             if (exceeded != null) {
                 return limits.exceeded(covering, exceeded);
             }
         }
         for (Limit limit : stored) {
             if (covering == null || !limits.overrides(limit, covering)) {
-                Kind exceeded = checkStoredLimit(keys, limit, before, size);
+                Kind exceeded = reserveUnderStoredLimit(keys, limit, before, size);
                 if (exceeded != null) {
                     KvError error = exceeded == Kind.ITEM ? KvError.ITEM_TOO_LARGE : KvError.LIMIT_EXCEEDED;
                     return KvResult.failed(error, limit.exceeded(exceeded));
@@ -161,7 +161,7 @@ public final class LimitTable implements KeyUsageTracker {
         return null;
     }
 
-    private @Nullable Kind checkDefaultLimit(DefaultLimit covering, long before, long size) {
+    private @Nullable Kind reserveUnderDefaultLimit(DefaultLimit covering, long before, long size) {
         Limit limit = limits.effective(covering);
         return switch (exemption) {
             case NONE ->
@@ -173,7 +173,7 @@ public final class LimitTable implements KeyUsageTracker {
         };
     }
 
-    private @Nullable Kind checkStoredLimit(KeySpace keys, Limit limit, long before, long size) {
+    private @Nullable Kind reserveUnderStoredLimit(KeySpace keys, Limit limit, long before, long size) {
         if (enforcesDefaultLimits() && exemption == Exemption.NONE && size > Math.max(before, limit.most(Kind.ITEM))) {
             return Kind.ITEM;
         }
@@ -224,7 +224,7 @@ public final class LimitTable implements KeyUsageTracker {
     }
 
     /** Counts a lease that was granted (1) or has ended (-1). */
-    public void countLease(int change) {
+    public void adjustLeaseCount(int change) {
         defaultUsage.add(DefaultLimit.CLUSTER, change, 0);
     }
 

@@ -41,12 +41,12 @@ public final class MemberTable {
     }
 
     /** Returns an immutable list of the attributes that members have published. */
-    public NamedMembers namedMembers() {
+    public NamedMembers publishedMembers() {
         return named;
     }
 
     /** Stores a member's attributes. An empty name deletes the member's record. */
-    public void publish(PublishMemberRequest request) {
+    public void storeAttributes(PublishMemberRequest request) {
         Member attributes = request.getMember();
         List<Member> members = new ArrayList<>(named.members());
         members.removeIf(member -> member.getID() == attributes.getID());
@@ -63,7 +63,7 @@ public final class MemberTable {
     }
 
     /** Returns and clears the publish requests that were applied since the last call. */
-    public List<PublishMemberRequest> takePublished() {
+    public List<PublishMemberRequest> takePublishRequests() {
         if (published.isEmpty()) {
             return List.of();
         }

@@ -11,25 +11,25 @@ public final class TableHash {
     private TableHash() {}
 
     /** Adds the unversioned tables of a view to {@code hash}. The caller must hold a reference to the view. */
-    public static void update(Checksum hash, View view) {
-        view.table(RaisedAlarms.class).alarms().forEach(alarm -> hash.update(alarm.toByteArray()));
-        view.table(RaisedAlarms.class).origins().forEach(origin -> hash.update(origin.toByteArray()));
-        view.table(NamedMembers.class).members().forEach(member -> hash.update(member.toByteArray()));
-        FeatureLevelTable.Level level = view.table(FeatureLevelTable.Level.class);
+    public static void addTablesToHash(Checksum hash, View view) {
+        view.inMemoryTable(RaisedAlarms.class).alarms().forEach(alarm -> hash.update(alarm.toByteArray()));
+        view.inMemoryTable(RaisedAlarms.class).origins().forEach(origin -> hash.update(origin.toByteArray()));
+        view.inMemoryTable(NamedMembers.class).members().forEach(member -> hash.update(member.toByteArray()));
+        FeatureLevelTable.Level level = view.inMemoryTable(FeatureLevelTable.Level.class);
         if (level.number() > FeatureLevel.INITIAL) { // Level 1 releases do not hash the feature level.
             hash.update(level.toBytes());
         }
-        new AuthReader(view).scan((key, record) -> {
+        new AuthReader(view).scanRawRecords((key, record) -> {
             hash.update(key);
             hash.update(record);
         });
-        update(hash, view, Family.LEASE);
-        update(hash, view, Family.ATTACHED);
+        addFamilyToHash(hash, view, Family.LEASE);
+        addFamilyToHash(hash, view, Family.ATTACHED);
     }
 
-    private static void update(Checksum hash, View view, Family family) {
+    private static void addFamilyToHash(Checksum hash, View view, Family family) {
         try (RocksIterator records = view.database().iterator(family, view.readOptions())) {
-            for (records.seekToFirst(); view.database().isValid(records); records.next()) {
+            for (records.seekToFirst(); view.database().isIteratorValid(records); records.next()) {
                 hash.update(records.key());
                 hash.update(records.value());
             }

@@ -36,7 +36,7 @@ final class UsageTable {
     /** Reads the stored usage, and calls {@code count} where there is none. */
     void load(Function<DefaultLimit, Usage> count) {
         for (DefaultLimit limit : DefaultLimit.values()) {
-            byte[] record = db.get(Family.META, key(limit));
+            byte[] record = db.get(Family.META, recordKey(limit));
             if (record == null) {
                 limits.setUsage(limit, count.apply(limit));
                 unwritten.add(limit);
@@ -58,20 +58,20 @@ final class UsageTable {
      * Writes the changed usage counts. Call it only for a batch that completes a command, because the rollback of a
      * partial write does not restore them.
      */
-    void write(int featureLevel) {
+    void writeChangedUsage(int featureLevel) {
         if (Feature.DEFAULT_LIMITS.isAvailableAt(featureLevel) && !unwritten.isEmpty()) {
             for (DefaultLimit limit : unwritten) {
                 Usage usage = limits.usage(limit);
                 ByteBuffer record = ByteBuffer.allocate(2 * Long.BYTES)
                         .putLong(usage.keys())
                         .putLong(usage.bytes());
-                batch.put(Family.META, key(limit), record.array());
+                batch.put(Family.META, recordKey(limit), record.array());
             }
             unwritten.clear();
         }
     }
 
-    private static byte[] key(DefaultLimit limit) {
+    private static byte[] recordKey(DefaultLimit limit) {
         return ("usage/" + limit.key()).getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -25,11 +25,11 @@ public final class Acls {
     public static final int ADMIN = 16;
 
     /** The ACL that grants all permissions to every client. */
-    public static final List<ZnodeAcl> OPEN =
-            List.of(identity("world", "anyone").toBuilder().setPermissions(31).build());
+    public static final List<ZnodeAcl> OPEN = List.of(
+            newIdentity("world", "anyone").toBuilder().setPermissions(31).build());
 
     /** The superuser identity, which bypasses all ACLs. */
-    public static final ZnodeAcl ROOT = identity("user", "root");
+    public static final ZnodeAcl ROOT = newIdentity("user", "root");
 
     private static final int MAX_ENTRIES = 100;
 
@@ -39,7 +39,7 @@ public final class Acls {
     private Acls() {}
 
     /** Creates a client identity, which is an ACL entry without permissions. */
-    public static ZnodeAcl identity(String scheme, String id) {
+    public static ZnodeAcl newIdentity(String scheme, String id) {
         return ZnodeAcl.newBuilder().setScheme(scheme).setId(id).build();
     }
 
@@ -78,7 +78,7 @@ public final class Acls {
      * Validates an ACL and returns its stored form. An {@code auth} entry expands to the writer's authenticated
      * identities.
      */
-    static List<ZnodeAcl> resolve(List<ZnodeAcl> requested, List<ZnodeAcl> identities) {
+    static List<ZnodeAcl> validateAndExpand(List<ZnodeAcl> requested, List<ZnodeAcl> identities) {
         if (requested.equals(OPEN)) {
             return List.of();
         }

@@ -39,20 +39,23 @@ record IpRange(BigInteger address, int bits, int prefixBits) {
         if (!text.matches()) {
             return null;
         }
-        String[] head = groups(text.group(1));
-        String[] tail = groups(text.group(3));
+        String[] head = splitHexGroups(text.group(1));
+        String[] tail = splitHexGroups(text.group(3));
         int omitted = 8 - head.length - tail.length;
         if (text.group(2) == null ? omitted != 0 : omitted < 1) {
             return null;
         }
-        return of(append(append(BigInteger.ZERO, head).shiftLeft(16 * omitted), tail), 128, text.group(4));
+        return of(
+                appendHexGroups(appendHexGroups(BigInteger.ZERO, head).shiftLeft(16 * omitted), tail),
+                128,
+                text.group(4));
     }
 
-    private static String[] groups(@Nullable String text) {
+    private static String[] splitHexGroups(@Nullable String text) {
         return text == null ? new String[0] : text.split(":", -1);
     }
 
-    private static BigInteger append(BigInteger start, String[] groups) {
+    private static BigInteger appendHexGroups(BigInteger start, String[] groups) {
         BigInteger address = start;
         for (String group : groups) {
             address = address.shiftLeft(16).or(new BigInteger(group, 16));

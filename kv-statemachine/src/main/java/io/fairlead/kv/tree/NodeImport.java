@@ -32,19 +32,19 @@ public final class NodeImport {
     }
 
     /** The revision of the last change of a node's data. The mzxid of an imported node is older than that. */
-    public static long lastChange(Znode node) {
+    public static long lastChangeRevision(Znode node) {
         return Math.max(node.getMzxid(), node.getImportedRevision());
     }
 
     /** The revision of the last change of a node's list of children. */
-    public static long lastChange(ZnodeChildren children) {
+    public static long lastChangeRevision(ZnodeChildren children) {
         return Math.max(children.getPzxid(), children.getImportedRevision());
     }
 
     /** Whether a node with this ACL can be stored. */
     public static boolean isValidAcl(List<ZnodeAcl> acl) {
         try {
-            Acls.resolve(acl, List.of());
+            Acls.validateAndExpand(acl, List.of());
             return true;
         } catch (TreeException e) {
             return false;
@@ -56,10 +56,10 @@ public final class NodeImport {
      *
      * @throws TreeException if its ACL cannot be stored
      */
-    public static Znode toStored(Znode source) {
+    public static Znode toStoredNode(Znode source) {
         return source.toBuilder()
                 .clearAcl()
-                .addAllAcl(Acls.resolve(source.getAclList(), List.of()))
+                .addAllAcl(Acls.validateAndExpand(source.getAclList(), List.of()))
                 .clearOwner()
                 .clearOfRegistry()
                 .clearWriter()
@@ -71,7 +71,7 @@ public final class NodeImport {
      * Compares an imported node, in stored form, with the existing one. A root node that was never written, on either
      * side, causes no conflict.
      */
-    public static Outcome compare(String path, Znode node, @Nullable Znode existing) {
+    public static Outcome compareWithExisting(String path, Znode node, @Nullable Znode existing) {
         if (existing == null) {
             return Outcome.NEW;
         }
@@ -84,19 +84,19 @@ public final class NodeImport {
     }
 
     /** Whether a path is {@code /zookeeper} or below it. Those nodes describe the server, and are not imported. */
-    public static boolean isReserved(String path) {
+    public static boolean isReservedPath(String path) {
         return path.equals("/zookeeper") || path.startsWith("/zookeeper/");
     }
 
-    void apply(TreeOp op, long zxid) {
+    void importNode(TreeOp op, long zxid) {
         String path = op.getPath();
-        Znode node = toStored(op.getNode());
-        Reason.BAD_ARGUMENTS.throwUnless(!isReserved(path)
+        Znode node = toStoredNode(op.getNode());
+        Reason.BAD_ARGUMENTS.throwUnless(!isReservedPath(path)
                 && node.getCzxid() < zxid
                 && node.getMzxid() < zxid
                 && op.getChildren().getPzxid() < zxid);
         Znode existing = edit.findNode(path);
-        Outcome outcome = compare(path, node, existing);
+        Outcome outcome = compareWithExisting(path, node, existing);
         boolean isWritten = outcome == Outcome.NEW;
         if (existing != null && outcome == Outcome.CONFLICT) {
             isWritten = op.getOnConflict() == TreeOp.OnConflict.REPLACE;
@@ -107,20 +107,20 @@ public final class NodeImport {
                                     && existing.getAversion() == op.getVersion())));
         }
         if (existing == null) {
-            addToParent(TreePaths.parent(path), zxid);
+            incrementParentChildCount(TreePaths.parent(path), zxid);
         }
         if (isWritten) {
             edit.put(path, node.toBuilder().setImportedRevision(zxid).build());
-            edit.markGrowing();
+            edit.markAsGrowingStore();
         }
-        mergeCounter(path, isWritten || existing == null ? node : existing, op.getChildren());
+        mergeSequenceCounter(path, isWritten || existing == null ? node : existing, op.getChildren());
     }
 
     /**
      * Adds an imported child to its parent's child count. The sequence counter is unchanged, because its imported value
      * already includes this child.
      */
-    private void addToParent(String path, long zxid) {
+    private void incrementParentChildCount(String path, long zxid) {
         Znode parent = parents.computeIfAbsent(path, edit::requireNode);
         Reason.NO_CHILDREN_FOR_EPHEMERALS.throwUnless(parent.getOwner() == 0);
         ZnodeChildren siblings = edit.readChildCounts(path, parent);
@@ -138,7 +138,7 @@ public final class NodeImport {
      * Adds a node's child creation count from ZooKeeper to this cluster's count, so that no sequential node name is
      * reused.
      */
-    private void mergeCounter(String path, Znode node, ZnodeChildren source) {
+    private void mergeSequenceCounter(String path, Znode node, ZnodeChildren source) {
         ZnodeChildren before = edit.readChildCounts(path, node);
         int imported = Math.max(before.getImported(), source.getCreated());
         long created = (long) before.getCreated() - before.getImported() + imported;

@@ -97,7 +97,7 @@ public final class TreeEdit {
     }
 
     /** Returns the number of node bytes that this edit has read and written. */
-    public long bytes() {
+    public long bytesReadAndWritten() {
         return readBytes + writtenBytes;
     }
 
@@ -119,7 +119,7 @@ public final class TreeEdit {
             case SET_DATA -> setData(op);
             case SET_ACL -> setAcl(op);
             case IMPORT -> {
-                imports.apply(op, zxid);
+                imports.importNode(op, zxid);
                 yield TreeOpResult.getDefaultInstance();
             }
             case CHECK -> {
@@ -133,7 +133,7 @@ public final class TreeEdit {
     private TreeOpResult create(TreeOp op) {
         Reason.BAD_ARGUMENTS.throwUnless(
                 op.getNode().getOwner() == 0 || op.getNode().getOwner() == request.getSession());
-        List<ZnodeAcl> acl = aclOf(op);
+        List<ZnodeAcl> acl = resolveAcl(op);
         String parentPath = TreePaths.parent(op.getPath());
         Znode parent = requirePermission(parentPath, Acls.CREATE);
         ZnodeChildren siblings = readChildCounts(parentPath, parent);
@@ -155,11 +155,11 @@ public final class TreeEdit {
                 parentPath,
                 siblings.toBuilder().setCreated(siblings.getCreated() + 1).setPresent(siblings.getPresent() + 1));
         grows = true;
-        return write(path, node, true);
+        return putNodeAndBuildResult(path, node, true);
     }
 
-    private List<ZnodeAcl> aclOf(TreeOp op) {
-        List<ZnodeAcl> acl = Acls.resolve(op.getNode().getAclList(), request.getIdentitiesList());
+    private List<ZnodeAcl> resolveAcl(TreeOp op) {
+        List<ZnodeAcl> acl = Acls.validateAndExpand(op.getNode().getAclList(), request.getIdentitiesList());
         Reason.INVALID_ACL.throwUnless(!usesLegacyAclRules() || acl.stream().noneMatch(Acls::needsSecurityFeature));
         return acl;
     }
@@ -200,7 +200,7 @@ public final class TreeEdit {
     private TreeOpResult setData(TreeOp op) {
         Znode old = requirePermission(op.getPath(), Acls.WRITE);
         requireVersion(op, old);
-        Znode.Builder node = skipLostVersions(old);
+        Znode.Builder node = bumpVersionsAfterRestore(old);
         node.clearData()
                 .setWriter(writer)
                 .setVersion(node.getVersion() + 1)
@@ -210,20 +210,20 @@ public final class TreeEdit {
             node.setData(op.getNode().getData());
             grows |= node.getData().size() > old.getData().size();
         }
-        return write(op.getPath(), node.build(), false);
+        return putNodeAndBuildResult(op.getPath(), node.build(), false);
     }
 
     private TreeOpResult setAcl(TreeOp op) {
-        List<ZnodeAcl> acl = aclOf(op);
+        List<ZnodeAcl> acl = resolveAcl(op);
         Znode old = requirePermission(op.getPath(), Acls.ADMIN);
         Reason.BAD_VERSION.throwUnless(op.getVersion() == -1 || op.getVersion() == old.getAversion());
-        Znode.Builder node = skipLostVersions(old);
+        Znode.Builder node = bumpVersionsAfterRestore(old);
         node.clearAcl().addAllAcl(acl).setAversion(node.getAversion() + 1);
-        grows |= sizeOf(acl) > sizeOf(old.getAclList());
-        return write(op.getPath(), node.build(), false);
+        grows |= serializedAclSize(acl) > serializedAclSize(old.getAclList());
+        return putNodeAndBuildResult(op.getPath(), node.build(), false);
     }
 
-    private static int sizeOf(List<ZnodeAcl> acl) {
+    private static int serializedAclSize(List<ZnodeAcl> acl) {
         return Znode.newBuilder().addAllAcl(acl).build().getSerializedSize();
     }
 
@@ -232,9 +232,9 @@ public final class TreeEdit {
      * lost. A revision does not fit into the 31-bit version, so the new value is derived from the time of the restore,
      * which also differs between two restores of one backup.
      */
-    private Znode.Builder skipLostVersions(Znode old) {
+    private Znode.Builder bumpVersionsAfterRestore(Znode old) {
         long restored = stored.restoredRevision();
-        if (restored == 0 || NodeImport.lastChange(old) > restored) {
+        if (restored == 0 || NodeImport.lastChangeRevision(old) > restored) {
             return old.toBuilder();
         }
         int version = FIRST_RESTORED_VERSION + (int) (restored / 1000 % RESTORED_VERSIONS);
@@ -246,7 +246,7 @@ public final class TreeEdit {
         Reason.BAD_VERSION.throwUnless(op.getMzxid() == 0 || op.getMzxid() == node.getMzxid());
     }
 
-    private TreeOpResult write(String path, Znode node, boolean isNew) {
+    private TreeOpResult putNodeAndBuildResult(String path, Znode node, boolean isNew) {
         put(path, node);
         if (!hasResults) {
             return TreeOpResult.getDefaultInstance();
@@ -269,7 +269,7 @@ public final class TreeEdit {
         changes.put(TreePaths.CHILDREN + path, Optional.of(children));
     }
 
-    void markGrowing() {
+    void markAsGrowingStore() {
         grows = true;
     }
 
@@ -298,7 +298,7 @@ public final class TreeEdit {
     }
 
     @Nullable Znode findNode(String path) {
-        Znode node = (Znode) read(TreePaths.NODES + path, Znode.parser());
+        Znode node = (Znode) readPendingOrStored(TreePaths.NODES + path, Znode.parser());
         if (node != null) {
             return node;
         }
@@ -308,12 +308,12 @@ public final class TreeEdit {
     }
 
     ZnodeChildren readChildCounts(String path, Znode node) {
-        return read(TreePaths.CHILDREN + path, ZnodeChildren.parser()) instanceof ZnodeChildren counted
+        return readPendingOrStored(TreePaths.CHILDREN + path, ZnodeChildren.parser()) instanceof ZnodeChildren counted
                 ? counted
                 : TreePaths.initialChildCounts(path, node);
     }
 
-    private @Nullable MessageLite read(String key, Parser<? extends MessageLite> parser) {
+    private @Nullable MessageLite readPendingOrStored(String key, Parser<? extends MessageLite> parser) {
         if (changes.containsKey(key)) {
             return changes.get(key).orElse(null);
         }

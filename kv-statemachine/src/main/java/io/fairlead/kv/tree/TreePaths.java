@@ -39,7 +39,7 @@ public final class TreePaths {
             Znode.newBuilder().setData(ByteString.EMPTY).build();
 
     private static final Znode UNWRITTEN_CONFIG = UNWRITTEN.toBuilder()
-            .addAcl(Acls.identity("world", "anyone").toBuilder().setPermissions(Acls.READ))
+            .addAcl(Acls.newIdentity("world", "anyone").toBuilder().setPermissions(Acls.READ))
             .setAversion(-1)
             .build();
 
@@ -58,13 +58,13 @@ public final class TreePaths {
     }
 
     /** Returns the store key of the node at {@code path}. */
-    public static byte[] key(String path) {
+    public static byte[] nodeKey(String path) {
         return (NODES + path).getBytes(UTF_8);
     }
 
     /** The keys of a node's descendants. For the root, they include its own. */
     public static KeyRange descendantKeys(String path) {
-        return KeyRange.ofPrefix(key(child(path, "")));
+        return KeyRange.ofPrefix(nodeKey(childPath(path, "")));
     }
 
     /** Returns the path of the node that a key stores, or null if the key does not store a node. */
@@ -95,12 +95,12 @@ public final class TreePaths {
     }
 
     /** The last part of a path. */
-    public static String name(String path) {
+    public static String lastSegment(String path) {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
     /** Returns the path of the child {@code name} of a node. */
-    public static String child(String path, String name) {
+    public static String childPath(String path, String name) {
         return (path.equals("/") ? path : path + "/") + name;
     }
 

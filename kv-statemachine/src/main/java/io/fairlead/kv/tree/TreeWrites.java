@@ -20,7 +20,7 @@ public final class TreeWrites {
      * access to those that they only check.
      */
     public static Need requiredPermissions(List<TreeWrite> writes) {
-        return (rights, attached) -> ops(writes).allMatch(op -> isAllowed(op, rights));
+        return (rights, attached) -> flattenOps(writes).allMatch(op -> isAllowed(op, rights));
     }
 
     /**
@@ -31,14 +31,14 @@ public final class TreeWrites {
         if (op.getType() == TreeOp.Type.IMPORT) {
             return rights.isRoot(); // An import bypasses ACLs.
         }
-        byte[] key = TreePaths.key(op.getPath());
+        byte[] key = TreePaths.nodeKey(op.getPath());
         KeyRange range = op.getSequential() ? KeyRange.ofPrefix(key) : KeyRange.of(key);
         boolean isCheck = op.getType() == TreeOp.Type.CHECK;
         return (isCheck ? rights.mayRead(range) : rights.mayWrite(range))
                 || isPrefixPermitted(
                         op.getServicePrefix(), keys -> rights.mayRead(keys) && (isCheck || rights.mayWrite(keys)))
                 || (op.getMayBeAncestor()
-                        && createsPlainNode(op)
+                        && createsEmptyOpenNode(op)
                         && (rights.mayWriteAny(TreePaths.descendantKeys(op.getPath()))
                                 || isPrefixPermitted(op.getServicesBelow(), rights::mayWriteAny)));
     }
@@ -48,7 +48,7 @@ public final class TreeWrites {
     }
 
     /** Returns whether an operation creates an empty persistent or container node with an open ACL. */
-    public static boolean createsPlainNode(TreeOp op) {
+    public static boolean createsEmptyOpenNode(TreeOp op) {
         Znode node = op.getNode();
         return op.getType() == TreeOp.Type.CREATE
                 && !op.getSequential()
@@ -60,11 +60,11 @@ public final class TreeWrites {
 
     /** Returns whether the writes may enlarge the store. */
     public static boolean mayGrowStore(List<TreeWrite> writes) {
-        return ops(writes).anyMatch(TreeOp::hasNode);
+        return flattenOps(writes).anyMatch(TreeOp::hasNode);
     }
 
     /** Returns the operations of all writes, in order. */
-    public static Stream<TreeOp> ops(List<TreeWrite> writes) {
+    public static Stream<TreeOp> flattenOps(List<TreeWrite> writes) {
         return writes.stream().flatMap(write -> write.getOpsList().stream());
     }
 }

@@ -22,7 +22,7 @@ final class ChosenBranches {
 
     static ChosenBranches choose(KeySpace keySpace, TxnRequest txn) {
         ChosenBranches branches = new ChosenBranches(txn, Compares.areAllSatisfied(keySpace, txn.getCompareList()));
-        for (RequestOp op : branches.ops()) {
+        for (RequestOp op : branches.chosenOps()) {
             if (op.hasRequestTxn()) {
                 branches.nested.add(choose(keySpace, op.getRequestTxn()));
             }
@@ -34,12 +34,12 @@ final class ChosenBranches {
         return succeeded;
     }
 
-    List<RequestOp> ops() {
+    List<RequestOp> chosenOps() {
         return succeeded ? txn.getSuccessList() : txn.getFailureList();
     }
 
     /** The choices of the nested transactions in the taken branch, in their order. */
-    List<ChosenBranches> nested() {
+    List<ChosenBranches> nestedChoices() {
         return nested;
     }
 }

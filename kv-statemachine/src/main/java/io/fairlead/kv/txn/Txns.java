@@ -34,7 +34,7 @@ public final class Txns {
      *
      * @param out receives the response without its header
      */
-    public static Optional<KvError> read(KeySpace keySpace, TxnRequest txn, ProtoWriter out) {
+    public static Optional<KvError> executeReadOnly(KeySpace keySpace, TxnRequest txn, ProtoWriter out) {
         return new Txns(keySpace, null).execute(txn, out);
     }
 
@@ -43,7 +43,8 @@ public final class Txns {
      *
      * @param out receives the response without its header
      */
-    public static Optional<KvError> write(KeySpace keySpace, WriteOps writeOps, TxnRequest txn, ProtoWriter out) {
+    public static Optional<KvError> executeWithWrites(
+            KeySpace keySpace, WriteOps writeOps, TxnRequest txn, ProtoWriter out) {
         return new Txns(keySpace, writeOps).execute(txn, out);
     }
 
@@ -103,23 +104,23 @@ public final class Txns {
 
     private Optional<KvError> execute(TxnRequest txn, ProtoWriter out) {
         ChosenBranches branches = ChosenBranches.choose(keySpace, txn);
-        Optional<KvError> error = check(branches);
+        Optional<KvError> error = validateChosenOps(branches);
         if (error.isEmpty()) {
             executeBranch(branches, out);
         }
         return error;
     }
 
-    private Optional<KvError> check(ChosenBranches branches) {
+    private Optional<KvError> validateChosenOps(ChosenBranches branches) {
         int nested = 0;
-        for (RequestOp op : branches.ops()) {
+        for (RequestOp op : branches.chosenOps()) {
             Optional<KvError> error = Optional.empty();
             if (op.hasRequestRange()) {
-                error = RangeQuery.check(keySpace, op.getRequestRange());
+                error = RangeQuery.checkRequestedRevision(keySpace, op.getRequestRange());
             } else if (op.hasRequestPut()) {
-                error = writeOps().checkInTxn(op.getRequestPut());
+                error = requireWriteOps().checkPutInTxn(op.getRequestPut());
             } else if (op.hasRequestTxn()) {
-                error = check(branches.nested().get(nested++));
+                error = validateChosenOps(branches.nestedChoices().get(nested++));
             }
             if (error.isPresent()) {
                 return error;
@@ -131,17 +132,18 @@ public final class Txns {
     private void executeBranch(ChosenBranches branches, ProtoWriter out) {
         out.writeBool(SUCCEEDED, branches.succeeded());
         int nested = 0;
-        for (RequestOp op : branches.ops()) {
+        for (RequestOp op : branches.chosenOps()) {
             ProtoWriter response = new ProtoWriter(64, out.maxBytes());
             int field = op.getRequestCase().getNumber();
             switch (op.getRequestCase()) {
                 case REQUEST_RANGE -> executeRange(op.getRequestRange(), response);
-                case REQUEST_PUT -> writeWithHeader(response, body -> writeOps().put(op.getRequestPut(), body));
+                case REQUEST_PUT ->
+                    writeWithHeader(response, body -> requireWriteOps().put(op.getRequestPut(), body));
                 case REQUEST_DELETE_RANGE ->
-                    writeWithHeader(response, body -> writeOps().delete(op.getRequestDeleteRange(), body));
+                    writeWithHeader(response, body -> requireWriteOps().delete(op.getRequestDeleteRange(), body));
                 case REQUEST_TXN -> {
                     response.writeMessageHeader(HEADER, 0); // etcd leaves the header of a nested transaction empty
-                    executeBranch(branches.nested().get(nested++), response);
+                    executeBranch(branches.nestedChoices().get(nested++), response);
                 }
                 default ->
                     throw new IllegalStateException("a transaction operation without a request passed validation");
@@ -175,7 +177,7 @@ public final class Txns {
         response.writeInt64(HEADER_REVISION, revision);
     }
 
-    private WriteOps writeOps() {
+    private WriteOps requireWriteOps() {
         if (writeOps == null) {
             throw new IllegalStateException("a read-only transaction attempted to write");
         }

@@ -34,28 +34,30 @@ public final class WriteOps {
     }
 
     /** Returns the error if a standalone put cannot be executed in the current state. */
-    public Optional<KvError> check(PutRequest put) {
-        return checkLease(put).or(() -> checkPrevious(put)).or(() -> checkLimits(put));
+    public Optional<KvError> checkPut(PutRequest put) {
+        return checkLeaseExists(put).or(() -> checkKeyExistsIfRequired(put)).or(() -> checkAndReserveLimits(put));
     }
 
     /**
      * Returns the error if a put in a transaction cannot be executed. Here etcd checks the key before the lease, unlike
      * for a standalone put.
      */
-    Optional<KvError> checkInTxn(PutRequest put) {
-        return checkPrevious(put).or(() -> checkLease(put)).or(() -> checkLimits(put));
+    Optional<KvError> checkPutInTxn(PutRequest put) {
+        return checkKeyExistsIfRequired(put).or(() -> checkLeaseExists(put)).or(() -> checkAndReserveLimits(put));
     }
 
-    private Optional<KvError> checkLimits(PutRequest put) {
-        return put.getIgnoreValue() ? Optional.empty() : limits.checkPut(writer, put.getKey(), put.getValue());
+    private Optional<KvError> checkAndReserveLimits(PutRequest put) {
+        return put.getIgnoreValue()
+                ? Optional.empty()
+                : limits.checkPutAndReserveUsage(writer, put.getKey(), put.getValue());
     }
 
-    private Optional<KvError> checkLease(PutRequest put) {
+    private Optional<KvError> checkLeaseExists(PutRequest put) {
         boolean isUnknown = put.getLease() != 0 && leases.find(put.getLease()) == null;
         return isUnknown ? Optional.of(KvError.LEASE_NOT_FOUND) : Optional.empty();
     }
 
-    private Optional<KvError> checkPrevious(PutRequest put) {
+    private Optional<KvError> checkKeyExistsIfRequired(PutRequest put) {
         boolean isMissing = (put.getIgnoreValue() || put.getIgnoreLease())
                 && !writer.get(put.getKey().toByteArray(), 0, false, new StoredVersion());
         return isMissing ? Optional.of(KvError.KEY_NOT_FOUND) : Optional.empty();

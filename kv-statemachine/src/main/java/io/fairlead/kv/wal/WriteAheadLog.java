@@ -61,7 +61,7 @@ public final class WriteAheadLog {
      * @throws IOException if the log is corrupt, or does not reach back to that index
      */
     public static List<EtcdLogEntry> readEntriesAfter(long index, Path directory) throws IOException {
-        return new WriteAheadLog(listLogFiles(directory), index).read();
+        return new WriteAheadLog(listLogFiles(directory), index).readAllFiles();
     }
 
     private static List<Path> listLogFiles(Path directory) throws IOException {
@@ -77,7 +77,7 @@ public final class WriteAheadLog {
     }
 
     /** Throws if a running etcd member holds the lock on the newest log file. */
-    public static void requireUnused(Path directory) throws IOException {
+    public static void requireNotLockedByEtcd(Path directory) throws IOException {
         List<Path> files = listLogFiles(directory);
         Path newest = files.get(files.size() - 1);
         try (FileChannel channel = FileChannel.open(newest, StandardOpenOption.READ);
@@ -89,9 +89,9 @@ public final class WriteAheadLog {
         }
     }
 
-    private List<EtcdLogEntry> read() throws IOException {
+    private List<EtcdLogEntry> readAllFiles() throws IOException {
         for (Path file : files) {
-            read(file);
+            readFile(file);
         }
         if (newestSnapshot > lastIndex()) {
             throw missingEntriesError(newestSnapshot);
@@ -108,7 +108,7 @@ public final class WriteAheadLog {
                 + ", where its log continues: start that etcd member again, and stop it once it serves requests");
     }
 
-    private void read(Path file) throws IOException {
+    private void readFile(Path file) throws IOException {
         boolean isLast = file.equals(files.get(files.size() - 1));
         long length = Files.size(file);
         long offset = 0;
@@ -127,7 +127,7 @@ public final class WriteAheadLog {
                 byte[] bytes = in.readNBytes((int) recordBytes);
                 in.skipNBytes(padding);
                 if (!processRecord(bytes)) {
-                    if (isLast && isTorn(bytes, offset)) {
+                    if (isLast && isTornWrite(bytes, offset)) {
                         return;
                     }
                     throw new IOException(file + " is corrupt: the record at offset " + offset
@@ -161,7 +161,7 @@ public final class WriteAheadLog {
                 return false;
             }
             if (found.type == ENTRY) {
-                add(parseEntry(found.data));
+                appendOrReplaceEntry(parseEntry(found.data));
             } else if (found.type == SNAPSHOT) {
                 newestSnapshot = Math.max(newestSnapshot, readInt64Field(found.data, 1));
             }
@@ -171,7 +171,7 @@ public final class WriteAheadLog {
         }
     }
 
-    private void add(EtcdLogEntry entry) throws IOException {
+    private void appendOrReplaceEntry(EtcdLogEntry entry) throws IOException {
         if (entry.index() <= afterIndex) {
             entries.clear();
             return;
@@ -183,7 +183,7 @@ public final class WriteAheadLog {
         entries.add(entry);
     }
 
-    private static boolean isTorn(byte[] bytes, long offset) {
+    private static boolean isTornWrite(byte[] bytes, long offset) {
         int from = 0;
         while (from < bytes.length) {
             int to = (int) Math.min(bytes.length, from + SECTOR_BYTES - (offset + from) % SECTOR_BYTES);
@@ -198,11 +198,13 @@ public final class WriteAheadLog {
     private static LogRecord parseRecord(byte[] bytes) {
         ProtoReader fields = newFieldReader(bytes);
         LogRecord found = new LogRecord();
-        while (fields.next()) {
-            switch (fields.field()) {
-                case 1 -> found.type = (int) fields.int64();
-                case 2 -> found.checksum = (int) fields.int64();
-                case 3 -> found.data = Arrays.copyOfRange(bytes, fields.offset(), fields.offset() + fields.length());
+        while (fields.nextField()) {
+            switch (fields.fieldNumber()) {
+                case 1 -> found.type = (int) fields.int64Value();
+                case 2 -> found.checksum = (int) fields.int64Value();
+                case 3 ->
+                    found.data = Arrays.copyOfRange(
+                            bytes, fields.valueOffset(), fields.valueOffset() + fields.valueLength());
                 default -> {}
             }
         }
@@ -212,9 +214,9 @@ public final class WriteAheadLog {
     private static EtcdLogEntry parseEntry(byte[] bytes) {
         ProtoReader fields = newFieldReader(bytes);
         byte[] data = {};
-        while (fields.next()) {
-            if (fields.field() == 4) {
-                data = Arrays.copyOfRange(bytes, fields.offset(), fields.offset() + fields.length());
+        while (fields.nextField()) {
+            if (fields.fieldNumber() == 4) {
+                data = Arrays.copyOfRange(bytes, fields.valueOffset(), fields.valueOffset() + fields.valueLength());
             }
         }
         return new EtcdLogEntry(
@@ -224,8 +226,8 @@ public final class WriteAheadLog {
     private static long readInt64Field(byte[] message, int field) {
         ProtoReader fields = newFieldReader(message);
         long value = 0;
-        while (fields.next()) {
-            value = fields.field() == field ? fields.int64() : value;
+        while (fields.nextField()) {
+            value = fields.fieldNumber() == field ? fields.int64Value() : value;
         }
         return value;
     }

@@ -54,7 +54,7 @@ final class CatchUpScheduler {
     }
 
     /** Queues a watcher to catch up from disk, starting at its current position. */
-    void add(Watcher watcher) {
+    void addLaggingWatcher(Watcher watcher) {
         watcher.setState(Watcher.State.BEHIND);
         if (reading) {
             arrivals.add(watcher);
@@ -162,10 +162,10 @@ final class CatchUpScheduler {
         for (List<Watcher> position : positions.values()) {
             watchers += position.size();
             if (watchers > MAX_FILTERED_WATCHERS) {
-                return loop.index();
+                return loop.watchedRanges();
             }
             for (Watcher watcher : position) {
-                watched = watched.find(watcher.group) == null ? watched.with(watcher.group) : watched;
+                watched = watched.find(watcher.group) == null ? watched.withGroup(watcher.group) : watched;
             }
         }
         return watched;
@@ -264,7 +264,7 @@ final class CatchUpScheduler {
     }
 
     /** Releases the retained views. Call it after the workers are closed. */
-    void close() {
+    void releaseViews() {
         retained.forEach(WatchBatch::release);
         retained.clear();
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * worker publishes the index with the new range and then reads the latest view's revision, after which the watcher is
  * live. So either the applier sees the range, or the worker sees the change in the view.
  *
- * <p><b>Threads:</b> the applier thread calls {@link #onCommitted} and {@link #onSnapshotRestored}; the watch worker
+ * <p><b>Threads:</b> the applier thread calls {@link #onBatchApplied} and {@link #onSnapshotRestored}; the watch worker
  * thread calls the rest.
  */
 final class ChangeFeed {
@@ -32,7 +32,7 @@ final class ChangeFeed {
     private final AtomicBoolean awake = new AtomicBoolean();
     private volatile WatchLimits limits = WatchLimits.DEFAULT;
     private volatile boolean isBatching;
-    private volatile boolean wakesOnEveryCommit;
+    private volatile boolean wakesOnEveryBatch;
     private long lastOnDisk;
     private volatile long caughtUpTo;
     private volatile RangeIndex index = RangeIndex.EMPTY;
@@ -45,18 +45,18 @@ final class ChangeFeed {
     /** Starts the feed. The callback must schedule the watch worker to poll the queued batches. */
     void start(WatchLimits watchLimits, Runnable wakeUpCallback) {
         limits = watchLimits;
-        queuedRevision.accumulateAndGet(state().revision(), Math::max);
+        queuedRevision.accumulateAndGet(latestStoreState().revision(), Math::max);
         wakeUp = wakeUpCallback;
         awake.set(false); // A snapshot installed before the start set this flag without waking a worker.
     }
 
-    void onCommitted(ChangeBatch batch) {
+    void onBatchApplied(ChangeBatch batch) {
         RangeIndex watched = index;
         boolean isWatched =
                 !watched.isEmpty() && batch.lastRevision() > batch.baseRevision() && enqueueIfWatched(batch, watched);
         // Set before the wake flag is read; the worker uses the opposite order.
         queuedRevision.set(batch.lastRevision());
-        if (wakesOnEveryCommit || (isWatched && !canDelayDelivery(batch, watched))) {
+        if (wakesOnEveryBatch || (isWatched && !canDelayDelivery(batch, watched))) {
             wakeWorker();
         }
     }
@@ -71,13 +71,13 @@ final class ChangeFeed {
         }
         int[] smallest = {Integer.MAX_VALUE};
         for (Change change : batch.changes()) {
-            watched.forEach(change.key(), group -> smallest[0] = Math.min(smallest[0], group.size()));
+            watched.forEachGroupWatchingKey(change.key(), group -> smallest[0] = Math.min(smallest[0], group.size()));
         }
-        return smallest[0] >= limits.largeGroupSize();
+        return smallest[0] >= limits.largeGroupMinWatchers();
     }
 
     void onSnapshotRestored() {
-        long revision = state().revision();
+        long revision = latestStoreState().revision();
         if (!index.isEmpty() && revision > queuedRevision.get()) {
             batches.add(WatchBatch.fromRestoredView(queuedRevision.get(), revision, views.acquire()));
             lastOnDisk = revision;
@@ -87,7 +87,7 @@ final class ChangeFeed {
     }
 
     private boolean enqueueIfWatched(ChangeBatch batch, RangeIndex watched) {
-        if (!batch.isComplete() || queuedBytes.get() > limits.maxQueuedBytes()) {
+        if (!batch.holdsAllChanges() || queuedBytes.get() > limits.maxQueuedBytes()) {
             batches.add(WatchBatch.onDisk(batch.baseRevision(), batch.lastRevision(), views.acquire()));
             lastOnDisk = batch.lastRevision();
             return true;
@@ -110,7 +110,7 @@ final class ChangeFeed {
         for (Change change : changes) {
             sub = change.revision() == revision ? sub + 1 : 0;
             revision = change.revision();
-            if (watched.contains(change.key())) {
+            if (watched.isKeyWatched(change.key())) {
                 if (found == null) {
                     found = new ArrayList<>(2);
                 }
@@ -130,8 +130,8 @@ final class ChangeFeed {
      * Sets whether every applied batch wakes the watch worker, even if it changes no watched key. Pending progress
      * requests need this.
      */
-    void wakeOnEveryCommit(boolean wakes) {
-        wakesOnEveryCommit = wakes;
+    void setWakeOnEveryBatch(boolean wakes) {
+        wakesOnEveryBatch = wakes;
     }
 
     /** Clears the wake-up flag, so that the next queued batch wakes the worker again. */
@@ -174,17 +174,17 @@ final class ChangeFeed {
         return queuedRevision.get();
     }
 
-    RangeIndex index() {
+    RangeIndex watchedRanges() {
         return index;
     }
 
     /** Publishes the index of watched ranges that the applier uses from now on. */
-    void publish(RangeIndex next) {
+    void publishWatchedRanges(RangeIndex next) {
         index = next;
     }
 
     /** Returns the revisions of the store's latest published view. */
-    StoreState state() {
+    StoreState latestStoreState() {
         View view = views.acquire();
         try {
             return view.state();
@@ -194,7 +194,7 @@ final class ChangeFeed {
     }
 
     /** Releases the batches that are still queued. Call it after the worker is closed. */
-    void close() {
+    void releaseQueuedBatches() {
         index = RangeIndex.EMPTY;
         for (WatchBatch batch = batches.poll(); batch != null; batch = batches.poll()) {
             batch.release();

@@ -81,7 +81,7 @@ final class DefaultWatchStream implements WatchStream {
     @Override
     public void requestProgress(long revision) {
         if (pendingProgress.add(revision)) {
-            loop.worker().execute(this::checkPendingProgress);
+            loop.worker().execute(this::schedulePendingProgressCheck);
         }
     }
 
@@ -116,10 +116,10 @@ final class DefaultWatchStream implements WatchStream {
     }
 
     private void processRequests() {
-        while (!requests.isEmpty() && checkReady()) {
+        while (!requests.isEmpty() && checkReadyOrPause()) {
             requests.remove().run();
         }
-        checkPendingProgress();
+        schedulePendingProgressCheck();
     }
 
     private void resumeDelivery() {
@@ -128,7 +128,7 @@ final class DefaultWatchStream implements WatchStream {
         // Drop ended watchers, whose memory no limit counts.
         stalled.removeIf(watcher -> watcher.state() == Watcher.State.ENDED);
 
-        if (!stalled.isEmpty() && checkReady()) {
+        if (!stalled.isEmpty() && checkReadyOrPause()) {
             List<Watcher> waiting = new ArrayList<>(stalled);
             stalled.clear();
             List<Watcher> resumed = new ArrayList<>();
@@ -141,7 +141,7 @@ final class DefaultWatchStream implements WatchStream {
                             watcher,
                             Math.max(
                                     watcher.pendingCompactedRevision,
-                                    loop.state().compactedRevision()));
+                                    loop.latestStoreState().compactedRevision()));
                 }
             }
             loop.resumeWatchers(resumed);
@@ -149,20 +149,22 @@ final class DefaultWatchStream implements WatchStream {
     }
 
     private void createWatcher(long requestedId, WatchSpec spec) {
-        Optional<Refusal> rejection = validate(requestedId, spec);
+        Optional<Refusal> rejection = validateCreateRequest(requestedId, spec);
         if (rejection.isPresent()) {
-            notifyListener(
-                    target -> target.refused(rejection.get(), loop.state().revision()));
+            notifyListener(target ->
+                    target.refused(rejection.get(), loop.latestStoreState().revision()));
             return;
         }
         Optional<KvError> denial = rights.refusal(spec.range());
         if (denial.isPresent()) {
-            notifyListener(target -> target.denied(denial.get(), loop.state().revision()));
+            notifyListener(target ->
+                    target.denied(denial.get(), loop.latestStoreState().revision()));
             return;
         }
         WatchRights.Place slot = rights.place(spec.range());
         if (!slot.refusal().isEmpty()) {
-            notifyListener(target -> target.tooMany(slot.refusal(), loop.state().revision()));
+            notifyListener(target ->
+                    target.tooMany(slot.refusal(), loop.latestStoreState().revision()));
             return;
         }
         long id = requestedId != 0 ? requestedId : allocateId();
@@ -171,7 +173,8 @@ final class DefaultWatchStream implements WatchStream {
         watchers.put(id, watcher);
         loop.permissionChecker().add(this);
         counters().addWatchers(1);
-        StoreState state = loop.state(); // Read after the group is registered, so that no later change is missed.
+        StoreState state =
+                loop.latestStoreState(); // Read after the group is registered, so that no later change is missed.
         newestSent = Math.max(newestSent, state.revision());
         notifyListener(target -> target.created(id, state.revision()));
         watcher.advanceTo(spec.from() == 0 ? state.revision() + 1 : spec.from(), 0);
@@ -185,11 +188,11 @@ final class DefaultWatchStream implements WatchStream {
             watcher.markStartsInFuture();
         }
         if (spec.reportsProgress() && progressTimer == null) {
-            scheduleProgress();
+            schedulePeriodicProgress();
         }
     }
 
-    private Optional<Refusal> validate(long id, WatchSpec spec) {
+    private Optional<Refusal> validateCreateRequest(long id, WatchSpec spec) {
         if (spec.from() < 0) {
             return Optional.of(Refusal.NEGATIVE_REVISION);
         }
@@ -209,16 +212,17 @@ final class DefaultWatchStream implements WatchStream {
     private void cancelWatcher(long id) {
         Watcher watcher = watchers.remove(id);
         if (watcher != null) {
-            loop.remove(watcher);
-            notifyListener(target -> target.cancelled(id, loop.state().revision()));
+            loop.removeWatcher(watcher);
+            notifyListener(
+                    target -> target.cancelled(id, loop.latestStoreState().revision()));
         }
     }
 
     private void sendRequestedProgress() {
         long revision = loop.deliverEvents();
-        if (!checkReady()) {
+        if (!checkReadyOrPause()) {
             requests.addFirst(this::sendRequestedProgress); // The events filled the listener; retry when it is ready.
-        } else if (checkAllInSync(revision)) {
+        } else if (refreshAndCheckAllInSync(revision)) {
             if (revision >= newestSent) {
                 notifyListener(target -> target.progress(WatchListener.NO_WATCH, revision));
             } else {
@@ -227,9 +231,9 @@ final class DefaultWatchStream implements WatchStream {
         }
     }
 
-    private boolean checkAllInSync(long revision) {
+    private boolean refreshAndCheckAllInSync(long revision) {
         for (Iterator<Watcher> each = lagging.iterator(); each.hasNext(); each.remove()) {
-            if (!each.next().checkInSync(revision)) {
+            if (!each.next().refreshAndCheckInSync(revision)) {
                 return false;
             }
         }
@@ -245,9 +249,9 @@ final class DefaultWatchStream implements WatchStream {
         }
     }
 
-    private void checkPendingProgress() {
+    private void schedulePendingProgressCheck() {
         if (!pendingProgress.isEmpty()) {
-            loop.awaitProgress(this);
+            loop.registerPendingProgress(this);
         }
     }
 
@@ -258,16 +262,16 @@ final class DefaultWatchStream implements WatchStream {
      * @return whether to try again later; false while the stream has no watchers or waits for {@link #resume}
      */
     boolean sendPendingProgress(long revision) {
-        if (watchers.isEmpty() || !checkReady()) {
+        if (watchers.isEmpty() || !checkReadyOrPause()) {
             return false;
         }
-        if (revision >= newestSent && checkAllInSync(revision) && pendingProgress.completeUpTo(revision)) {
+        if (revision >= newestSent && refreshAndCheckAllInSync(revision) && pendingProgress.completeUpTo(revision)) {
             notifyListener(target -> target.progress(WatchListener.NO_WATCH, revision));
         }
         return !pendingProgress.isEmpty();
     }
 
-    private void scheduleProgress() {
+    private void schedulePeriodicProgress() {
         progressTimer = loop.worker().schedule(progressNanos, this::sendPeriodicProgress);
     }
 
@@ -278,16 +282,16 @@ final class DefaultWatchStream implements WatchStream {
             if (watcher.reportsProgress
                     && !hadEvents
                     && revision >= newestSent
-                    && watcher.checkInSync(revision)
-                    && checkReady()) {
+                    && watcher.refreshAndCheckInSync(revision)
+                    && checkReadyOrPause()) {
                 notifyListener(target -> target.progress(watcher.id, revision));
             }
         }
-        scheduleProgress();
+        schedulePeriodicProgress();
     }
 
     /** Returns whether the listener accepts another message. If not, pauses the stream until {@link #resume}. */
-    boolean checkReady() {
+    boolean checkReadyOrPause() {
         if (isPaused || closed.get()) {
             return false;
         }
@@ -304,7 +308,7 @@ final class DefaultWatchStream implements WatchStream {
     }
 
     /** Suspends a watcher until the listener is ready again. */
-    void stall(Watcher watcher) {
+    void suspendWatcher(Watcher watcher) {
         watcher.setState(Watcher.State.STALLED);
         stalled.add(watcher);
     }
@@ -335,23 +339,23 @@ final class DefaultWatchStream implements WatchStream {
             if (rejection.isPresent()) {
                 watchers.remove(watcher.id);
                 watcher.setState(Watcher.State.ENDED);
-                loop.worker().execute(() -> loop.remove(watcher));
+                loop.worker().execute(() -> loop.removeWatcher(watcher));
                 notifyListener(target -> target.endedByRights(
-                        watcher.id, rejection.get(), loop.state().revision()));
+                        watcher.id, rejection.get(), loop.latestStoreState().revision()));
             }
         }
     }
 
     /** Cancels a watcher whose next revision was compacted, as soon as the listener can be notified. */
     void cancelAsCompacted(Watcher watcher, long compactedRevision) {
-        if (checkReady()) {
+        if (checkReadyOrPause()) {
             watchers.remove(watcher.id);
-            loop.remove(watcher);
+            loop.removeWatcher(watcher);
             notifyListener(target -> target.compacted(watcher.id, compactedRevision));
-            checkPendingProgress();
+            schedulePendingProgressCheck();
         } else {
             watcher.pendingCompactedRevision = compactedRevision;
-            stall(watcher);
+            suspendWatcher(watcher);
         }
     }
 
@@ -388,7 +392,7 @@ final class DefaultWatchStream implements WatchStream {
         }
         Iterator<Watcher> left = watchers.values().iterator();
         for (int i = 0; i < REMOVAL_BATCH_SIZE && left.hasNext(); i++) {
-            loop.remove(left.next());
+            loop.removeWatcher(left.next());
             left.remove();
         }
         if (left.hasNext()) {

@@ -11,7 +11,7 @@ record EndPosition(long main, int sub) {
     static final EndPosition LAST_CHANGE = new EndPosition(0, 0);
 
     /** Returns the last revision whose changes are all included. */
-    long revision() {
+    long lastCompleteRevision() {
         return main - 1;
     }
 

@@ -39,10 +39,10 @@ final class EventDelivery {
             next++;
         }
         while (next < changes.size()) {
-            if (!watcher.stream.checkReady()) {
+            if (!watcher.stream.checkReadyOrPause()) {
                 WatchedChange undelivered = changes.get(next);
                 watcher.advanceTo(undelivered.revision(), undelivered.subRevision());
-                watcher.stream.stall(watcher);
+                watcher.stream.suspendWatcher(watcher);
                 return false;
             }
             Part part = parts.get(next);
@@ -61,8 +61,9 @@ final class EventDelivery {
         long last = changes.get(end - 1).revision();
         boolean isLastRevision = last == changes.get(changes.size() - 1).revision();
         boolean isFragment = end < changes.size() ? changes.get(end).revision() == last : to.endsWithinRevision(last);
-        long revision = isLastRevision ? Math.max(last, to.revision()) : last;
-        return new Part(end, WatchMessage.of(changes.subList(from, end), group.withPrevious(), revision, isFragment));
+        long revision = isLastRevision ? Math.max(last, to.lastCompleteRevision()) : last;
+        return new Part(
+                end, WatchMessage.of(changes.subList(from, end), group.wantsPreviousVersions(), revision, isFragment));
     }
 
     /** Returns the exclusive end index of the message that starts with the change at {@code from}. */
@@ -75,11 +76,11 @@ final class EventDelivery {
             WatchedChange change = changes.get(i);
             if (i == from || change.revision() != changes.get(i - 1).revision()) {
                 boundary = i;
-                if (bytes >= limits.messageBytes() || ++revisions > limits.revisions()) {
+                if (bytes >= limits.targetMessageBytes() || ++revisions > limits.revisions()) {
                     return i;
                 }
             }
-            bytes += change.bytes();
+            bytes += change.estimatedBytes();
             if (bytes > maxBytes && i > from) {
                 return boundary > from ? boundary : i;
             }

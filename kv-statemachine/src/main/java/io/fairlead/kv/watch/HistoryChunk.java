@@ -66,20 +66,20 @@ final class HistoryChunk implements ChangeReader.Visitor {
 
     @Override
     public boolean acceptsKey(byte[] key) {
-        return watched.contains(key);
+        return watched.isKeyWatched(key);
     }
 
     @Override
     public void visit(Change change, int changeSub) {
         WatchedChange found = new WatchedChange(change, changeSub);
         if (watched.needsPreviousVersions() && found.needsPreviousVersion() && change.revision() - 1 >= compacted) {
-            found.setPrevious(reader.readPreviousVersion(change));
+            found.setPreviousKeyValue(reader.readPreviousVersion(change));
         }
         if (changes.isEmpty() || changes.get(changes.size() - 1).revision() != change.revision()) {
             revisions++;
         }
         changes.add(found);
-        bytes += found.bytes();
+        bytes += found.estimatedBytes();
     }
 
     List<WatchedChange> changes() {

@@ -24,7 +24,7 @@ final class PermissionChecker {
 
     void add(DefaultWatchStream stream) {
         if (stream.rights() != WatchRights.ALL && streams.add(stream)) {
-            schedule();
+            scheduleNextCheck();
         }
     }
 
@@ -32,19 +32,19 @@ final class PermissionChecker {
         streams.remove(stream);
     }
 
-    private void schedule() {
+    private void scheduleNextCheck() {
         if (!isScheduled) {
             isScheduled = true;
-            worker.schedule(INTERVAL_NANOS, this::check);
+            worker.schedule(INTERVAL_NANOS, this::recheckAllStreams);
         }
     }
 
-    private void check() {
+    private void recheckAllStreams() {
         isScheduled = false;
         if (streams.isEmpty()) {
             return;
         }
-        schedule();
+        scheduleNextCheck();
         if (streams.iterator().next().rights().isEnforced()) {
             List.copyOf(streams).forEach(DefaultWatchStream::recheckPermissions);
         }

@@ -26,7 +26,7 @@ final class PreviousVersionLoader {
      * Loads the previous version of a change if it needs one. Returns false if the read budget is used up or the read
      * fails.
      */
-    boolean read(WatchedChange change) {
+    boolean tryLoadPreviousVersion(WatchedChange change) {
         if (!change.needsPreviousVersion()) {
             return true;
         }
@@ -42,7 +42,7 @@ final class PreviousVersionLoader {
         } catch (RuntimeException e) {
             return false; // The catch-up read from disk logs the error and retries.
         }
-        change.setPrevious(previous);
+        change.setPreviousKeyValue(previous);
         versions++;
         bytes += previous.length;
         return true;

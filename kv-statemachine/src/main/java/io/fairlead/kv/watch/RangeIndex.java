@@ -43,20 +43,20 @@ final class RangeIndex {
     }
 
     /** Returns a copy of this index with a group added. The group must not be present. */
-    RangeIndex with(WatcherGroup group) {
-        return new RangeIndex(insert(root, group), withPrevious + (group.withPrevious() ? 1 : 0));
+    RangeIndex withGroup(WatcherGroup group) {
+        return new RangeIndex(insert(root, group), withPrevious + (group.wantsPreviousVersions() ? 1 : 0));
     }
 
     /** Returns a copy of this index with a group removed. The group must be present. */
-    RangeIndex without(WatcherGroup group) {
-        return new RangeIndex(remove(root, group), withPrevious - (group.withPrevious() ? 1 : 0));
+    RangeIndex withoutGroup(WatcherGroup group) {
+        return new RangeIndex(remove(root, group), withPrevious - (group.wantsPreviousVersions() ? 1 : 0));
     }
 
     /**
      * Returns whether any watched range contains the key. Searching one path suffices: if a range in the left subtree
      * ends after the key without containing it, it starts after the key, and so do all ranges to its right.
      */
-    boolean contains(byte[] key) {
+    boolean isKeyWatched(byte[] key) {
         Node node = root;
         while (node != null && node.maxEnd.endsAfter(key)) {
             Node left = node.left;
@@ -74,12 +74,12 @@ final class RangeIndex {
     }
 
     /** Visits the groups whose range contains the key. */
-    void forEach(byte[] key, Consumer<WatcherGroup> visitor) {
+    void forEachGroupWatchingKey(byte[] key, Consumer<WatcherGroup> visitor) {
         visit(root, key, visitor);
     }
 
     /** Visits all groups of watchers. */
-    void forEach(Consumer<WatcherGroup> visitor) {
+    void forEachGroup(Consumer<WatcherGroup> visitor) {
         visit(root, visitor);
     }
 
@@ -127,7 +127,7 @@ final class RangeIndex {
         if (node.left == null || node.right == null) {
             return node.left == null ? node.right : node.left;
         }
-        WatcherGroup successor = node.right.first();
+        WatcherGroup successor = node.right.leftmostGroup();
         return rebalance(successor, node.left, remove(node.right, successor));
     }
 
@@ -174,16 +174,16 @@ final class RangeIndex {
             this.right = right;
             this.height = (byte) (1 + Math.max(height(left), height(right)));
             WatcherGroup latest = group;
-            if (left != null && left.maxEnd.compareEnd(latest) > 0) {
+            if (left != null && left.maxEnd.compareRangeEnd(latest) > 0) {
                 latest = left.maxEnd;
             }
-            if (right != null && right.maxEnd.compareEnd(latest) > 0) {
+            if (right != null && right.maxEnd.compareRangeEnd(latest) > 0) {
                 latest = right.maxEnd;
             }
             this.maxEnd = latest;
         }
 
-        WatcherGroup first() {
+        WatcherGroup leftmostGroup() {
             Node node = this;
             while (node.left != null) {
                 node = node.left;

@@ -24,7 +24,7 @@ record WatchBatch(
     static WatchBatch of(long baseRevision, long lastRevision, List<WatchedChange> changes, @Nullable View view) {
         long bytes = 0;
         for (WatchedChange change : changes) {
-            bytes += change.bytes();
+            bytes += change.estimatedBytes();
         }
         return new WatchBatch(baseRevision, lastRevision, changes, view, compactedRevision(baseRevision, view), bytes);
     }

@@ -35,7 +35,7 @@ final class WatchCounters {
         counter.lazySet(counter.get() + delta);
     }
 
-    WatchCounts read() {
+    WatchCounts snapshot() {
         return new WatchCounts(streams.get(), watchers.get(), slow.get(), events.get());
     }
 }

@@ -20,7 +20,7 @@ record WatchLimits(int revisions, long bytes) {
      * Returns the number of watchers from which a group counts as large, so that its events may be batched. See
      * {@link ChangeFeed#startBatching}.
      */
-    int largeGroupSize() {
+    int largeGroupMinWatchers() {
         return Math.min(16, revisions);
     }
 
@@ -38,7 +38,7 @@ record WatchLimits(int revisions, long bytes) {
     }
 
     /** Returns the message size at which no further revisions are added. */
-    long messageBytes() {
+    long targetMessageBytes() {
         return bytes / 4;
     }
 

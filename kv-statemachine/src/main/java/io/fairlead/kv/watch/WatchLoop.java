@@ -51,18 +51,18 @@ final class WatchLoop {
         return permissionChecker;
     }
 
-    RangeIndex index() {
-        return feed.index();
+    RangeIndex watchedRanges() {
+        return feed.watchedRanges();
     }
 
     /** Releases the retained views. Call it after the worker is closed. */
-    void close() {
-        catchUp.close();
+    void releaseViews() {
+        catchUp.releaseViews();
     }
 
     /** Returns the revisions of the store's latest published view. */
-    StoreState state() {
-        return feed.state();
+    StoreState latestStoreState() {
+        return feed.latestStoreState();
     }
 
     /** Delivers all queued changes to the live watchers, and returns the revision up to which they are now current. */
@@ -74,7 +74,7 @@ final class WatchLoop {
         for (WatchBatch batch = feed.poll(); batch != null; batch = feed.poll()) {
             processBatch(batch);
             undeliveredBytes += batch.bytes();
-            if (undeliveredBytes > limits.messageBytes()) {
+            if (undeliveredBytes > limits.targetMessageBytes()) {
                 undeliveredBytes = 0;
                 deliverToLiveWatchers();
             }
@@ -90,14 +90,14 @@ final class WatchLoop {
         long revision = deliverEvents();
         if (!awaitingProgress.isEmpty()) {
             awaitingProgress.removeIf(stream -> !stream.sendPendingProgress(revision));
-            feed.wakeOnEveryCommit(!awaitingProgress.isEmpty());
+            feed.setWakeOnEveryBatch(!awaitingProgress.isEmpty());
         }
     }
 
     /** Checks the pending progress requests of a stream soon, and after every applied batch until they are answered. */
-    void awaitProgress(DefaultWatchStream stream) {
+    void registerPendingProgress(DefaultWatchStream stream) {
         awaitingProgress.add(stream);
-        feed.wakeOnEveryCommit(true);
+        feed.setWakeOnEveryBatch(true);
         feed.wakeWorker();
     }
 
@@ -106,7 +106,7 @@ final class WatchLoop {
         List<WatchedChange> changes = batch.changes();
         if (changes != null && loadPreviousVersions(batch, changes)) {
             for (WatchedChange change : changes) {
-                index().forEach(change.key(), group -> addToDelivery(group, change));
+                watchedRanges().forEachGroupWatchingKey(change.key(), group -> addToDelivery(group, change));
             }
             recent.add(batch.lastRevision(), changes);
             catchUp.retainIfCatchingUp(batch);
@@ -114,9 +114,10 @@ final class WatchLoop {
         }
         deliverToLiveWatchers(); // Deliver earlier batches first, to keep events in order.
         if (changes == null) {
-            index().forEach(group -> startCatchUp(group, batch));
+            watchedRanges().forEachGroup(group -> startCatchUp(group, batch));
         } else {
-            changes.forEach(change -> index().forEach(change.key(), group -> startCatchUp(group, batch)));
+            changes.forEach(change ->
+                    watchedRanges().forEachGroupWatchingKey(change.key(), group -> startCatchUp(group, batch)));
         }
         recent.discardThrough(batch.lastRevision());
         catchUp.retainBatch(batch);
@@ -134,7 +135,11 @@ final class WatchLoop {
         PreviousVersionLoader previous = new PreviousVersionLoader(view, limits);
         boolean[] isOverBudget = new boolean[1];
         for (WatchedChange change : changes) {
-            index().forEach(change.key(), group -> isOverBudget[0] |= group.withPrevious() && !previous.read(change));
+            watchedRanges()
+                    .forEachGroupWatchingKey(
+                            change.key(),
+                            group -> isOverBudget[0] |=
+                                    group.wantsPreviousVersions() && !previous.tryLoadPreviousVersion(change));
         }
         return !isOverBudget[0];
     }
@@ -155,7 +160,7 @@ final class WatchLoop {
         for (WatcherGroup group : groupsWithEvents) {
             EventDelivery delivery = group.pendingDelivery();
             group.setPendingDelivery(null);
-            if (group.size() >= limits.largeGroupSize()) {
+            if (group.size() >= limits.largeGroupMinWatchers()) {
                 countLargeGroupMessages(group.size());
             }
             if (delivery != null) {
@@ -195,7 +200,7 @@ final class WatchLoop {
         group.forEach(watcher -> {
             if (watcher.state() == Watcher.State.LIVE && watcher.nextRevision() <= batch.lastRevision()) {
                 watcher.advanceTo(batch.baseRevision() + 1, 0);
-                catchUp.add(watcher);
+                catchUp.addLaggingWatcher(watcher);
             }
         });
     }
@@ -206,19 +211,19 @@ final class WatchLoop {
      */
     WatcherGroup getOrCreateGroup(WatchSpec spec) {
         WatcherGroup created = new WatcherGroup(spec);
-        WatcherGroup existing = index().find(created);
+        WatcherGroup existing = watchedRanges().find(created);
         if (existing != null) {
             return existing;
         }
-        feed.publish(index().with(created));
-        created.setRegisteredRevision(state().revision());
+        feed.publishWatchedRanges(watchedRanges().withGroup(created));
+        created.setRegisteredRevision(latestStoreState().revision());
         return created;
     }
 
     /** Lists the client watchers that overlap a range. The server's own watchers are excluded. */
     List<WatcherStatus> listWatchers(KeyRange range, int maxCount) {
         List<WatcherStatus> found = new ArrayList<>();
-        index().forEach(group -> {
+        watchedRanges().forEachGroup(group -> {
             if (found.size() < maxCount && group.range().meets(range)) {
                 group.forEach(watcher -> {
                     WatchRights rights = watcher.stream.rights();
@@ -238,20 +243,20 @@ final class WatchLoop {
      */
     private long deliveredRevision(Watcher watcher) {
         return watcher.state() == Watcher.State.LIVE
-                ? Math.max(watcher.nextRevision() - 1, state().revision())
+                ? Math.max(watcher.nextRevision() - 1, latestStoreState().revision())
                 : watcher.nextRevision() - 1;
     }
 
     /** Ends a watcher, and removes its group from the index if that is now empty. */
-    void remove(Watcher watcher) {
+    void removeWatcher(Watcher watcher) {
         watcher.setState(Watcher.State.ENDED);
         watcher.stream.counters().addWatchers(-1);
         watcher.slot.leave().run();
         WatcherGroup group = watcher.group;
         group.remove(watcher);
         if (group.isEmpty()) {
-            feed.publish(index().without(group));
-            if (index().isEmpty()) {
+            feed.publishWatchedRanges(watchedRanges().withoutGroup(group));
+            if (watchedRanges().isEmpty()) {
                 recent.clear();
             }
         }
@@ -268,10 +273,10 @@ final class WatchLoop {
      * Cancels the watchers that predate a revision skip, because their clients may have seen lost writes or derived
      * indexes from an outdated revision.
      */
-    void endWatchersBeforeSkip() {
-        long last = state().skipped().last();
+    void cancelWatchersPredatingRevisionSkip() {
+        long last = latestStoreState().skipped().last();
         List<Watcher> watchers = new ArrayList<>();
-        index().forEach(group -> group.forEach(watchers::add));
+        watchedRanges().forEachGroup(group -> group.forEach(watchers::add));
         watchers.stream()
                 .filter(watcher -> watcher.nextRevision() <= last)
                 .forEach(watcher -> cancelAsCompacted(watcher, last + 1));
@@ -287,7 +292,7 @@ final class WatchLoop {
                 cached.add(watcher);
                 first = Math.min(first, watcher.nextRevision());
             } else if (watcher.state() != Watcher.State.ENDED) {
-                catchUp.add(watcher);
+                catchUp.addLaggingWatcher(watcher);
             }
         }
         if (!cached.isEmpty()) {
@@ -317,7 +322,7 @@ final class WatchLoop {
                 }
             };
             if (groups.size() > MAX_LINEAR_GROUPS) {
-                index().forEach(change.key(), adding);
+                watchedRanges().forEachGroupWatchingKey(change.key(), adding);
             } else {
                 groups.stream().filter(group -> group.containsKey(change.key())).forEach(adding);
             }

@@ -40,7 +40,7 @@ final class WatchMessage implements WatchEvents {
     static WatchMessage of(List<WatchedChange> changes, boolean withPrevious, long revision, boolean isFragment) {
         List<Item> items = new ArrayList<>(changes.size());
         for (WatchedChange change : changes) {
-            items.add(new Item(change.change(), withPrevious ? change.previous() : null));
+            items.add(new Item(change.change(), withPrevious ? change.previousKeyValue() : null));
         }
         return new WatchMessage(revision, isFragment, items);
     }
@@ -61,7 +61,7 @@ final class WatchMessage implements WatchEvents {
         if (bytes == null) {
             long length = 0;
             for (Item item : items) {
-                length += ProtoWriter.messageSize(EVENTS, item.size());
+                length += ProtoWriter.messageSize(EVENTS, item.serializedSize());
             }
             ProtoWriter out = new ProtoWriter(Math.toIntExact(length));
             for (Item item : items) {
@@ -97,15 +97,15 @@ final class WatchMessage implements WatchEvents {
             this.previous = previous;
         }
 
-        int size() {
-            return ProtoWriter.int64Size(TYPE, type())
+        int serializedSize() {
+            return ProtoWriter.int64Size(TYPE, eventTypeNumber())
                     + ProtoWriter.bytesSize(KEY_VALUE, keyValueSize())
                     + (previous == null ? 0 : ProtoWriter.bytesSize(PREVIOUS, previous.length));
         }
 
         void writeTo(ProtoWriter out) {
-            out.writeMessageHeader(EVENTS, size());
-            out.writeInt64(TYPE, type());
+            out.writeMessageHeader(EVENTS, serializedSize());
+            out.writeInt64(TYPE, eventTypeNumber());
             out.writeMessageHeader(KEY_VALUE, keyValueSize());
             out.writeRaw(change.keyValue(), 0, change.keyValue().length);
             out.writeInt64(MOD_REVISION, deletionRevision());
@@ -117,7 +117,7 @@ final class WatchMessage implements WatchEvents {
         Event toEvent() {
             KeyValue current = parseKeyValue(change.keyValue());
             Event.Builder event = Event.newBuilder()
-                    .setTypeValue(type())
+                    .setTypeValue(eventTypeNumber())
                     .setKv(
                             change.isDeletion()
                                     ? current.toBuilder()
@@ -127,7 +127,7 @@ final class WatchMessage implements WatchEvents {
             return (previous == null ? event : event.setPrevKv(parseKeyValue(previous))).build();
         }
 
-        private int type() {
+        private int eventTypeNumber() {
             return change.isDeletion() ? Event.EventType.DELETE_VALUE : Event.EventType.PUT_VALUE;
         }
 

@@ -42,16 +42,16 @@ final class WatchedChange {
     }
 
     /** Returns the key's serialized previous version, or null if there was none or it is not loaded. */
-    byte @Nullable [] previous() {
+    byte @Nullable [] previousKeyValue() {
         return previous;
     }
 
-    void setPrevious(byte[] keyValue) {
+    void setPreviousKeyValue(byte[] keyValue) {
         previous = keyValue;
     }
 
     /** Returns the approximate memory size of this change. */
-    long bytes() {
+    long estimatedBytes() {
         byte[] previousVersion = previous;
         long bytes = OVERHEAD_BYTES + change.key().length;
         return bytes + change.keyValue().length + (previousVersion == null ? 0 : previousVersion.length);

@@ -96,7 +96,7 @@ final class Watcher {
      * Returns whether the watcher is live and current at {@code revision}. Ends its wait for a future start revision
      * once that is reached.
      */
-    boolean checkInSync(long revision) {
+    boolean refreshAndCheckInSync(long revision) {
         if (startsInFuture && nextRevision <= revision + 1) {
             startsInFuture = false;
         }

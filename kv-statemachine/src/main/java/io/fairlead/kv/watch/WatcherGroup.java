@@ -38,7 +38,7 @@ final class WatcherGroup implements Comparable<WatcherGroup> {
         return to == from ? KeyRange.of(from) : KeyRange.between(from, to);
     }
 
-    boolean withPrevious() {
+    boolean wantsPreviousVersions() {
         return withPrevious;
     }
 
@@ -68,7 +68,7 @@ final class WatcherGroup implements Comparable<WatcherGroup> {
     public int compareTo(WatcherGroup other) {
         int order = Arrays.compareUnsigned(from, other.from);
         if (order == 0) {
-            order = compareEnd(other);
+            order = compareRangeEnd(other);
         }
         if (order == 0) {
             order = Integer.compare(optionBits(), other.optionBits());
@@ -77,7 +77,7 @@ final class WatcherGroup implements Comparable<WatcherGroup> {
     }
 
     /** Compares the ends of two ranges. A single-key range ends immediately after its key. */
-    int compareEnd(WatcherGroup other) {
+    int compareRangeEnd(WatcherGroup other) {
         byte[] end = to;
         byte[] otherEnd = other.to;
         if (end == null || otherEnd == null) {

@@ -85,7 +85,7 @@ public final class Watches implements AutoCloseable {
 
     /** Returns the current statistics, which are approximate. */
     public WatchCounts counts() {
-        return counters.read();
+        return counters.snapshot();
     }
 
     /**
@@ -108,7 +108,7 @@ public final class Watches implements AutoCloseable {
      * request of the batch completes.
      */
     public void committed(ChangeBatch changes) {
-        feed.onCommitted(changes);
+        feed.onBatchApplied(changes);
     }
 
     /**
@@ -125,7 +125,7 @@ public final class Watches implements AutoCloseable {
     public void skipped() {
         RunningState current = running;
         if (current != null) {
-            current.worker.execute(current.loop::endWatchersBeforeSkip);
+            current.worker.execute(current.loop::cancelWatchersPredatingRevisionSkip);
         }
     }
 
@@ -138,9 +138,9 @@ public final class Watches implements AutoCloseable {
         if (last != null) {
             last.disk.close();
             last.worker.close();
-            last.loop.close();
+            last.loop.releaseViews();
         }
-        feed.close();
+        feed.releaseQueuedBatches();
     }
 
     private record RunningState(WatchLoop loop, Worker worker, Worker disk, long progressNanos) {}

@@ -28,7 +28,7 @@ public final class ProtoReader {
     }
 
     /** Steps to the next field. Returns false at the end. */
-    public boolean next() {
+    public boolean nextField() {
         if (position >= end) {
             return false;
         }
@@ -59,27 +59,27 @@ public final class ProtoReader {
     }
 
     /** Returns the current field's number, or -1 if the field is neither a varint nor length-delimited. */
-    public int field() {
+    public int fieldNumber() {
         return wireType == VARINT || wireType == LENGTH_DELIMITED ? field : -1;
     }
 
     /** Returns the current field's value, or 0 if the field is not a varint. */
-    public long int64() {
+    public long int64Value() {
         return wireType == VARINT ? number : 0;
     }
 
     /** Returns the current field's value as a boolean. */
-    public boolean bool() {
-        return int64() != 0;
+    public boolean boolValue() {
+        return int64Value() != 0;
     }
 
     /** Returns the array offset of the current field's contents. */
-    public int offset() {
+    public int valueOffset() {
         return offset;
     }
 
     /** Returns the length of the current field's contents, or 0 if the field is not length-delimited. */
-    public int length() {
+    public int valueLength() {
         return wireType == LENGTH_DELIMITED ? length : 0;
     }
 

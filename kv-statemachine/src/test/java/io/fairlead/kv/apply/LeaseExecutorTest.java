@@ -32,19 +32,19 @@ class LeaseExecutorTest {
     void revocation_reapplied_after_a_crash_produces_the_same_store_hash() throws IOException {
         long undisturbed;
         try (Store store = new Store("undisturbed", Integer.MAX_VALUE)) {
-            store.attachKeys();
+            store.grantLeaseWithKeys();
             store.executor.revoke(7);
-            undisturbed = store.hash();
+            undisturbed = store.flushAndHashStore();
         }
 
         try (Store store = new Store("cut-off", 2)) {
-            store.attachKeys();
+            store.grantLeaseWithKeys();
             assertThatExceptionOfType(Crash.class).isThrownBy(() -> store.executor.revoke(7));
         }
         try (Store store = new Store("cut-off", Integer.MAX_VALUE)) {
             assertThat(store.writer.leases().find(7)).isNotNull();
             store.executor.revoke(7);
-            assertThat(store.hash()).isEqualTo(undisturbed);
+            assertThat(store.flushAndHashStore()).isEqualTo(undisturbed);
         }
     }
 
@@ -64,37 +64,37 @@ class LeaseExecutorTest {
             this.commitsLeft = commitsLeft;
             db = KvDatabase.open(Files.createDirectories(directory.resolve(name)), KvOptions.defaults());
             writer = new StoreWriter(db, KvOptions.defaults());
-            views.publish(writer.committedView());
-            executor = new LeaseExecutor(writer, this::commitOrCrash);
+            views.publish(writer.lastWrittenView());
+            executor = new LeaseExecutor(writer, this::writeBatchAndMaybeCrash);
         }
 
-        void attachKeys() {
+        void grantLeaseWithKeys() {
             executor.grant(LeaseGrantRequest.newBuilder().setID(7).setTTL(60).build(), "");
-            writer.keys().beginWrite();
+            writer.mvccWriter().beginWrite();
             for (int i = 0; i < KEYS; i++) {
                 String key = i < NODES ? TreePaths.NODES + "/node-" + i : "key-" + i;
-                writer.keys().put(key.getBytes(StandardCharsets.US_ASCII), new byte[0], 0, 0, 7);
+                writer.mvccWriter().put(key.getBytes(StandardCharsets.US_ASCII), new byte[0], 0, 0, 7);
             }
-            writer.keys().endWrite();
-            commit();
+            writer.mvccWriter().endWrite();
+            writeBatchAndFlush();
         }
 
-        private void commitOrCrash() {
-            commit();
+        private void writeBatchAndMaybeCrash() {
+            writeBatchAndFlush();
             if (--commitsLeft == 0) {
                 throw new Crash();
             }
         }
 
-        private void commit() {
-            views.publish(writer.commit());
+        private void writeBatchAndFlush() {
+            views.publish(writer.writeBatch());
             db.flush(true);
         }
 
-        long hash() {
-            commit();
-            View view = writer.committedView();
-            return StoreHash.hash(view, rest -> TableHash.update(rest, view));
+        long flushAndHashStore() {
+            writeBatchAndFlush();
+            View view = writer.lastWrittenView();
+            return StoreHash.hash(view, rest -> TableHash.addTablesToHash(rest, view));
         }
 
         @Override

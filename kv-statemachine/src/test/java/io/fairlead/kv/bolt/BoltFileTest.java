@@ -35,7 +35,7 @@ class BoltFileTest {
         path = directory.resolve("test.db");
         Buckets buckets = new Buckets();
         for (int i = 0; i < 50; i++) {
-            buckets.bucket("b").put(new byte[] {(byte) i}, new byte[1_000]);
+            buckets.getOrCreateBucket("b").put(new byte[] {(byte) i}, new byte[1_000]);
         }
         buckets.writeTo(path);
         file = Files.readAllBytes(path);
@@ -50,7 +50,7 @@ class BoltFileTest {
                 .hasMessageContainingAll(messageParts);
     }
 
-    private void putHeader(int page, int flags, int count) {
+    private void overwritePageHeader(int page, int flags, int count) {
         byte[] header = new byte[BoltFormat.HEADER_BYTES];
         BoltFormat.putHeader(header, page, flags, count, 0);
         System.arraycopy(header, 0, file, page * PAGE, header.length);
@@ -100,7 +100,7 @@ class BoltFileTest {
 
     @Test
     void branch_page_that_is_its_own_only_child_is_rejected() throws IOException {
-        putHeader(root / PAGE, BoltFormat.BRANCH, 1);
+        overwritePageHeader(root / PAGE, BoltFormat.BRANCH, 1);
         BoltFormat.putLong(file, root + BoltFormat.HEADER_BYTES + 8, root / PAGE);
 
         assertRejected("levels deep");
@@ -129,7 +129,7 @@ class BoltFileTest {
 
     @Test
     void element_count_that_exceeds_the_page_size_is_rejected() throws IOException {
-        putHeader(3, BoltFormat.LEAF, 0xFFFF);
+        overwritePageHeader(3, BoltFormat.LEAF, 0xFFFF);
 
         assertRejected("page 3", "too few for 65535 elements");
     }
@@ -143,7 +143,7 @@ class BoltFileTest {
             corruption.accept(corrupt);
             Files.write(path, corrupt);
 
-            assertThat(Buckets.read(path).bucket("b")).hasSize(50);
+            assertThat(Buckets.read(path).getOrCreateBucket("b")).hasSize(50);
         }
     }
 

@@ -30,9 +30,9 @@ class BoltWriterTest {
 
             Layout layout = written.writeTo(file);
 
-            assertThat(Files.size(file)).isEqualTo(layout.bytes());
+            assertThat(Files.size(file)).isEqualTo(layout.fileSizeBytes());
             Buckets.read(file).assertEqualTo(written);
-            new PageChecker(Files.readAllBytes(file)).run();
+            new PageChecker(Files.readAllBytes(file)).assertEachPageUsedOnce();
         } finally {
             Files.delete(file);
         }
@@ -45,7 +45,7 @@ class BoltWriterTest {
         new Buckets().writeTo(file);
 
         try (BoltFile bolt = BoltFile.open(file)) {
-            assertThat(bolt.buckets()).isEmpty();
+            assertThat(bolt.readBucketNames()).isEmpty();
         }
     }
 
@@ -78,7 +78,7 @@ class BoltWriterTest {
             this.file = file;
         }
 
-        void run() {
+        void assertEachPageUsedOnce() {
             used.set(0, 3);
             checkPage(BoltFormat.getLong(file, BoltFormat.HEADER_BYTES + 16));
             assertThat(used.cardinality()).isEqualTo(file.length / BoltFormat.PAGE_BYTES);

@@ -19,7 +19,7 @@ final class Buckets {
     static Buckets random(Random random, int maxRecords) {
         Buckets result = new Buckets();
         for (int i = random.nextInt(5); i >= 0; i--) {
-            Map<byte[], byte[]> records = result.bucket("bucket" + i);
+            Map<byte[], byte[]> records = result.getOrCreateBucket("bucket" + i);
             int maxKeyBytes = random.nextInt(4) == 0 ? 3_000 : 20;
             int maxValueBytes = random.nextInt(4) == 0 ? 20_000 : 200;
             for (int j = random.nextInt(maxRecords); j > 0; j--) {
@@ -37,7 +37,7 @@ final class Buckets {
         return bytes;
     }
 
-    Map<byte[], byte[]> bucket(String name) {
+    Map<byte[], byte[]> getOrCreateBucket(String name) {
         return buckets.computeIfAbsent(name, any -> new TreeMap<>(Arrays::compareUnsigned));
     }
 
@@ -66,9 +66,9 @@ final class Buckets {
     static Buckets read(Path file) throws IOException {
         Buckets read = new Buckets();
         try (BoltFile bolt = BoltFile.open(file)) {
-            for (String name : bolt.buckets()) {
-                Map<byte[], byte[]> records = read.bucket(name);
-                bolt.read(name, (key, value) -> {
+            for (String name : bolt.readBucketNames()) {
+                Map<byte[], byte[]> records = read.getOrCreateBucket(name);
+                bolt.visitBucket(name, (key, value) -> {
                     records.put(key, value);
                     return true;
                 });
@@ -80,7 +80,7 @@ final class Buckets {
     void assertEqualTo(Buckets other) {
         assertThat(buckets.keySet()).isEqualTo(other.buckets.keySet());
         buckets.forEach((name, records) -> {
-            Map<byte[], byte[]> others = other.bucket(name);
+            Map<byte[], byte[]> others = other.getOrCreateBucket(name);
             assertThat(records.size()).as(name).isEqualTo(others.size());
             records.forEach((key, value) -> assertThat(others.get(key)).isEqualTo(value));
         });

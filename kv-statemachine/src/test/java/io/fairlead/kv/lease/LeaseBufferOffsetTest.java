@@ -24,7 +24,7 @@ class LeaseBufferOffsetTest {
                 ByteBuffer response = request.allocateResponse();
                 for (int i = 0; i < request.size(); i++) {
                     LeaseBatchRequest.writeTimeToLive(
-                            response, new TimeToLive(request.isRenewal(i) ? 1 : 0, request.lease(i)));
+                            response, new TimeToLive(request.isRenewal(i) ? 1 : 0, request.leaseIdAt(i)));
                 }
                 return CompletableFuture.completedFuture(layout.copyOf(response.flip()));
             }
@@ -41,8 +41,8 @@ class LeaseBufferOffsetTest {
                 time,
                 Duration.ofSeconds(5).toNanos());
 
-        CompletionStage<TimeToLive> renewal = calls.call(11, true);
-        CompletionStage<TimeToLive> query = calls.call(22, false);
+        CompletionStage<TimeToLive> renewal = calls.enqueueCall(11, true);
+        CompletionStage<TimeToLive> query = calls.enqueueCall(22, false);
         time.advance(Duration.ofMillis(10));
 
         assertThat(renewal).isCompletedWithValue(new TimeToLive(1, 11));

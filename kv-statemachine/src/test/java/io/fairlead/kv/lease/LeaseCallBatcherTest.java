@@ -33,7 +33,7 @@ class LeaseCallBatcherTest {
 
     private final VirtualTime time = new VirtualTime();
     private final List<LeaseBatchRequest> sent = new ArrayList<>();
-    private Function<LeaseBatchRequest, CompletionStage<ByteBuffer>> leader = LeaseCallBatcherTest::respond;
+    private Function<LeaseBatchRequest, CompletionStage<ByteBuffer>> leader = LeaseCallBatcherTest::echoResponse;
 
     private final LeaseCallBatcher calls = new LeaseCallBatcher(
             new LeaseCallBatcher.LeaderChannel() {
@@ -57,20 +57,21 @@ class LeaseCallBatcherTest {
      * Builds a fake response that identifies each request: the remaining TTL is 1 for a renewal and 0 for a query, and
      * the granted TTL is the lease ID.
      */
-    private static CompletionStage<ByteBuffer> respond(LeaseBatchRequest request) {
+    private static CompletionStage<ByteBuffer> echoResponse(LeaseBatchRequest request) {
         ByteBuffer response = request.allocateResponse();
         for (int i = 0; i < request.size(); i++) {
-            LeaseBatchRequest.writeTimeToLive(response, new TimeToLive(request.isRenewal(i) ? 1 : 0, request.lease(i)));
+            LeaseBatchRequest.writeTimeToLive(
+                    response, new TimeToLive(request.isRenewal(i) ? 1 : 0, request.leaseIdAt(i)));
         }
         return CompletableFuture.completedFuture(response.flip());
     }
 
-    private void failWith(RuntimeException failure) {
+    private void makeLeaderFailWith(RuntimeException failure) {
         leader = request -> CompletableFuture.failedFuture(new CompletionException(failure));
     }
 
-    private CompletableFuture<TimeToLive> renew(long lease) {
-        CompletableFuture<TimeToLive> call = calls.call(lease, true).toCompletableFuture();
+    private CompletableFuture<TimeToLive> renewLease(long lease) {
+        CompletableFuture<TimeToLive> call = calls.enqueueCall(lease, true).toCompletableFuture();
         time.advance(ROUND);
         return call;
     }
@@ -89,7 +90,7 @@ class LeaseCallBatcherTest {
     @Test
     void renewals_and_queries_in_one_request_receive_their_own_responses() {
         List<CompletionStage<TimeToLive>> results = LongStream.rangeClosed(1, 4)
-                .mapToObj(lease -> calls.call(lease, lease % 2 == 0))
+                .mapToObj(lease -> calls.enqueueCall(lease, lease % 2 == 0))
                 .toList();
 
         time.advance(ROUND);
@@ -103,10 +104,10 @@ class LeaseCallBatcherTest {
     @Test
     void calls_time_out_on_time_while_the_leader_does_not_respond() {
         leader = request -> new CompletableFuture<>();
-        CompletableFuture<TimeToLive> inFlight = renew(1);
-        CompletableFuture<TimeToLive> queued = renew(2);
+        CompletableFuture<TimeToLive> inFlight = renewLease(1);
+        CompletableFuture<TimeToLive> queued = renewLease(2);
         time.advance(Duration.ofSeconds(4));
-        CompletableFuture<TimeToLive> later = renew(3);
+        CompletableFuture<TimeToLive> later = renewLease(3);
         assertThat(inFlight).isNotDone();
         assertThat(queued).isNotDone();
 
@@ -122,8 +123,8 @@ class LeaseCallBatcherTest {
 
     @Test
     void rejected_call_is_retried_with_pauses_and_times_out_with_the_last_error() {
-        failWith(noLeaderException());
-        CompletableFuture<TimeToLive> call = renew(1);
+        makeLeaderFailWith(noLeaderException());
+        CompletableFuture<TimeToLive> call = renewLease(1);
 
         time.advance(TIMEOUT.minus(ROUND));
 
@@ -136,8 +137,8 @@ class LeaseCallBatcherTest {
 
     @Test
     void unexpected_error_is_reported_as_an_unknown_outcome() {
-        failWith(new IllegalStateException("broken"));
-        CompletableFuture<TimeToLive> call = renew(1);
+        makeLeaderFailWith(new IllegalStateException("broken"));
+        CompletableFuture<TimeToLive> call = renewLease(1);
 
         time.advance(TIMEOUT);
 
@@ -146,38 +147,39 @@ class LeaseCallBatcherTest {
 
     @Test
     void call_fails_immediately_if_the_group_has_stopped() {
-        failWith(new GroupStoppedException("stopped", Effect.UNKNOWN));
+        makeLeaderFailWith(new GroupStoppedException("stopped", Effect.UNKNOWN));
 
-        assertThat(failureOf(renew(1))).isInstanceOf(GroupStoppedException.class);
+        assertThat(failureOf(renewLease(1))).isInstanceOf(GroupStoppedException.class);
     }
 
     @Test
     void closing_fails_retried_sent_queued_and_later_calls() {
-        failWith(noLeaderException());
-        CompletableFuture<TimeToLive> retried = renew(1);
+        makeLeaderFailWith(noLeaderException());
+        CompletableFuture<TimeToLive> retried = renewLease(1);
         leader = request -> new CompletableFuture<>();
-        List<CompletableFuture<TimeToLive>> pending = List.of(retried, renew(2), renew(3));
+        List<CompletableFuture<TimeToLive>> pending = List.of(retried, renewLease(2), renewLease(3));
 
         calls.close();
 
         pending.forEach(call -> assertThat(failureOf(call)).isInstanceOf(GroupStoppedException.class));
-        assertThat(failureOf(renew(4))).isInstanceOf(GroupStoppedException.class);
+        assertThat(failureOf(renewLease(4))).isInstanceOf(GroupStoppedException.class);
     }
 
     @Test
     void calls_are_rejected_only_while_too_many_are_waiting() {
-        failWith(new GroupStoppedException("stopped", Effect.UNKNOWN));
-        assertThat(renew(1)).isCompletedExceptionally();
-        leader = LeaseCallBatcherTest::respond;
+        makeLeaderFailWith(new GroupStoppedException("stopped", Effect.UNKNOWN));
+        assertThat(renewLease(1)).isCompletedExceptionally();
+        leader = LeaseCallBatcherTest::echoResponse;
         for (int i = 1; i < LeaseCallBatcher.MAX_CALLS; i++) {
-            var unused = calls.call(1, true);
+            var unused = calls.enqueueCall(1, true);
         }
-        assertThat(calls.call(1, true)).isNotDone();
-        assertThat(failureOf(calls.call(1, true).toCompletableFuture())).isInstanceOf(NotAcceptedException.class);
+        assertThat(calls.enqueueCall(1, true)).isNotDone();
+        assertThat(failureOf(calls.enqueueCall(1, true).toCompletableFuture()))
+                .isInstanceOf(NotAcceptedException.class);
         time.advance(Duration.ofSeconds(1));
         assertThat(sent).allMatch(request -> request.size() <= LeaseBatchRequest.MAX_LEASES);
 
-        assertThat(renew(7)).isCompletedWithValue(new TimeToLive(1, 7));
+        assertThat(renewLease(7)).isCompletedWithValue(new TimeToLive(1, 7));
     }
 
     @ParameterizedTest

@@ -57,7 +57,7 @@ class LeaseDeadlinesTest {
         times.visitIdleLeases(0, 10, visitor);
 
         assertThat(visitor.checkpoints).isEqualTo(Map.of(3L, 20L));
-        assertThat(times.checkpointSeconds(times.find(3)))
+        assertThat(times.checkpointSeconds(times.findSlot(3)))
                 .as("the checkpoint is recorded, so that a renewal can clear it")
                 .isEqualTo(20);
     }
@@ -70,7 +70,7 @@ class LeaseDeadlinesTest {
         long now = 0;
         for (int step = 0; step < 200_000; step++) {
             long id = 1L + random.nextInt(5_000);
-            int slot = times.find(id);
+            int slot = times.findSlot(id);
             assertThat(slot >= 0).isEqualTo(expiries.containsKey(id));
             switch (random.nextInt(4)) {
                 case 0 -> {
@@ -83,7 +83,7 @@ class LeaseDeadlinesTest {
                 }
                 default -> {
                     if (slot >= 0) {
-                        times.extend(slot, now + 10_000);
+                        times.extendExpiry(slot, now + 10_000);
                         expiries.put(id, now + 10_000);
                     }
                 }
@@ -141,10 +141,10 @@ class LeaseDeadlinesTest {
         List<Long> renewed = List.of(1L, 1_500L);
 
         for (long id : renewed) {
-            times.extend(times.find(id), 52_000);
+            times.extendExpiry(times.findSlot(id), 52_000);
             times.clearCheckpoint(id, 3);
-            assertThat(times.checkpointSeconds(times.find(id))).isZero();
-            assertThat(times.grantedSeconds(times.find(id))).isEqualTo(100);
+            assertThat(times.checkpointSeconds(times.findSlot(id))).isZero();
+            assertThat(times.grantedSeconds(times.findSlot(id))).isEqualTo(100);
         }
 
         assertThat(visitDueLeases(2_000).checkpoints).isEqualTo(Map.of(1L, 50L, 1_500L, 50L));
@@ -156,7 +156,7 @@ class LeaseDeadlinesTest {
 
         times.clearCheckpoint(1, 50);
 
-        assertThat(times.checkpointSeconds(times.find(1))).isEqualTo(25);
+        assertThat(times.checkpointSeconds(times.findSlot(1))).isEqualTo(25);
     }
 
     @Test
@@ -168,7 +168,7 @@ class LeaseDeadlinesTest {
         times.retryExpiry(1);
         times.suspendExpiry(1, 9_000);
 
-        assertThat(times.find(1)).isNegative();
+        assertThat(times.findSlot(1)).isNegative();
         assertThat(visitDueLeases(60_000).expired).isEmpty();
     }
 
@@ -178,10 +178,10 @@ class LeaseDeadlinesTest {
         int slot = times.put(2, 3, 0, 3_000);
 
         assertThat(visitDueLeases(3_000).expired).containsExactly(2L);
-        assertThat(times.isEnding(slot)).isTrue();
+        assertThat(times.isExpiryPending(slot)).isTrue();
 
         times.retryExpiry(2);
-        assertThat(times.isEnding(slot)).isFalse();
+        assertThat(times.isExpiryPending(slot)).isFalse();
     }
 
     @Test

@@ -27,7 +27,7 @@ class HotVersionCacheTest {
     }
 
     /** Encodes a key-value whose value repeats the low byte of its revision, so that a torn read is detectable. */
-    private static byte[] keyValue(byte[] key, long mod, int valueBytes) {
+    private static byte[] encodeKeyValue(byte[] key, long mod, int valueBytes) {
         byte[] value = new byte[valueBytes];
         Arrays.fill(value, (byte) mod);
         return Records.encodeKeyValue(key, 2, mod, 3, ByteString.copyFrom(value), 0);
@@ -35,7 +35,7 @@ class HotVersionCacheTest {
 
     @Test
     void cached_version_is_visible_only_at_or_after_its_revision() {
-        hot.put(key(1), keyValue(key(1), 7, 10), 4);
+        hot.put(key(1), encodeKeyValue(key(1), 7, 10), 4);
 
         assertThat(hot.find(key(1), 6, buffer, found)).isFalse();
         assertThat(hot.find(key(1), 7, buffer, found)).isTrue();
@@ -48,7 +48,7 @@ class HotVersionCacheTest {
     @Test
     void few_keys_are_evicted_while_the_cache_has_capacity() {
         for (int i = 0; i < 20_000; i++) {
-            hot.put(key(i % 10_000), keyValue(key(i % 10_000), 1, 20), 0);
+            hot.put(key(i % 10_000), encodeKeyValue(key(i % 10_000), 1, 20), 0);
         }
         assertThat(IntStream.range(0, 10_000)
                         .filter(i -> hot.find(key(i), 1, buffer, found))
@@ -60,22 +60,22 @@ class HotVersionCacheTest {
     void keys_with_colliding_hashes_are_distinguished() {
         byte[] first = {0, 31};
         byte[] second = {1, 0};
-        hot.put(first, keyValue(first, 1, 10), 0);
+        hot.put(first, encodeKeyValue(first, 1, 10), 0);
         assertThat(hot.find(second, 9, buffer, found)).isFalse();
-        hot.put(second, keyValue(second, 2, 10), 0);
-        hot.put(first, keyValue(first, 3, 10), 0);
+        hot.put(second, encodeKeyValue(second, 2, 10), 0);
+        hot.put(first, encodeKeyValue(first, 3, 10), 0);
         assertThat(hot.find(first, 9, buffer, found)).isTrue();
         assertThat(found.modRevision()).isEqualTo(3);
     }
 
     @Test
     void deleted_or_oversized_version_is_removed_from_the_cache() {
-        hot.put(key(1), keyValue(key(1), 7, 10), 0);
+        hot.put(key(1), encodeKeyValue(key(1), 7, 10), 0);
         hot.remove(key(1));
         assertThat(hot.find(key(1), 9, buffer, found)).isFalse();
 
-        hot.put(key(1), keyValue(key(1), 8, 10), 0);
-        hot.put(key(1), keyValue(key(1), 9, 600), 0);
+        hot.put(key(1), encodeKeyValue(key(1), 8, 10), 0);
+        hot.put(key(1), encodeKeyValue(key(1), 9, 600), 0);
         assertThat(hot.find(key(1), 9, buffer, found)).isFalse();
     }
 
@@ -84,7 +84,7 @@ class HotVersionCacheTest {
         int hits = 0;
         for (int revision = 1; revision <= 100_000; revision++) {
             byte[] key = key(revision % 30_000);
-            hot.put(key, keyValue(key, revision, 20), 0);
+            hot.put(key, encodeKeyValue(key, revision, 20), 0);
         }
         for (int number = 0; number < 30_000; number++) {
             if (hot.find(key(number), Long.MAX_VALUE, buffer, found)) {
@@ -122,7 +122,7 @@ class HotVersionCacheTest {
         }
         for (long revision = 1; revision <= revisions; revision++) {
             byte[] key = key(revision % keys);
-            hot.put(key, keyValue(key, revision, 400 + (int) (revision % 7)), 0);
+            hot.put(key, encodeKeyValue(key, revision, 400 + (int) (revision % 7)), 0);
             published.set(revision);
         }
         readers.shutdown();

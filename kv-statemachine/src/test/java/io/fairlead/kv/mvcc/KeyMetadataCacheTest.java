@@ -51,12 +51,12 @@ class KeyMetadataCacheTest {
     /** Uses the first reference test vectors of 128-bit SipHash: key 00..0f, and inputs of length 0, 1 and 2. */
     @Test
     void siphash_matches_the_reference_test_vectors() {
-        assertHash(0, "a3817f04ba25a8e66df67214c7550293");
-        assertHash(1, "da87c1d86b99af44347659119b22fc45");
-        assertHash(2, "8177228da4a45dc7fca38bdef60affe4");
+        assertSipHash(0, "a3817f04ba25a8e66df67214c7550293");
+        assertSipHash(1, "da87c1d86b99af44347659119b22fc45");
+        assertSipHash(2, "8177228da4a45dc7fca38bdef60affe4");
     }
 
-    private static void assertHash(int length, String expected) {
+    private static void assertSipHash(int length, String expected) {
         SipHash hash = new SipHash(0x0706050403020100L, 0x0f0e0d0c0b0a0908L);
         byte[] input = new byte[length];
         for (int i = 0; i < length; i++) {

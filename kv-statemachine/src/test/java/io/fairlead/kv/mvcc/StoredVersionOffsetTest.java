@@ -28,12 +28,12 @@ class StoredVersionOffsetTest {
         ByteBuffer buffer = BufferLayout.NONZERO_POSITION.copyOf(ByteBuffer.wrap(expected.toByteArray()));
         StoredVersion version = new StoredVersion();
 
-        version.read(buffer.array(), buffer.arrayOffset() + buffer.position(), buffer.remaining(), 0, false);
+        version.parseFrom(buffer.array(), buffer.arrayOffset() + buffer.position(), buffer.remaining(), 0, false);
 
         assertThat(version.toMessage()).isEqualTo(expected);
         assertThat(version.toBytes()).isEqualTo(expected.toByteArray());
         assertThat(version.toBytesWithoutValue()).isEqualTo(withoutValue.toByteArray());
-        assertThat(version.size(false)).isEqualTo(withoutValue.getSerializedSize());
+        assertThat(version.serializedSize(false)).isEqualTo(withoutValue.getSerializedSize());
         assertThat(version.compareKey(expected.getKey().toByteArray())).isZero();
         assertThat(version.compareValue(expected.getValue().toByteArray())).isZero();
         ProtoWriter out = new ProtoWriter(0);

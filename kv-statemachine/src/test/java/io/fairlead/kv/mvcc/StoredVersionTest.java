@@ -22,7 +22,7 @@ class StoredVersionTest {
 
     @Test
     void all_fields_are_decoded_at_a_buffer_offset() {
-        read(FULL, 7);
+        decodeAtOffset(FULL, 7);
 
         assertThat(version.key()).asString().isEqualTo("key");
         assertThat(version.value()).asString().isEqualTo("value");
@@ -35,8 +35,9 @@ class StoredVersionTest {
 
     @Test
     void reading_a_record_resets_the_fields_of_the_previous_one() {
-        read(FULL, 50);
-        read(KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("k")).build(), 0);
+        decodeAtOffset(FULL, 50);
+        decodeAtOffset(
+                KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("k")).build(), 0);
 
         assertThat(version.value()).isEmpty();
         assertThat(version.compareValue(new byte[0])).isZero();
@@ -47,7 +48,7 @@ class StoredVersionTest {
     @Test
     void encoding_without_the_value_keeps_the_fields_after_it() {
         byte[] expected = FULL.toBuilder().clearValue().build().toByteArray();
-        read(FULL, 3);
+        decodeAtOffset(FULL, 3);
         ProtoWriter out = new ProtoWriter(0);
 
         version.writeTo(out, 2, false);
@@ -56,10 +57,10 @@ class StoredVersionTest {
         assertThat(Arrays.copyOfRange(out.toByteArray(), 2, out.size())).isEqualTo(expected);
     }
 
-    private void read(KeyValue kv, int offset) {
+    private void decodeAtOffset(KeyValue kv, int offset) {
         byte[] bytes = kv.toByteArray();
         byte[] shifted = new byte[offset + bytes.length];
         System.arraycopy(bytes, 0, shifted, offset, bytes.length);
-        version.read(shifted, offset, bytes.length, 0, false);
+        version.parseFrom(shifted, offset, bytes.length, 0, false);
     }
 }

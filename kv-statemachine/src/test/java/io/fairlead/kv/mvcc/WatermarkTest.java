@@ -13,7 +13,7 @@ class WatermarkTest {
         floor.advanceTo(5);
         CompletableFuture<Void> early = floor.whenReached(9);
 
-        floor.fail(new IllegalStateException("corrupt file"));
+        floor.failWaiters(new IllegalStateException("corrupt file"));
 
         assertThat(early).isCompletedExceptionally();
         assertThat(floor.whenReached(9))
@@ -21,7 +21,7 @@ class WatermarkTest {
                 .isCompletedExceptionally();
         assertThat(floor.whenReached(5)).isCompleted();
 
-        floor.resume();
+        floor.clearFailure();
         CompletableFuture<Void> again = floor.whenReached(9);
         assertThat(again).isNotDone();
         floor.advanceTo(9);

@@ -30,7 +30,7 @@ class KvDatabaseTest {
         try {
             writeRevision(db, 1);
             db.flush(true);
-            List<Path> written = tableFiles();
+            List<Path> written = listSstFiles();
             writeRevision(db, 2);
 
             db.releaseSnapshot(db.snapshot());
@@ -39,7 +39,7 @@ class KvDatabaseTest {
             // missed.
             assertThat(db.sumProperty("rocksdb.compaction-pending")).isZero();
             assertThat(db.sumProperty("rocksdb.num-running-compactions")).isZero();
-            assertThat(tableFiles()).hasSize(1).isEqualTo(written);
+            assertThat(listSstFiles()).hasSize(1).isEqualTo(written);
         } finally {
             db.release();
         }
@@ -55,7 +55,7 @@ class KvDatabaseTest {
                 bounded.get().seekToFirst();
                 assertThat(bounded.get().key()).containsExactly(1);
                 bounded.get().next();
-                assertThat(db.isValid(bounded.get())).isFalse();
+                assertThat(db.isIteratorValid(bounded.get())).isFalse();
             }
         } finally {
             db.release();
@@ -117,7 +117,7 @@ class KvDatabaseTest {
         db.write(batch);
     }
 
-    private List<Path> tableFiles() throws IOException {
+    private List<Path> listSstFiles() throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.toString().endsWith(".sst")).toList();
         }

@@ -15,13 +15,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class AclsTest {
-    private static Znode node(String scheme, String id) {
+    private static Znode znodeWithAcl(String scheme, String id) {
         return Znode.newBuilder()
-                .addAcl(Acls.identity(scheme, id).toBuilder().setPermissions(31))
+                .addAcl(Acls.newIdentity(scheme, id).toBuilder().setPermissions(31))
                 .build();
     }
 
-    private static void apply(int level, TreeOp.Type type, String path, Znode node, ZnodeAcl... identities) {
+    private static void applyZnodeOp(int level, TreeOp.Type type, String path, Znode node, ZnodeAcl... identities) {
         TreeEdit.StoreReader empty = new TreeEdit.StoreReader() {
             @Override
             public byte @Nullable [] get(String key) {
@@ -56,24 +56,25 @@ class AclsTest {
         "10.0.0.0/9, 10.128.0.1, false"
     })
     void ip_acl_matches_addresses_in_its_cidr_range(String entry, String client, boolean isAllowed) {
-        assertThat(Acls.allows(node("ip", entry), Acls.READ, List.of(Acls.identity("ip", client))))
+        assertThat(Acls.allows(znodeWithAcl("ip", entry), Acls.READ, List.of(Acls.newIdentity("ip", client))))
                 .isEqualTo(isAllowed);
     }
 
     @ParameterizedTest
     @CsvSource({"sasl, ann", "x509, CN=ann", "ip, ::1"})
     void sasl_x509_and_ipv6_acls_require_the_zookeeper_security_feature_level(String scheme, String id) {
-        apply(FeatureLevel.ZOOKEEPER_SECURITY, TreeOp.Type.CREATE, "/a", node(scheme, id));
-        assertThatThrownBy(() -> apply(FeatureLevel.INITIAL, TreeOp.Type.CREATE, "/a", node(scheme, id)))
+        applyZnodeOp(FeatureLevel.ZOOKEEPER_SECURITY, TreeOp.Type.CREATE, "/a", znodeWithAcl(scheme, id));
+        assertThatThrownBy(() -> applyZnodeOp(FeatureLevel.INITIAL, TreeOp.Type.CREATE, "/a", znodeWithAcl(scheme, id)))
                 .hasMessage("INVALID_ACL");
     }
 
     @Test
     void only_root_writes_the_config_node_once_the_feature_level_allows_it() {
         Znode empty = TreePaths.UNWRITTEN;
-        apply(FeatureLevel.INITIAL, TreeOp.Type.SET_DATA, TreePaths.CONFIG, empty);
-        apply(FeatureLevel.ZOOKEEPER_SECURITY, TreeOp.Type.SET_DATA, TreePaths.CONFIG, empty, Acls.ROOT);
-        assertThatThrownBy(() -> apply(FeatureLevel.ZOOKEEPER_SECURITY, TreeOp.Type.SET_DATA, TreePaths.CONFIG, empty))
+        applyZnodeOp(FeatureLevel.INITIAL, TreeOp.Type.SET_DATA, TreePaths.CONFIG, empty);
+        applyZnodeOp(FeatureLevel.ZOOKEEPER_SECURITY, TreeOp.Type.SET_DATA, TreePaths.CONFIG, empty, Acls.ROOT);
+        assertThatThrownBy(() ->
+                        applyZnodeOp(FeatureLevel.ZOOKEEPER_SECURITY, TreeOp.Type.SET_DATA, TreePaths.CONFIG, empty))
                 .hasMessage("NO_AUTH");
     }
 }

@@ -19,7 +19,7 @@ final class LogWriter {
     /** Starts a file that continues the running checksum of the previous file. */
     LogWriter(RunningChecksum checksum) {
         this.checksum = checksum;
-        write(4, new byte[0]);
+        appendRecord(4, new byte[0]);
     }
 
     LogWriter appendEntry(long index, String data) {
@@ -28,16 +28,16 @@ final class LogWriter {
         entry.writeInt64(3, index);
         byte[] bytes = data.getBytes(StandardCharsets.UTF_8);
         entry.writeMessage(4, bytes, 0, bytes.length);
-        return write(2, entry.toByteArray());
+        return appendRecord(2, entry.toByteArray());
     }
 
     LogWriter appendSnapshot(long index) {
         ProtoWriter snapshot = new ProtoWriter(8);
         snapshot.writeInt64(1, index);
-        return write(5, snapshot.toByteArray());
+        return appendRecord(5, snapshot.toByteArray());
     }
 
-    private LogWriter write(int type, byte[] data) {
+    private LogWriter appendRecord(int type, byte[] data) {
         checksum.update(data);
         ProtoWriter out = new ProtoWriter(32);
         out.writeInt64(1, type);

@@ -38,7 +38,7 @@ final class CheckingWatchListener implements WatchListener {
         }
 
         /** Returns the next change that the watcher must receive, or null if there is none yet. */
-        @Nullable Entry peek() {
+        @Nullable Entry peekExpectedChange() {
             while (next < history.entries().size()) {
                 Entry entry = history.entries().get(next);
                 boolean passesFilter = entry.value() == null ? spec.withDeletes() : spec.withPuts();
@@ -51,8 +51,8 @@ final class CheckingWatchListener implements WatchListener {
             return null;
         }
 
-        void checkNextEvent(Event event) {
-            Entry entry = peek();
+        void consumeExpectedEvent(Event event) {
+            Entry entry = peekExpectedChange();
             if (entry == null) {
                 throw new AssertionError("unexpected or duplicate event: " + event);
             }
@@ -61,7 +61,7 @@ final class CheckingWatchListener implements WatchListener {
             String key = event.getKv().getKey().toString(StandardCharsets.ISO_8859_1);
             String previous =
                     event.hasPrevKv() ? event.getPrevKv().getValue().toString(StandardCharsets.ISO_8859_1) : null;
-            boolean mustHavePrevious = spec.withPrevious() && entry.revision() > history.compacted();
+            boolean mustHavePrevious = spec.withPrevious() && entry.revision() > history.compactedRevision();
             boolean lacksPrevious = previous == null && !mustHavePrevious;
             assertThat(new Entry(
                             event.getKv().getModRevision(), key, value, lacksPrevious ? entry.previous() : previous))
@@ -71,7 +71,7 @@ final class CheckingWatchListener implements WatchListener {
 
         /** Asserts that the watcher has received all its events up to the given revision. */
         void assertReceivedUpTo(long revision) {
-            Entry entry = peek();
+            Entry entry = peekExpectedChange();
             assertThat(entry == null ? Long.MAX_VALUE : entry.revision())
                     .as("first undelivered revision, which must be after %s, for %s", revision, spec)
                     .isGreaterThan(revision);
@@ -97,7 +97,7 @@ final class CheckingWatchListener implements WatchListener {
     }
 
     /** Asserts that all requested watchers were created and have received all their events up to the given revision. */
-    void checkComplete(long revision) {
+    void assertAllEventsReceived(long revision) {
         if (!closed) {
             assertThat(pendingCreates).isEmpty();
             watchers.values().forEach(watcher -> watcher.assertReceivedUpTo(revision));
@@ -109,7 +109,7 @@ final class CheckingWatchListener implements WatchListener {
         assertThat(capacity--).as("listener capacity").isPositive();
     }
 
-    private WatcherPosition watcher(long watchId) {
+    private WatcherPosition requireWatcher(long watchId) {
         WatcherPosition watcher = watchers.get(watchId);
         if (watcher == null) {
             throw new AssertionError("there is no watcher " + watchId);
@@ -140,7 +140,7 @@ final class CheckingWatchListener implements WatchListener {
     @Override
     public void changed(long watchId, WatchEvents batch) {
         consumeCapacity();
-        WatcherPosition watcher = watcher(watchId);
+        WatcherPosition watcher = requireWatcher(watchId);
         assertThat(batch.events()).isNotEmpty();
         assertThat(batch.encoded())
                 .as("the bytes that a client receives")
@@ -149,7 +149,7 @@ final class CheckingWatchListener implements WatchListener {
                         .build()
                         .toByteArray());
         for (Event event : batch.events()) {
-            watcher.checkNextEvent(event);
+            watcher.consumeExpectedEvent(event);
         }
         Event last = batch.events().get(batch.events().size() - 1);
         long revision = last.getKv().getModRevision();
@@ -163,8 +163,8 @@ final class CheckingWatchListener implements WatchListener {
     @Override
     public void compacted(long watchId, long compactedRevision) {
         consumeCapacity();
-        WatcherPosition watcher = watcher(watchId);
-        assertThat(compactedRevision).isBetween(watcher.first + 1, history.compacted());
+        WatcherPosition watcher = requireWatcher(watchId);
+        assertThat(compactedRevision).isBetween(watcher.first + 1, history.compactedRevision());
         assertThat(mayBeCompacted || watcher.spec.from() > 0)
                 .as("a watcher that was never slow misses nothing")
                 .isTrue();
@@ -174,7 +174,7 @@ final class CheckingWatchListener implements WatchListener {
     @Override
     public void cancelled(long watchId, long revision) {
         consumeCapacity();
-        watcher(watchId);
+        requireWatcher(watchId);
         watchers.remove(watchId);
     }
 
@@ -187,7 +187,7 @@ final class CheckingWatchListener implements WatchListener {
             assertThat(watchers).isNotEmpty();
             watchers.values().forEach(watcher -> watcher.assertReceivedUpTo(revision));
         } else {
-            watcher(watchId).assertReceivedUpTo(revision);
+            requireWatcher(watchId).assertReceivedUpTo(revision);
         }
     }
 }

@@ -21,7 +21,7 @@ final class History {
     private long compacted = -1;
 
     /** Records the given changes under one new revision. The revision does not advance if nothing changes. */
-    void write(Runnable changes) {
+    void recordRevision(Runnable changes) {
         int before = entries.size();
         revision++;
         changes.run();
@@ -50,7 +50,7 @@ final class History {
         return revision;
     }
 
-    long compacted() {
+    long compactedRevision() {
         return compacted;
     }
 

@@ -50,7 +50,7 @@ class LaggingWatcherTest {
     @BeforeEach
     void open() {
         store = new WatchedStore(directory.resolve("kv"), workers, TINY);
-        stream = store.open(watch);
+        stream = store.openWatchStream(watch);
     }
 
     /** Reopening the store detects leaked read views, because they keep the database open and locked. */
@@ -60,7 +60,7 @@ class LaggingWatcherTest {
         new WatchedStore(directory.resolve("kv"), workers, TINY).close();
     }
 
-    private static KeyRange key(String key) {
+    private static KeyRange singleKeyRange(String key) {
         return KeyRange.of(key.getBytes(US_ASCII));
     }
 
@@ -105,14 +105,14 @@ class LaggingWatcherTest {
         }
     }
 
-    private void putAll(String value, String... keys) {
-        store.txn(Stream.of(keys).map(key -> put(putRequest(key, value))).toArray(RequestOp[]::new));
+    private void putKeysInOneTxn(String value, String... keys) {
+        store.applyTxn(Stream.of(keys).map(key -> put(putRequest(key, value))).toArray(RequestOp[]::new));
         revision++;
     }
 
     @Test
     void compaction_does_not_cancel_a_watcher_because_the_worker_was_slow() {
-        createWatcher(WatchSpec.of(key("a"), 0));
+        createWatcher(WatchSpec.of(singleKeyRange("a"), 0));
 
         overflowEventQueue(30);
         store.compact(revision);
@@ -122,13 +122,13 @@ class LaggingWatcherTest {
 
     @Test
     void compaction_in_the_same_batch_as_the_events_does_not_cancel_the_watcher() {
-        createWatcher(WatchSpec.of(key("a"), 0));
+        createWatcher(WatchSpec.of(singleKeyRange("a"), 0));
         overflowEventQueue(0);
 
         store.apply(List.of(
-                store.command(KvCommand.Kind.PUT, putRequest("a", "x")),
-                store.command(KvCommand.Kind.PUT, putRequest("a", "y")),
-                store.command(
+                store.nextCommand(KvCommand.Kind.PUT, putRequest("a", "x")),
+                store.nextCommand(KvCommand.Kind.PUT, putRequest("a", "y")),
+                store.nextCommand(
                         KvCommand.Kind.COMPACTION,
                         CompactionRequest.newBuilder().setRevision(6).build())));
 
@@ -138,7 +138,7 @@ class LaggingWatcherTest {
     @ParameterizedTest(name = "{0} writes of other keys in between")
     @ValueSource(ints = {0, 1, 3})
     void watcher_on_a_slow_disk_receives_later_events_despite_compactions(int otherWrites) {
-        createWatcher(WatchSpec.of(key("a"), 0));
+        createWatcher(WatchSpec.of(singleKeyRange("a"), 0));
         workers.pause(DISK);
         overflowEventQueue(2);
 
@@ -163,7 +163,7 @@ class LaggingWatcherTest {
     /** The member retains only a limited number of pre-compaction read views for lagging watchers. */
     @Test
     void watcher_is_cancelled_without_a_gap_if_the_disk_is_slower_than_many_compactions() {
-        createWatcher(WatchSpec.of(key("a"), 0));
+        createWatcher(WatchSpec.of(singleKeyRange("a"), 0));
         workers.pause(DISK);
         overflowEventQueue(1);
         for (int round = 0; round < 20; round++) {
@@ -194,7 +194,7 @@ class LaggingWatcherTest {
     @ParameterizedTest(name = "both watch the same key: {0}")
     @ValueSource(booleans = {false, true})
     void compacted_watcher_is_cancelled_even_if_a_view_is_retained_for_another_watcher(boolean sameKey) {
-        createWatcher(WatchSpec.of(key("a"), 0));
+        createWatcher(WatchSpec.of(singleKeyRange("a"), 0));
         putWatchedKey();
         putWatchedKey();
         putWatchedKey();
@@ -202,7 +202,7 @@ class LaggingWatcherTest {
         workers.runUntilIdle();
         workers.pause(DISK);
         RecordingWatchListener late = new RecordingWatchListener();
-        store.open(late).create(WatchSpec.of(sameKey ? key("a") : KeyRange.all(), 2));
+        store.openWatchStream(late).create(WatchSpec.of(sameKey ? singleKeyRange("a") : KeyRange.all(), 2));
         workers.runUntilIdle();
         store.compact(4);
         overflowEventQueue(2);
@@ -215,14 +215,14 @@ class LaggingWatcherTest {
 
     @Test
     void watcher_is_cancelled_if_a_snapshot_lacks_its_next_events() throws IOException {
-        createWatcher(WatchSpec.of(key("a"), 0));
-        stream.create(WatchSpec.of(key("a"), 4));
+        createWatcher(WatchSpec.of(singleKeyRange("a"), 0));
+        stream.create(WatchSpec.of(singleKeyRange("a"), 4));
         try (WatchedStore leader = new WatchedStore(directory.resolve("leader"), new SeededWorkers(0), TINY)) {
             IntStream.rangeClosed(2, 5).forEach(i -> leader.put("a", "v"));
             leader.compact(4);
             assertThat(drainMessages()).containsExactly("created 1 at 1");
 
-            store.restore(leader.snapshot(), leader.index());
+            store.restore(leader.snapshot(), leader.lastLogIndex());
         }
 
         assertThat(drainMessages()).containsExactly("compacted 0 at 4", "1: 4+a=v at 4", "1: 5+a=v at 5");
@@ -235,14 +235,14 @@ class LaggingWatcherTest {
         putWatchedKey();
         store.compact(3);
         watch.setCapacity(1);
-        createWatcher(WatchSpec.of(key("a"), 2));
+        createWatcher(WatchSpec.of(singleKeyRange("a"), 2));
         store.compact(4);
 
         watch.setCapacity(10);
         stream.resume();
 
         assertThat(drainMessages()).containsExactly("compacted 0 at 4");
-        assertThat(store.counts().watchers()).isZero();
+        assertThat(store.watchCounts().watchers()).isZero();
     }
 
     @Test
@@ -250,7 +250,7 @@ class LaggingWatcherTest {
         putWatchedKey();
         long valid = store.skipRevisions();
         watch.setCapacity(1);
-        createWatcher(WatchSpec.of(key("a"), 50));
+        createWatcher(WatchSpec.of(singleKeyRange("a"), 50));
 
         watch.setCapacity(10);
         stream.resume();
@@ -261,8 +261,8 @@ class LaggingWatcherTest {
     @Test
     void skipping_revisions_keeps_watchers_that_start_after_them() {
         long valid = 1_800_000_000_000_000L;
-        createWatcher(WatchSpec.of(key("a"), valid));
-        createWatcher(WatchSpec.of(key("a"), valid + 1));
+        createWatcher(WatchSpec.of(singleKeyRange("a"), valid));
+        createWatcher(WatchSpec.of(singleKeyRange("a"), valid + 1));
 
         assertThat(store.skipRevisions()).isEqualTo(valid);
         assertThat(drainMessages()).containsExactly("compacted 0 at " + (valid + 1));
@@ -275,8 +275,8 @@ class LaggingWatcherTest {
     void cancelled_watcher_receives_neither_events_nor_a_compaction_from_a_read_in_progress() {
         overflowEventQueue(0);
         workers.pause(DISK);
-        createWatcher(WatchSpec.of(key("a"), 2));
-        createWatcher(WatchSpec.of(key("a"), 4));
+        createWatcher(WatchSpec.of(singleKeyRange("a"), 2));
+        createWatcher(WatchSpec.of(singleKeyRange("a"), 4));
         store.compact(3);
 
         stream.cancel(0);
@@ -285,7 +285,7 @@ class LaggingWatcherTest {
         workers.resume();
 
         assertThat(drainMessages()).isEmpty();
-        assertThat(store.counts()).isEqualTo(new WatchCounts(1, 0, 0, 0));
+        assertThat(store.watchCounts()).isEqualTo(new WatchCounts(1, 0, 0, 0));
     }
 
     /** The read in progress looks only for the keys of the first watcher. */
@@ -295,8 +295,8 @@ class LaggingWatcherTest {
         putWatchedKey();
         putUnwatchedKey();
         workers.pause(DISK);
-        createWatcher(WatchSpec.of(key("unused"), 2));
-        createWatcher(WatchSpec.of(key("a"), 2));
+        createWatcher(WatchSpec.of(singleKeyRange("unused"), 2));
+        createWatcher(WatchSpec.of(singleKeyRange("a"), 2));
 
         workers.resume();
 
@@ -311,12 +311,12 @@ class LaggingWatcherTest {
     @ValueSource(ints = {3, 110})
     void watchers_that_share_a_read_receive_only_their_own_events(int count) {
         putUnwatchedKey();
-        putAll("v", "k0", "k2");
+        putKeysInOneTxn("v", "k0", "k2");
         workers.pause(DISK);
         for (int i = 0; i < count; i++) {
-            createWatcher(WatchSpec.of(key("k" + i), 2));
+            createWatcher(WatchSpec.of(singleKeyRange("k" + i), 2));
         }
-        createWatcher(new WatchSpec(key("k2"), 2, false, false, true, 0, false));
+        createWatcher(new WatchSpec(singleKeyRange("k2"), 2, false, false, true, 0, false));
 
         workers.resume();
 
@@ -330,7 +330,7 @@ class LaggingWatcherTest {
         List<RecordingWatchListener> listeners = new ArrayList<>();
         for (int from = 2; from <= revision; from++) {
             listeners.add(new RecordingWatchListener());
-            store.open(listeners.get(from - 2)).create(WatchSpec.of(key("a"), from));
+            store.openWatchStream(listeners.get(from - 2)).create(WatchSpec.of(singleKeyRange("a"), from));
         }
         workers.runUntilIdle();
         listeners.forEach(RecordingWatchListener::drainMessages);
@@ -346,11 +346,11 @@ class LaggingWatcherTest {
 
     @Test
     void previous_values_arrive_in_order_if_there_are_too_many_to_read_at_once() {
-        putAll("1", "a", "b", "c", "d");
+        putKeysInOneTxn("1", "a", "b", "c", "d");
         createWatcher(specWithPreviousValues(KeyRange.all(), 0));
 
         store.put("a", "2");
-        putAll("3", "a", "b", "c", "d");
+        putKeysInOneTxn("3", "a", "b", "c", "d");
         store.compact(4);
 
         assertThat(drainEvents(watch)).containsExactly("3+a=2(1)", "4+a=3(2)", "4+b=3(1)", "4+c=3(1)", "4+d=3(1)");
@@ -361,7 +361,7 @@ class LaggingWatcherTest {
         IntStream.rangeClosed(2, 4).forEach(i -> store.put("a", "v" + i));
         store.compact(3);
 
-        stream.create(specWithPreviousValues(key("a"), 3));
+        stream.create(specWithPreviousValues(singleKeyRange("a"), 3));
 
         assertThat(drainEvents(watch)).containsExactly("created 0 at 4", "3+a=v3", "4+a=v4(v3)");
     }
@@ -370,8 +370,8 @@ class LaggingWatcherTest {
     void fragments_of_a_revision_are_neither_repeated_nor_lost_if_the_listener_pauses_after_each() {
         createWatcher(new WatchSpec(KeyRange.between(new byte[] {'b'}, null), 0, false, true, true, 1, false));
         watch.setCapacity(1);
-        putAll("v", "a", "b", "c", "d", "e", "f");
-        putAll("v", "b");
+        putKeysInOneTxn("v", "a", "b", "c", "d", "e", "f");
+        putKeysInOneTxn("v", "b");
 
         List<String> messages = new ArrayList<>(drainMessages());
         for (int i = 0; i < 6; i++) {
@@ -395,12 +395,12 @@ class LaggingWatcherTest {
         store.close();
         // One read covers both revisions.
         store = new WatchedStore(directory.resolve("kv"), workers, WatchLimits.DEFAULT);
-        stream = store.open(watch);
+        stream = store.openWatchStream(watch);
         createWatcher(new WatchSpec(KeyRange.between(new byte[] {'a'}, null), 0, false, true, true, 1, false));
         watch.setCapacity(2);
-        putAll("v", "a", "b", "c");
+        putKeysInOneTxn("v", "a", "b", "c");
         assertThat(drainEvents(watch)).containsExactly("2+a=v", "2+b=v");
-        putAll("v", "a", "b", "c");
+        putKeysInOneTxn("v", "a", "b", "c");
         workers.runUntilIdle();
 
         watch.setCapacity(100);
@@ -413,7 +413,7 @@ class LaggingWatcherTest {
     void progress_is_not_reported_for_a_watcher_that_is_reading_from_disk() {
         overflowEventQueue(0);
         workers.pause(DISK);
-        createWatcher(new WatchSpec(key("a"), 2, false, true, true, 0, true));
+        createWatcher(new WatchSpec(singleKeyRange("a"), 2, false, true, true, 0, true));
 
         stream.requestProgress();
         stream.requestProgress(revision);
@@ -428,8 +428,8 @@ class LaggingWatcherTest {
     void pending_progress_is_reported_when_the_only_lagging_watcher_is_compacted() {
         overflowEventQueue(0);
         workers.pause(DISK);
-        createWatcher(WatchSpec.of(key("a"), 0));
-        createWatcher(WatchSpec.of(key("a"), 2));
+        createWatcher(WatchSpec.of(singleKeyRange("a"), 0));
+        createWatcher(WatchSpec.of(singleKeyRange("a"), 2));
         stream.requestProgress(revision);
         store.compact(revision);
         assertThat(drainMessages()).isEmpty();
@@ -441,7 +441,7 @@ class LaggingWatcherTest {
 
     @Test
     void closing_the_store_releases_the_views_of_undelivered_events() {
-        createWatcher(WatchSpec.of(key("a"), 0));
+        createWatcher(WatchSpec.of(singleKeyRange("a"), 0));
         workers.pause(DISK);
         overflowEventQueue(2);
         assertThat(drainEvents(watch)).isEqualTo(written.subList(0, 3));

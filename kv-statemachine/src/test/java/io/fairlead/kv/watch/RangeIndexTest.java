@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Compares lookups in the index of watched ranges with a linear scan of all ranges. */
 class RangeIndexTest {
     /** Builds a watcher group from two random bytes, which give the start and the length of its key range. */
-    private static WatcherGroup group(byte[] numbers) {
+    private static WatcherGroup watcherGroupFromBytes(byte[] numbers) {
         byte[] from = key(numbers[0]);
         byte @Nullable [] to = numbers[1] == 0 ? null : key((byte) (numbers[0] + numbers[1]));
         return new WatcherGroup(WatchSpec.of(numbers[1] == 1 ? KeyRange.of(from) : KeyRange.between(from, to), 0));
@@ -32,25 +32,25 @@ class RangeIndexTest {
         RangeIndex index = RangeIndex.EMPTY;
         List<WatcherGroup> all = new ArrayList<>();
         for (byte[] change : changes) {
-            WatcherGroup group = group(change);
+            WatcherGroup group = watcherGroupFromBytes(change);
             WatcherGroup known = index.find(group);
             assertThat(known != null).isEqualTo(all.contains(group));
             if (known == null) {
-                index = index.with(group);
+                index = index.withGroup(group);
                 all.add(group);
             } else {
-                index = index.without(known);
+                index = index.withoutGroup(known);
                 all.remove(known);
             }
         }
         for (byte number = 0; number < 90; number++) {
             byte[] key = key(number);
             List<WatcherGroup> found = new ArrayList<>();
-            index.forEach(key, found::add);
+            index.forEachGroupWatchingKey(key, found::add);
             List<WatcherGroup> expected =
                     all.stream().filter(group -> group.containsKey(key)).toList();
             assertThat(found).containsExactlyInAnyOrderElementsOf(expected);
-            assertThat(index.contains(key)).isEqualTo(!expected.isEmpty());
+            assertThat(index.isKeyWatched(key)).isEqualTo(!expected.isEmpty());
         }
         assertThat(index.isEmpty()).isEqualTo(all.isEmpty());
     }

@@ -41,7 +41,7 @@ final class SeededWorkers implements Workers {
         paused = "";
     }
 
-    int scheduledTimers() {
+    int scheduledTimerCount() {
         return timers.size();
     }
 

@@ -34,7 +34,7 @@ class WatchBoundaryTest {
             // Changes are cached only while their range is watched.
             watchFrom(store, 0);
             for (long latest = 1L + batchSize; latest <= LATEST; latest += batchSize) {
-                writeUpTo(store, latest);
+                writeUpToRevision(store, latest);
                 for (long from = 2; from <= latest + 1; from++) {
                     assertThat(takeMessages(watchFrom(store, from))).isEqualTo(expectedEvents(from, latest));
                 }
@@ -45,7 +45,7 @@ class WatchBoundaryTest {
     @Test
     void watcher_can_start_at_the_compacted_revision_but_not_before_it(@TempDir Path directory) {
         try (WatchedStore store = new WatchedStore(directory, workers, SMALL)) {
-            writeUpTo(store, LATEST);
+            writeUpToRevision(store, LATEST);
             for (long compacted = 2; compacted <= LATEST; compacted++) {
                 store.compact(compacted);
                 assertThat(takeMessages(watchFrom(store, compacted))).isEqualTo(expectedEvents(compacted, LATEST));
@@ -58,8 +58,8 @@ class WatchBoundaryTest {
     void watcher_ahead_of_a_lagging_store_receives_no_event_before_its_start_revision(@TempDir Path directory) {
         try (WatchedStore store = new WatchedStore(directory, workers, SMALL)) {
             Map<Long, RecordingWatchListener> watchers = watchFromEveryRevision(store);
-            writeUpTo(store, 5);
-            writeUpTo(store, LATEST);
+            writeUpToRevision(store, 5);
+            writeUpToRevision(store, LATEST);
             watchers.forEach(
                     (from, watcher) -> assertThat(takeMessages(watcher)).isEqualTo(expectedEvents(from, LATEST)));
         }
@@ -72,10 +72,10 @@ class WatchBoundaryTest {
         try (WatchedStore leader = new WatchedStore(directory.resolve("leader"), workers, SMALL);
                 WatchedStore follower = new WatchedStore(directory.resolve("follower"), workers, SMALL)) {
             Map<Long, RecordingWatchListener> watchers = watchFromEveryRevision(follower);
-            writeUpTo(leader, LATEST);
+            writeUpToRevision(leader, LATEST);
             leader.compact(compacted);
 
-            follower.restore(leader.snapshot(), leader.index());
+            follower.restore(leader.snapshot(), leader.lastLogIndex());
             workers.runUntilIdle();
 
             watchers.forEach((from, watcher) -> assertThat(takeMessages(watcher))
@@ -84,10 +84,10 @@ class WatchBoundaryTest {
         }
     }
 
-    private void writeUpTo(WatchedStore store, long revision) {
+    private void writeUpToRevision(WatchedStore store, long revision) {
         List<Command> batch = new ArrayList<>();
-        while (store.index() + 1 < revision) {
-            batch.add(store.command(Kind.PUT, WatchedStore.putRequest("k", "v")));
+        while (store.lastLogIndex() + 1 < revision) {
+            batch.add(store.nextCommand(Kind.PUT, WatchedStore.putRequest("k", "v")));
         }
         store.apply(batch);
         workers.runUntilIdle();
@@ -95,7 +95,7 @@ class WatchBoundaryTest {
 
     private RecordingWatchListener watchFrom(WatchedStore store, long revision) {
         RecordingWatchListener watcher = new RecordingWatchListener();
-        store.open(watcher).create(WatchSpec.of(KeyRange.all(), revision));
+        store.openWatchStream(watcher).create(WatchSpec.of(KeyRange.all(), revision));
         workers.runUntilIdle();
         return watcher;
     }

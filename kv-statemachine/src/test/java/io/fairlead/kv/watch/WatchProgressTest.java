@@ -38,7 +38,7 @@ class WatchProgressTest {
     @BeforeEach
     void open(@TempDir Path directory) {
         store = new WatchedStore(directory, workers, WatchLimits.DEFAULT);
-        stream = store.open(new Recorder());
+        stream = store.openWatchStream(new Recorder());
     }
 
     @AfterEach
@@ -57,7 +57,7 @@ class WatchProgressTest {
         duringEvents.add(() -> store.put("k", "second"));
 
         stream.requestProgress();
-        store.put("k", "x".repeat((int) WatchLimits.DEFAULT.messageBytes()));
+        store.put("k", "x".repeat((int) WatchLimits.DEFAULT.targetMessageBytes()));
         workers.runUntilIdle();
 
         assertThat(received).containsExactly("event 2", "event 3", "progress 3");
@@ -136,12 +136,12 @@ class WatchProgressTest {
         store.put("k", "saved");
         KvStateMachine restored = KvStateMachine.open(directory, KvOptions.defaults());
         try {
-            restored.restore(new ByteArrayInputStream(store.snapshot()), store.index());
+            restored.restore(new ByteArrayInputStream(store.snapshot()), store.lastLogIndex());
             restored.watches().start(workers);
             restored.watches().open(new Recorder()).create(WatchSpec.of(KEY, 0));
             workers.runUntilIdle();
 
-            restored.apply(store.command(KvCommand.Kind.PUT, WatchedStore.putRequest("k", "new")));
+            restored.apply(store.nextCommand(KvCommand.Kind.PUT, WatchedStore.putRequest("k", "new")));
             workers.runUntilIdle();
 
             assertThat(received).containsExactly("event 3");

@@ -81,7 +81,7 @@ class WatchPropertyTest {
                 simulation.executeStep(
                         new Step(kinds.get(random.nextInt(kinds.size())), random.nextInt(1000), random.nextInt(1000)));
             }
-            simulation.checkComplete();
+            simulation.drainAndAssertAllEventsReceived();
         } finally {
             Directories.delete(directory);
         }
@@ -102,7 +102,7 @@ class WatchPropertyTest {
         private final List<CheckingWatchListener> watches = new ArrayList<>();
         private final List<WatchStream> streams = new ArrayList<>();
         private WatchedStore store;
-        private int committed;
+        private int appliedEntries;
         private int stores;
 
         Simulation(Path directory, long seed, WatchLimits limits) {
@@ -118,7 +118,7 @@ class WatchPropertyTest {
             streams.clear();
             for (int i = 0; i < STREAMS; i++) {
                 watches.add(new CheckingWatchListener(history));
-                streams.add(store.open(watches.get(i)));
+                streams.add(store.openWatchStream(watches.get(i)));
             }
         }
 
@@ -127,22 +127,22 @@ class WatchPropertyTest {
             WatchStream stream = streams.get(number);
             CheckingWatchListener watch = watches.get(number);
             switch (step.kind) {
-                case PUT -> putKey(key(step.a), "v" + step.b);
+                case PUT -> appendPut(key(step.a), "v" + step.b);
                 case DELETE ->
-                    delete(key(step.a), key(Math.max(step.a % KEYS.length(), step.b % KEYS.length())) + "\0");
-                case TXN -> txn(step);
-                case COMPACT -> compact(Math.max(1, history.revision() - step.a % 10));
-                case COMMIT -> commit();
-                case CREATE -> create(stream, watch, step);
+                    appendDelete(key(step.a), key(Math.max(step.a % KEYS.length(), step.b % KEYS.length())) + "\0");
+                case TXN -> appendRandomTxn(step);
+                case COMPACT -> appendCompaction(Math.max(1, history.revision() - step.a % 10));
+                case COMMIT -> applyPendingEntries();
+                case CREATE -> createRandomWatcher(stream, watch, step);
                 case CANCEL -> stream.cancel(step.b % 8);
                 case SLOW -> watch.setCapacity(step.b % 4);
-                case RESUME -> resume(number);
+                case RESUME -> resumeStream(number);
                 case PROGRESS -> stream.requestProgress();
-                case RUN -> run(step.a % 10);
+                case RUN -> runWorkerTasks(step.a % 10);
                 case TIME -> workers.advanceTime(WatchedStore.PROGRESS_INTERVAL.toNanos());
-                case CLOSE -> close(number);
-                case SNAPSHOT -> restore();
-                case RESTART -> restart();
+                case CLOSE -> replaceStream(number);
+                case SNAPSHOT -> installSnapshot();
+                case RESTART -> crashAndRestartStore();
             }
         }
 
@@ -151,23 +151,23 @@ class WatchPropertyTest {
         }
 
         private void appendToLog(KvCommand.Kind kind, MessageLite request) {
-            log.add(store.command(kind, request));
+            log.add(store.nextCommand(kind, request));
         }
 
-        private void putKey(String key, String value) {
-            history.write(() -> history.put(key, value));
+        private void appendPut(String key, String value) {
+            history.recordRevision(() -> history.put(key, value));
             appendToLog(KvCommand.Kind.PUT, putRequest(key, value));
         }
 
-        private void delete(String from, String to) {
-            history.write(() -> history.delete(from, to));
+        private void appendDelete(String from, String to) {
+            history.recordRevision(() -> history.delete(from, to));
             appendToLog(KvCommand.Kind.DELETE_RANGE, deleteRequest(from, to));
         }
 
         /** Appends a transaction that deletes up to two of the lowest keys and puts some of the remaining keys. */
-        private void txn(Step step) {
+        private void appendRandomTxn(Step step) {
             TxnRequest.Builder txn = TxnRequest.newBuilder();
-            history.write(() -> {
+            history.recordRevision(() -> {
                 int deleted = step.a % 3;
                 if (deleted > 0) {
                     history.delete("a", key(deleted));
@@ -181,21 +181,21 @@ class WatchPropertyTest {
             appendToLog(KvCommand.Kind.TXN, txn.build());
         }
 
-        private void compact(long revision) {
+        private void appendCompaction(long revision) {
             history.compact(revision);
             appendToLog(
                     KvCommand.Kind.COMPACTION,
                     CompactionRequest.newBuilder().setRevision(revision).build());
         }
 
-        private void commit() {
-            if (committed < log.size()) {
-                store.apply(List.copyOf(log.subList(committed, log.size())));
-                committed = log.size();
+        private void applyPendingEntries() {
+            if (appliedEntries < log.size()) {
+                store.apply(List.copyOf(log.subList(appliedEntries, log.size())));
+                appliedEntries = log.size();
             }
         }
 
-        private void create(WatchStream stream, CheckingWatchListener watch, Step step) {
+        private void createRandomWatcher(WatchStream stream, CheckingWatchListener watch, Step step) {
             byte[] from = key(step.a / 3).getBytes(StandardCharsets.US_ASCII);
             KeyRange range = step.b % 2 == 0 ? KeyRange.of(from) : KeyRange.between(from, null);
             long begin = step.b % 3 == 0 ? 0 : Math.max(1, history.revision() + 3 - step.a % 20);
@@ -211,51 +211,51 @@ class WatchPropertyTest {
             stream.create(spec);
         }
 
-        private void resume(int number) {
+        private void resumeStream(int number) {
             watches.get(number).setCapacity(Integer.MAX_VALUE);
             streams.get(number).resume();
         }
 
-        private void run(int steps) {
+        private void runWorkerTasks(int steps) {
             for (int i = 0; i < steps; i++) {
                 workers.runOneTask();
             }
         }
 
-        private void close(int number) {
+        private void replaceStream(int number) {
             streams.get(number).close();
             watches.get(number).close();
             watches.set(number, new CheckingWatchListener(history));
-            streams.set(number, store.open(watches.get(number)));
+            streams.set(number, store.openWatchStream(watches.get(number)));
         }
 
         /** Installs a snapshot from another store that has applied the whole log. */
-        private void restore() throws IOException {
+        private void installSnapshot() throws IOException {
             try (WatchedStore other =
                     new WatchedStore(directory.resolve("other" + stores++), new SeededWorkers(0), limits)) {
                 other.apply(log);
                 store.restore(other.snapshot(), log.size());
             }
-            committed = log.size();
+            appliedEntries = log.size();
             watches.forEach(CheckingWatchListener::allowCancellationByCompaction);
         }
 
-        private void restart() {
+        private void crashAndRestartStore() {
             watches.forEach(CheckingWatchListener::close);
             store.close();
             store = new WatchedStore(directory.resolve("kv"), workers, limits);
-            committed = (int) store.index();
-            store.setIndex(log.size());
+            appliedEntries = (int) store.lastLogIndex();
+            store.setLastLogIndex(log.size());
             openStreams();
         }
 
-        void checkComplete() {
-            commit();
+        void drainAndAssertAllEventsReceived() {
+            applyPendingEntries();
             for (int i = 0; i < STREAMS; i++) {
-                resume(i);
+                resumeStream(i);
             }
             workers.advanceTime(WatchLoop.BATCHING_INTERVAL_NANOS);
-            watches.forEach(watch -> watch.checkComplete(history.revision()));
+            watches.forEach(watch -> watch.assertAllEventsReceived(history.revision()));
         }
 
         @Override

@@ -52,7 +52,7 @@ class WatchRightsTest {
     @BeforeEach
     void open() {
         store = new WatchedStore(directory.resolve("kv"), workers, WatchLimits.DEFAULT);
-        stream = store.open(watch, permissions);
+        stream = store.openWatchStream(watch, permissions);
     }
 
     @AfterEach
@@ -64,7 +64,7 @@ class WatchRightsTest {
         return key.getBytes(StandardCharsets.US_ASCII);
     }
 
-    private void watch(String key) {
+    private void createWatcher(String key) {
         stream.create(WatchSpec.of(KeyRange.of(bytes(key)), 0));
     }
 
@@ -76,19 +76,19 @@ class WatchRightsTest {
     @Test
     void watch_without_permission_is_denied() {
         permissions.denyKey("a");
-        watch("a");
-        watch("b");
+        createWatcher("a");
+        createWatcher("b");
 
         assertThat(drainMessages()).containsExactly("denied PERMISSION_DENIED at 1", "created 0 at 1");
         store.put("a", "1");
         assertThat(drainMessages()).isEmpty();
-        assertThat(store.counts().watchers()).isEqualTo(1);
+        assertThat(store.watchCounts().watchers()).isEqualTo(1);
     }
 
     @Test
     void revoking_a_permission_cancels_the_watcher_before_the_next_event() {
-        watch("a");
-        watch("b");
+        createWatcher("a");
+        createWatcher("b");
         assertThat(drainMessages()).containsExactly("created 0 at 1", "created 1 at 1");
 
         permissions.denyKey("a");
@@ -97,13 +97,13 @@ class WatchRightsTest {
         assertThat(drainMessages()).containsExactly("ended 0 PERMISSION_DENIED at 2");
         store.put("b", "2");
         assertThat(drainMessages()).containsExactly("1: 3+b=2 at 3");
-        assertThat(store.counts().watchers()).isEqualTo(1);
+        assertThat(store.watchCounts().watchers()).isEqualTo(1);
     }
 
     @Test
     void idle_watcher_ends_within_a_second_of_losing_its_permission() {
-        watch("a");
-        watch("b");
+        createWatcher("a");
+        createWatcher("b");
         workers.advanceTime(5 * SECOND);
         assertThat(drainMessages()).containsExactly("created 0 at 1", "created 1 at 1");
 
@@ -111,16 +111,16 @@ class WatchRightsTest {
         workers.advanceTime(SECOND);
 
         assertThat(drainMessages()).containsExactly("ended 0 PERMISSION_DENIED at 1");
-        assertThat(store.counts().watchers()).isEqualTo(1);
+        assertThat(store.watchCounts().watchers()).isEqualTo(1);
     }
 
     @Test
     void periodic_permission_check_restarts_when_a_new_stream_opens() {
-        watch("a");
+        createWatcher("a");
         stream.close();
         workers.advanceTime(SECOND);
-        stream = store.open(watch, permissions);
-        watch("a");
+        stream = store.openWatchStream(watch, permissions);
+        createWatcher("a");
         drainMessages();
 
         permissions.denyKey("a");
@@ -132,9 +132,9 @@ class WatchRightsTest {
     @Test
     void revoking_a_permission_does_not_affect_other_streams_on_the_same_key() {
         RecordingWatchListener other = new RecordingWatchListener();
-        watch("a");
-        store.open(other).create(WatchSpec.of(KeyRange.of(bytes("a")), 0));
-        watch("a");
+        createWatcher("a");
+        store.openWatchStream(other).create(WatchSpec.of(KeyRange.of(bytes("a")), 0));
+        createWatcher("a");
         workers.runUntilIdle();
         other.drainMessages();
 

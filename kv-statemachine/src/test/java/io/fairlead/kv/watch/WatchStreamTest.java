@@ -32,7 +32,7 @@ class WatchStreamTest {
     @BeforeEach
     void open(@TempDir Path directory) {
         store = new WatchedStore(directory, workers, WatchLimits.DEFAULT);
-        stream = store.open(watch);
+        stream = store.openWatchStream(watch);
     }
 
     @AfterEach
@@ -50,7 +50,7 @@ class WatchStreamTest {
         assertThat(drainMessages()).hasSameSizeAs(specs).allMatch(line -> line.startsWith("created"));
     }
 
-    private void cancel(long id) {
+    private void cancelWatcher(long id) {
         stream.cancel(id);
         assertThat(drainMessages()).singleElement().asString().startsWith("cancelled " + id);
     }
@@ -71,8 +71,8 @@ class WatchStreamTest {
 
         store.put("a", "2");
         assertThat(drainMessages()).containsExactlyInAnyOrder("0: 3+a=2 at 3", "1: 3+a=2(1) at 3", "3: 3+a=2 at 3");
-        cancel(1);
-        cancel(3);
+        cancelWatcher(1);
+        cancelWatcher(3);
         store.delete("a");
         assertThat(drainMessages()).containsExactlyInAnyOrder("0: 4-a at 4", "2: 4-a at 4", "4: 4-a(2) at 4");
     }
@@ -82,17 +82,17 @@ class WatchStreamTest {
         WatchSpec spec = WatchSpec.of(A, 0);
         createWatchers(spec, spec, spec, spec, spec);
 
-        cancel(2);
-        cancel(1);
+        cancelWatcher(2);
+        cancelWatcher(1);
         store.put("a", "1");
         assertThat(drainMessages()).containsExactlyInAnyOrder("0: 2+a=1 at 2", "3: 2+a=1 at 2", "4: 2+a=1 at 2");
 
-        cancel(4);
-        cancel(3);
+        cancelWatcher(4);
+        cancelWatcher(3);
         store.put("a", "2");
         assertThat(drainMessages()).containsExactly("0: 3+a=2 at 3");
 
-        cancel(0);
+        cancelWatcher(0);
         store.put("a", "3");
         assertThat(workers.runOneTask())
                 .as("a write of the unwatched key wakes a worker")
@@ -102,7 +102,7 @@ class WatchStreamTest {
     @Test
     void fragments_end_at_a_revision_if_possible_and_report_no_later_revision() {
         store.put("a", "1");
-        store.txn(put(putRequest("a", "2")), put(putRequest("b", "2")));
+        store.applyTxn(put(putRequest("a", "2")), put(putRequest("b", "2")));
         store.put("z", "3");
 
         stream.create(new WatchSpec(KeyRange.between(A.from(), new byte[] {'c'}), 2, false, true, true, 400, false));
@@ -113,13 +113,13 @@ class WatchStreamTest {
     /** More than 1,000 previous values are read from disk, while the earlier event is still in memory. */
     @Test
     void event_before_a_large_deletion_with_previous_values_is_not_lost() {
-        store.txn(IntStream.range(0, 1_001)
+        store.applyTxn(IntStream.range(0, 1_001)
                 .mapToObj(i -> put(putRequest("k" + i, "v")))
                 .toArray(RequestOp[]::new));
         createWatchers(new WatchSpec(KeyRange.all(), 0, true, true, true, 0, false));
 
         store.put("a", "1");
-        store.deleteAll("k", "l");
+        store.deleteRange("k", "l");
 
         List<String> messages = drainMessages();
         assertThat(messages).hasSize(2).startsWith("0: 3+a=1 at 3");
@@ -130,7 +130,7 @@ class WatchStreamTest {
 
     @Test
     void no_revision_is_added_to_a_message_that_has_reached_the_size_limit() {
-        String half = "v".repeat((int) WatchLimits.DEFAULT.messageBytes() / 2);
+        String half = "v".repeat((int) WatchLimits.DEFAULT.targetMessageBytes() / 2);
         for (int i = 0; i < 3; i++) {
             store.put("a", half);
         }
@@ -146,7 +146,7 @@ class WatchStreamTest {
     void progress_includes_an_installed_snapshot_without_a_later_write(@TempDir Path other) throws IOException {
         try (WatchedStore leader = new WatchedStore(other, new SeededWorkers(0), WatchLimits.DEFAULT)) {
             leader.put("b", "1");
-            store.restore(leader.snapshot(), leader.index());
+            store.restore(leader.snapshot(), leader.lastLogIndex());
         }
         createWatchers(WatchSpec.of(A, 0));
 
@@ -159,7 +159,7 @@ class WatchStreamTest {
     void paused_watcher_resumes_from_memory_within_the_revision() {
         createWatchers(new WatchSpec(KeyRange.all(), 0, false, true, true, 1, false));
         watch.setCapacity(2);
-        store.txn(put(putRequest("a", "1")), put(putRequest("b", "1")), put(putRequest("c", "1")));
+        store.applyTxn(put(putRequest("a", "1")), put(putRequest("b", "1")), put(putRequest("c", "1")));
         assertThat(drainMessages()).containsExactly("0: 2+a=1 ... at 2", "0: 2+b=1 ... at 2");
 
         watch.setCapacity(10);
@@ -185,7 +185,7 @@ class WatchStreamTest {
     @Test
     void cancelled_watcher_of_a_future_revision_does_not_block_progress() {
         createWatchers(WatchSpec.of(A, 0), WatchSpec.of(A, 100));
-        cancel(1);
+        cancelWatcher(1);
 
         stream.requestProgress();
 
@@ -207,7 +207,7 @@ class WatchStreamTest {
     }
 
     @Test
-    void progress_request_for_a_future_revision_is_answered_after_several_commits() {
+    void progress_request_for_a_future_revision_is_answered_when_writes_reach_it() {
         createWatchers(WatchSpec.of(A, 0));
         stream.requestProgress(4);
         for (int revision = 2; revision <= 4; revision++) {
@@ -245,13 +245,13 @@ class WatchStreamTest {
         stream.create(WatchSpec.of(B, 0));
 
         assertThat(drainMessages()).isEmpty();
-        assertThat(store.counts()).isEqualTo(new WatchCounts(0, 0, 0, 0));
-        assertThat(workers.scheduledTimers()).isZero();
+        assertThat(store.watchCounts()).isEqualTo(new WatchCounts(0, 0, 0, 0));
+        assertThat(workers.scheduledTimerCount()).isZero();
     }
 
     @Test
     void ended_watcher_no_longer_counts_against_the_limit() {
-        stream = store.open(watch, new OneWatcher());
+        stream = store.openWatchStream(watch, new OneWatcher());
         createWatchers(WatchSpec.of(A, 0));
 
         stream.create(WatchSpec.of(B, 0));
@@ -259,7 +259,7 @@ class WatchStreamTest {
         store.put("b", "1");
         assertThat(drainMessages()).isEmpty();
 
-        cancel(0);
+        cancelWatcher(0);
         createWatchers(WatchSpec.of(B, 0));
     }
 

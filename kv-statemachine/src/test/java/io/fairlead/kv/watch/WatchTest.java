@@ -31,7 +31,7 @@ class WatchTest {
     @BeforeEach
     void open() {
         store = new WatchedStore(directory.resolve("kv"), workers, WatchLimits.DEFAULT);
-        stream = store.open(watch);
+        stream = store.openWatchStream(watch);
     }
 
     @AfterEach
@@ -44,18 +44,18 @@ class WatchTest {
         return watch.drainMessages();
     }
 
-    private static KeyRange key(String key) {
+    private static KeyRange singleKeyRange(String key) {
         return KeyRange.of(key.getBytes(StandardCharsets.US_ASCII));
     }
 
-    private static KeyRange prefix(String prefix) {
+    private static KeyRange prefixRange(String prefix) {
         return KeyRange.ofPrefix(prefix.getBytes(StandardCharsets.US_ASCII));
     }
 
     @Test
     void watcher_receives_only_new_events_for_its_key() {
         store.put("a", "1");
-        stream.create(WatchSpec.of(key("a"), 0));
+        stream.create(WatchSpec.of(singleKeyRange("a"), 0));
         assertThat(drainMessages()).containsExactly("created 0 at 2");
 
         store.put("a", "2");
@@ -86,7 +86,7 @@ class WatchTest {
     @Test
     void events_for_many_watchers_are_not_delayed_until_the_member_is_busy() {
         for (int i = 0; i < 100; i++) {
-            stream.create(WatchSpec.of(key("a"), 0));
+            stream.create(WatchSpec.of(singleKeyRange("a"), 0));
         }
         assertThat(drainMessages()).hasSize(100);
 
@@ -104,7 +104,7 @@ class WatchTest {
     void batched_delivery_does_not_delay_watchers_of_other_keys() {
         createManyWatchers("a");
         RecordingWatchListener unbatched = new RecordingWatchListener();
-        store.open(unbatched).create(WatchSpec.of(key("lock"), 0));
+        store.openWatchStream(unbatched).create(WatchSpec.of(singleKeyRange("lock"), 0));
         store.put("a", "1");
         workers.runUntilIdle();
 
@@ -128,7 +128,7 @@ class WatchTest {
 
     private void createManyWatchers(String key) {
         for (int i = 0; i < BATCHING_THRESHOLD; i++) {
-            stream.create(WatchSpec.of(key(key), 0));
+            stream.create(WatchSpec.of(singleKeyRange(key), 0));
         }
         assertThat(drainMessages()).hasSize(BATCHING_THRESHOLD);
     }
@@ -138,7 +138,7 @@ class WatchTest {
         store.put("a", "1");
         store.put("b", "2");
         store.put("a", "3");
-        stream.create(WatchSpec.of(key("a"), 2));
+        stream.create(WatchSpec.of(singleKeyRange("a"), 2));
         assertThat(drainMessages()).containsExactly("created 0 at 4", "0: 2+a=1 4+a=3 at 4");
 
         store.put("a", "4");
@@ -148,7 +148,7 @@ class WatchTest {
 
     @Test
     void watcher_from_a_future_revision_receives_no_earlier_events() {
-        stream.create(WatchSpec.of(key("a"), 4));
+        stream.create(WatchSpec.of(singleKeyRange("a"), 4));
         workers.runUntilIdle();
         store.put("a", "1");
         store.put("a", "2");
@@ -161,10 +161,10 @@ class WatchTest {
 
     @Test
     void events_of_one_transaction_arrive_in_order_in_one_message() {
-        stream.create(WatchSpec.of(prefix("k"), 0));
+        stream.create(WatchSpec.of(prefixRange("k"), 0));
         workers.runUntilIdle();
-        store.txn(put(putRequest("k2", "1")), put(putRequest("k1", "2")));
-        store.deleteAll("k", "l");
+        store.applyTxn(put(putRequest("k2", "1")), put(putRequest("k1", "2")));
+        store.deleteRange("k", "l");
 
         assertThat(drainMessages()).containsExactly("created 0 at 1", "0: 2+k2=1 2+k1=2 3-k1 3-k2 at 3");
     }
@@ -173,7 +173,7 @@ class WatchTest {
     void previous_values_are_included_in_live_and_historical_events() {
         store.put("a", "1");
         store.put("a", "2");
-        stream.create(new WatchSpec(key("a"), 2, true, true, true, 0, false));
+        stream.create(new WatchSpec(singleKeyRange("a"), 2, true, true, true, 0, false));
         assertThat(drainMessages()).containsExactly("created 0 at 3", "0: 2+a=1 3+a=2(1) at 3");
 
         store.delete("a");
@@ -184,8 +184,8 @@ class WatchTest {
 
     @Test
     void filters_leave_out_puts_or_deletions() {
-        stream.create(new WatchSpec(key("a"), 0, false, false, true, 0, false));
-        stream.create(new WatchSpec(key("a"), 0, false, true, false, 0, false));
+        stream.create(new WatchSpec(singleKeyRange("a"), 0, false, false, true, 0, false));
+        stream.create(new WatchSpec(singleKeyRange("a"), 0, false, true, false, 0, false));
         workers.runUntilIdle();
         store.put("a", "1");
         store.delete("a");
@@ -198,8 +198,8 @@ class WatchTest {
         store.put("a", "1");
         store.put("a", "2");
         store.compact(3);
-        stream.create(WatchSpec.of(key("a"), 2));
-        stream.create(WatchSpec.of(key("a"), 3));
+        stream.create(WatchSpec.of(singleKeyRange("a"), 2));
+        stream.create(WatchSpec.of(singleKeyRange("a"), 3));
 
         assertThat(drainMessages())
                 .containsExactly("created 0 at 3", "compacted 0 at 3", "created 1 at 3", "1: 3+a=2 at 3");
@@ -207,13 +207,13 @@ class WatchTest {
 
     @Test
     void assigned_watch_ids_are_unique_and_duplicate_ids_are_rejected() {
-        stream.create(1, WatchSpec.of(key("a"), 0));
-        stream.create(WatchSpec.of(key("a"), 0));
-        stream.create(WatchSpec.of(key("a"), 0));
-        stream.create(1, WatchSpec.of(key("a"), 0));
+        stream.create(1, WatchSpec.of(singleKeyRange("a"), 0));
+        stream.create(WatchSpec.of(singleKeyRange("a"), 0));
+        stream.create(WatchSpec.of(singleKeyRange("a"), 0));
+        stream.create(1, WatchSpec.of(singleKeyRange("a"), 0));
         stream.cancel(2);
         stream.cancel(2);
-        stream.create(WatchSpec.of(key("a"), 0));
+        stream.create(WatchSpec.of(singleKeyRange("a"), 0));
 
         assertThat(drainMessages())
                 .containsExactly(
@@ -227,7 +227,7 @@ class WatchTest {
 
     @Test
     void watch_with_a_negative_revision_or_an_empty_range_is_rejected() {
-        stream.create(WatchSpec.of(key("a"), -1));
+        stream.create(WatchSpec.of(singleKeyRange("a"), -1));
         stream.create(WatchSpec.of(KeyRange.of(new byte[] {2}, new byte[] {1}), 0));
 
         assertThat(drainMessages()).containsExactly("refused NEGATIVE_REVISION at 1", "refused EMPTY_RANGE at 1");
@@ -235,7 +235,7 @@ class WatchTest {
 
     @Test
     void cancelled_watcher_receives_no_events() {
-        stream.create(WatchSpec.of(key("a"), 0));
+        stream.create(WatchSpec.of(singleKeyRange("a"), 0));
         stream.cancel(0);
         workers.runUntilIdle();
         store.put("a", "1");
@@ -246,7 +246,7 @@ class WatchTest {
     @Test
     void slow_listener_receives_pending_events_when_it_resumes() {
         watch.setCapacity(2);
-        stream.create(WatchSpec.of(key("a"), 0));
+        stream.create(WatchSpec.of(singleKeyRange("a"), 0));
         workers.runUntilIdle();
         for (int i = 2; i < 5; i++) {
             store.put("a", "" + i);
@@ -263,13 +263,13 @@ class WatchTest {
     @Test
     void watcher_misses_no_events_across_a_snapshot_restore() throws IOException {
         store.put("a", "1");
-        stream.create(WatchSpec.of(key("a"), 0));
+        stream.create(WatchSpec.of(singleKeyRange("a"), 0));
         workers.runUntilIdle();
         try (WatchedStore other = new WatchedStore(directory.resolve("other"), workers, WatchLimits.DEFAULT)) {
             for (int i = 1; i < 6; i++) {
                 other.put("a", "" + i);
             }
-            store.restore(other.snapshot(), other.index());
+            store.restore(other.snapshot(), other.lastLogIndex());
         }
         store.put("a", "6");
 
@@ -279,13 +279,13 @@ class WatchTest {
     @Test
     void requested_progress_is_sent_only_when_all_watchers_are_synced() {
         stream.requestProgress();
-        stream.create(WatchSpec.of(key("a"), 0));
+        stream.create(WatchSpec.of(singleKeyRange("a"), 0));
         stream.requestProgress();
         store.put("b", "1");
         workers.runUntilIdle();
         stream.requestProgress();
         workers.runUntilIdle();
-        stream.create(WatchSpec.of(key("a"), 4));
+        stream.create(WatchSpec.of(singleKeyRange("a"), 4));
         stream.requestProgress();
 
         assertThat(drainMessages())
@@ -294,8 +294,8 @@ class WatchTest {
 
     @Test
     void periodic_progress_is_skipped_for_an_interval_with_events() {
-        stream.create(new WatchSpec(key("a"), 0, false, true, true, 0, true));
-        stream.create(WatchSpec.of(key("a"), 0));
+        stream.create(new WatchSpec(singleKeyRange("a"), 0, false, true, true, 0, true));
+        stream.create(WatchSpec.of(singleKeyRange("a"), 0));
         store.put("b", "1");
         workers.advanceTime(PROGRESS_NANOS);
         store.put("a", "1");
@@ -316,15 +316,15 @@ class WatchTest {
     void slow_listener_does_not_block_other_streams() {
         RecordingWatchListener slow = new RecordingWatchListener();
         slow.setCapacity(1);
-        store.open(slow).create(WatchSpec.of(key("a"), 0));
-        stream.create(WatchSpec.of(key("a"), 0));
+        store.openWatchStream(slow).create(WatchSpec.of(singleKeyRange("a"), 0));
+        stream.create(WatchSpec.of(singleKeyRange("a"), 0));
         workers.runUntilIdle();
         store.put("a", "1");
         store.put("a", "2");
 
         assertThat(drainMessages()).containsExactly("created 0 at 1", "0: 2+a=1 3+a=2 at 3");
         assertThat(slow.drainMessages()).containsExactly("created 0 at 1");
-        assertThat(store.counts()).isEqualTo(new WatchCounts(2, 2, 1, 2));
+        assertThat(store.watchCounts()).isEqualTo(new WatchCounts(2, 2, 1, 2));
     }
 
     @Test
@@ -335,12 +335,12 @@ class WatchTest {
         store.close();
         store = new WatchedStore(directory.resolve("kv"), workers, new WatchLimits(10, 4000));
         store.compact(1);
-        for (int i = (int) store.index(); i < 301; i++) {
+        for (int i = (int) store.lastLogIndex(); i < 301; i++) {
             store.put("a", "" + i);
         }
-        stream = store.open(watch);
-        stream.create(WatchSpec.of(key("a"), 2));
-        stream.create(WatchSpec.of(key("a"), 300));
+        stream = store.openWatchStream(watch);
+        stream.create(WatchSpec.of(singleKeyRange("a"), 2));
+        stream.create(WatchSpec.of(singleKeyRange("a"), 300));
 
         List<String> messages = drainMessages();
 
@@ -356,14 +356,14 @@ class WatchTest {
     @Test
     void oversized_revision_is_delivered_in_fragments() {
         int megabyte = 1 << 20;
-        stream.create(WatchSpec.of(prefix("k"), 0));
-        stream.create(new WatchSpec(prefix("k"), 0, false, true, true, 2 * megabyte + 1000, false));
+        stream.create(WatchSpec.of(prefixRange("k"), 0));
+        stream.create(new WatchSpec(prefixRange("k"), 0, false, true, true, 2 * megabyte + 1000, false));
         workers.runUntilIdle();
         RequestOp[] puts = new RequestOp[18];
         for (int i = 0; i < puts.length; i++) {
             puts[i] = put(putRequest("k" + i, "x".repeat(megabyte)));
         }
-        store.txn(puts);
+        store.applyTxn(puts);
         store.compact(2); // A compaction must not cancel watchers whose listener keeps up.
 
         List<String> messages =
@@ -382,24 +382,24 @@ class WatchTest {
     @Test
     void closing_a_stream_removes_all_its_watchers() {
         for (int i = 0; i < 2500; i++) {
-            stream.create(WatchSpec.of(key("k" + i), i % 2));
+            stream.create(WatchSpec.of(singleKeyRange("k" + i), i % 2));
         }
         workers.runUntilIdle();
-        assertThat(store.counts()).isEqualTo(new WatchCounts(1, 2500, 0, 0));
+        assertThat(store.watchCounts()).isEqualTo(new WatchCounts(1, 2500, 0, 0));
 
         stream.close();
-        stream.create(WatchSpec.of(key("a"), 0));
+        stream.create(WatchSpec.of(singleKeyRange("a"), 0));
         workers.runUntilIdle();
         watch.setCapacity(0);
         store.put("k1", "1");
 
         assertThat(workers.runOneTask()).as("the write wakes a worker").isFalse();
-        assertThat(store.counts()).isEqualTo(new WatchCounts(0, 0, 0, 0));
+        assertThat(store.watchCounts()).isEqualTo(new WatchCounts(0, 0, 0, 0));
     }
 
     @Test
     void writes_to_unwatched_keys_do_not_wake_a_worker() {
-        stream.create(WatchSpec.of(key("b"), 0));
+        stream.create(WatchSpec.of(singleKeyRange("b"), 0));
         stream.create(WatchSpec.of(KeyRange.between(new byte[] {'c'}, new byte[] {'d'}), 0));
         workers.runUntilIdle();
 
@@ -413,8 +413,8 @@ class WatchTest {
     @Test
     void listener_failure_closes_only_its_own_stream() {
         RecordingWatchListener other = new RecordingWatchListener();
-        store.open(other).create(WatchSpec.of(key("a"), 0));
-        stream.create(WatchSpec.of(key("a"), 0));
+        store.openWatchStream(other).create(WatchSpec.of(singleKeyRange("a"), 0));
+        stream.create(WatchSpec.of(singleKeyRange("a"), 0));
         workers.runUntilIdle();
         watch.failOnNextMessage();
         store.put("a", "1");
@@ -427,20 +427,20 @@ class WatchTest {
     void stream_with_too_many_pending_requests_is_aborted() {
         watch.setCapacity(0);
         for (int i = 0; i < 10_001; i++) {
-            stream.create(WatchSpec.of(key("a"), 0));
+            stream.create(WatchSpec.of(singleKeyRange("a"), 0));
         }
 
         assertThat(drainMessages()).containsExactly("abandoned");
-        assertThat(store.counts()).isEqualTo(new WatchCounts(0, 0, 0, 0));
+        assertThat(store.watchCounts()).isEqualTo(new WatchCounts(0, 0, 0, 0));
     }
 
     @Test
     void slow_listener_catches_up_from_disk_after_events_are_evicted_from_memory() {
         store.close();
         store = new WatchedStore(directory.resolve("kv"), workers, new WatchLimits(3, 500));
-        stream = store.open(watch);
+        stream = store.openWatchStream(watch);
         watch.setCapacity(1);
-        stream.create(WatchSpec.of(key("a"), 0));
+        stream.create(WatchSpec.of(singleKeyRange("a"), 0));
         for (int i = 1; i <= 7; i++) {
             workers.runUntilIdle();
             store.put("a", "" + i);

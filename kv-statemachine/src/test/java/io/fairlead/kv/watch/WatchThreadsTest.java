@@ -86,7 +86,7 @@ class WatchThreadsTest {
                     next++;
                     long from = random.nextBoolean() ? 0 : 2 + random.nextInt(revision);
                     // The watch thread creates the watcher asynchronously, while this thread continues to write.
-                    store.open(new SequenceChecker(from, done)).create(WatchSpec.of(key, from));
+                    store.openWatchStream(new SequenceChecker(from, done)).create(WatchSpec.of(key, from));
                 }
                 store.put("a", "1");
             }

@@ -38,11 +38,11 @@ final class WatchedStore implements AutoCloseable {
         index = machine.store().appliedIndex();
     }
 
-    WatchStream open(WatchListener listener) {
+    WatchStream openWatchStream(WatchListener listener) {
         return machine.watches().open(listener);
     }
 
-    WatchStream open(WatchListener listener, WatchRights rights) {
+    WatchStream openWatchStream(WatchListener listener, WatchRights rights) {
         return machine.watches().open(listener, rights);
     }
 
@@ -50,20 +50,20 @@ final class WatchedStore implements AutoCloseable {
         return machine.watches().watching(range, limit);
     }
 
-    WatchCounts counts() {
+    WatchCounts watchCounts() {
         return machine.watches().counts();
     }
 
-    long index() {
+    long lastLogIndex() {
         return index;
     }
 
     /** Sets the last used log index. The next command gets the following index. */
-    void setIndex(long last) {
+    void setLastLogIndex(long last) {
         index = last;
     }
 
-    Command command(KvCommand.Kind kind, MessageLite request) {
+    Command nextCommand(KvCommand.Kind kind, MessageLite request) {
         index++;
         return new Command(index, 1, KvCommand.encode(kind, KvCommand.Origin.NONE, request), true);
     }
@@ -73,7 +73,7 @@ final class WatchedStore implements AutoCloseable {
     }
 
     private void apply(KvCommand.Kind kind, MessageLite request) {
-        apply(List.of(command(kind, request)));
+        apply(List.of(nextCommand(kind, request)));
     }
 
     void put(String key, String value) {
@@ -86,11 +86,11 @@ final class WatchedStore implements AutoCloseable {
                 DeleteRangeRequest.newBuilder().setKey(bytes(key)).build());
     }
 
-    void deleteAll(String from, String to) {
+    void deleteRange(String from, String to) {
         apply(KvCommand.Kind.DELETE_RANGE, deleteRequest(from, to));
     }
 
-    void txn(RequestOp... ops) {
+    void applyTxn(RequestOp... ops) {
         apply(
                 KvCommand.Kind.TXN,
                 TxnRequest.newBuilder().addAllSuccess(List.of(ops)).build());

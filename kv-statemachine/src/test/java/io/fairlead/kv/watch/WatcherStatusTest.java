@@ -47,9 +47,9 @@ class WatcherStatusTest {
         return KeyRange.ofPrefix(prefix.getBytes(StandardCharsets.US_ASCII));
     }
 
-    private RecordingWatchListener watch(String user, String prefix) {
+    private RecordingWatchListener createWatcher(String user, String prefix) {
         RecordingWatchListener watch = new RecordingWatchListener();
-        store.open(watch, new TestClient(user, "10.0.0.1:" + user.length()))
+        store.openWatchStream(watch, new TestClient(user, "10.0.0.1:" + user.length()))
                 .create(WatchSpec.of(prefixRange(prefix), 0));
         workers.runUntilIdle();
         return watch;
@@ -63,9 +63,9 @@ class WatcherStatusTest {
 
     @Test
     void listing_includes_watchers_whose_range_overlaps_the_prefix() {
-        watch("orders", "a/");
-        watch("payments", "a/b/");
-        watch("mail", "c/");
+        createWatcher("orders", "a/");
+        createWatcher("payments", "a/b/");
+        createWatcher("mail", "c/");
 
         assertThat(listWatchers("a/b/", 10)).extracting(WatcherStatus::user).containsExactly("orders", "payments");
         assertThat(listWatchers("a/c/", 10)).extracting(WatcherStatus::user).containsExactly("orders");
@@ -75,8 +75,8 @@ class WatcherStatusTest {
 
     @Test
     void slow_watcher_is_listed_with_its_last_delivered_revision() {
-        watch("quick", "a/");
-        RecordingWatchListener slow = watch("slow", "a/");
+        createWatcher("quick", "a/");
+        RecordingWatchListener slow = createWatcher("slow", "a/");
         store.put("a/1", "1");
         workers.runUntilIdle();
         slow.setCapacity(0);
@@ -92,7 +92,7 @@ class WatcherStatusTest {
 
     @Test
     void internal_watchers_are_not_listed() {
-        store.open(new RecordingWatchListener()).create(WatchSpec.of(prefixRange("a/"), 0));
+        store.openWatchStream(new RecordingWatchListener()).create(WatchSpec.of(prefixRange("a/"), 0));
         workers.runUntilIdle();
 
         assertThat(listWatchers("a/", 10)).isEmpty();

@@ -60,7 +60,7 @@ final class AppendEntriesHandler {
      * Records the term and send time of a leader's message, and returns true, if it is the newest so far. A send time
      * of 0 means unknown; such a message is new only if its term is.
      */
-    boolean recordIfNewer(long term, long sentAtNanos) {
+    boolean recordIfNewestLeaderMessage(long term, long sentAtNanos) {
         long sent = sentAtNanos == 0 ? Progress.NEVER : sentAtNanos;
         if (term > newestTerm) {
             newestTerm = term;
@@ -72,7 +72,7 @@ final class AppendEntriesHandler {
     }
 
     void onAppendEntries(AppendEntries request, long now) {
-        boolean isNewest = recordIfNewer(request.term(), request.sentAtNanos());
+        boolean isNewest = recordIfNewestLeaderMessage(request.term(), request.sentAtNanos());
         if (!acceptLeaderMessage(request.from(), request.term(), isNewest, now)) {
             return;
         }
@@ -128,19 +128,19 @@ final class AppendEntriesHandler {
         verifiedTerm = server.term();
     }
 
-    private long verifiedIndex() {
+    private long lastIndexMatchingLeader() {
         return verifiedTerm == server.term() ? verifiedIndex : 0;
     }
 
     /** Repeats the acknowledgment after a repair, because the leader may not have counted the earlier ones. */
     void repeatAcknowledgment() {
-        queueAcknowledgment(server.leader(), Math.min(verifiedIndex(), log.lastIndex()), 0, 0);
+        queueAcknowledgment(server.leader(), Math.min(lastIndexMatchingLeader(), log.lastIndex()), 0, 0);
     }
 
     void commitTo(long index) {
         check(!server.isLeader(), "a leader must not take its commit index from another member (§5.3)");
         if (log.commitTo(index)) {
-            server.logEditor.onCommitted();
+            server.logEditor.reportConfigurationIfCommitted();
         }
     }
 
@@ -189,12 +189,12 @@ final class AppendEntriesHandler {
                 hint,
                 readRound,
                 sentAtNanos,
-                server.unsyncedNanos(),
+                server.oldestUnsyncedWriteNanos(),
                 server.repairState());
     }
 
     void onHeartbeat(Heartbeat heartbeat, long now) {
-        boolean isNewest = recordIfNewer(heartbeat.term(), heartbeat.sentAtNanos());
+        boolean isNewest = recordIfNewestLeaderMessage(heartbeat.term(), heartbeat.sentAtNanos());
         if (!acceptLeaderMessage(heartbeat.from(), heartbeat.term(), isNewest, now)) {
             return;
         }
@@ -205,7 +205,7 @@ final class AppendEntriesHandler {
                         + ": acknowledged entries were lost, or two members share the id " + self);
         // The leader limits the commit index to the entries that this member has acknowledged. In repair mode those may
         // be lost, so commit only entries that were compared with the leader's log since the restart.
-        long matchingIndex = server.repair.isActive() ? verifiedIndex() : heartbeat.commitIndex();
+        long matchingIndex = server.repair.isActive() ? lastIndexMatchingLeader() : heartbeat.commitIndex();
         commitTo(Math.min(Math.min(heartbeat.commitIndex(), matchingIndex), log.lastIndex()));
         boolean quiesced = isNewest ? server.quiescence.tryQuiesce(heartbeat, now) : server.quiescence.isQuiesced();
         if (heartbeat.sentAtNanos() != 0) {
@@ -215,7 +215,7 @@ final class AppendEntriesHandler {
                     server.term(),
                     heartbeat.readRound(),
                     heartbeat.sentAtNanos(),
-                    server.unsyncedNanos(),
+                    server.oldestUnsyncedWriteNanos(),
                     server.repairState(),
                     quiesced));
         }

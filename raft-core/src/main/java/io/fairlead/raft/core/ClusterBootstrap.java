@@ -76,12 +76,12 @@ final class ClusterBootstrap {
     }
 
     /** Returns the highest term that any voter has reported. */
-    long latestTerm() {
+    long highestReportedTerm() {
         return latestTerm;
     }
 
     /** Returns the voters that have not yet confirmed an empty log in the current probe round. */
-    SortedSet<Long> missingVoters() {
+    SortedSet<Long> votersNotConfirmedEmpty() {
         Configuration configuration = server.configuration();
         SortedSet<Long> missingVoters = new TreeSet<>(configuration.voters());
         missingVoters.remove(self);
@@ -99,7 +99,7 @@ final class ClusterBootstrap {
         if (allLogsEmpty || !mayBootstrap() || now < nextProbeNanos) {
             return;
         }
-        SortedSet<Long> missingVoters = missingVoters();
+        SortedSet<Long> missingVoters = votersNotConfirmedEmpty();
         for (Long voter : missingVoters) {
             server.send(new RollCall(self, voter, probeId));
         }
@@ -118,7 +118,7 @@ final class ClusterBootstrap {
     }
 
     /** Returns the time at which the next bootstrap probes are due. */
-    long deadline() {
+    long nextProbeDeadline() {
         return !allLogsEmpty && mayBootstrap() ? nextProbeNanos : Long.MAX_VALUE;
     }
 
@@ -127,19 +127,19 @@ final class ClusterBootstrap {
                 self, request.from(), request.call(), processRun, server.term(), isLogEmpty(), server.configuration()));
     }
 
-    void onReply(RollCallReply reply, long now) {
+    void onBootstrapProbeReply(RollCallReply reply, long now) {
         if (reply.call() != probeId
                 || !mayBootstrap()
                 || !server.configuration().isVoter(reply.from())) {
             return;
         }
         clusterExists |= !reply.empty();
-        if (!reply.empty() || !checkSameSettings(reply.from(), reply.configuration())) {
+        if (!reply.empty() || !compareSettingsAndReportMismatch(reply.from(), reply.configuration())) {
             return;
         }
         latestTerm = Math.max(latestTerm, reply.term());
         emptyVoters.put(reply.from(), reply.life());
-        if (missingVoters().isEmpty()) {
+        if (votersNotConfirmedEmpty().isEmpty()) {
             allLogsEmpty = emptyVoters.equals(previousEmptyVoters);
             previousEmptyVoters = emptyVoters;
             emptyVoters = new TreeMap<>();
@@ -148,8 +148,8 @@ final class ClusterBootstrap {
         }
     }
 
-    private boolean checkSameSettings(long member, Configuration remote) {
-        String reason = remote.members().isEmpty() ? null : describeDifference(remote, server.configuration());
+    private boolean compareSettingsAndReportMismatch(long member, Configuration remote) {
+        String reason = remote.members().isEmpty() ? null : describeSettingsMismatch(remote, server.configuration());
         if (reason == null) {
             mismatchedVoters.remove(member);
             return true;
@@ -160,7 +160,7 @@ final class ClusterBootstrap {
         return false;
     }
 
-    private static @Nullable String describeDifference(Configuration remote, Configuration local) {
+    private static @Nullable String describeSettingsMismatch(Configuration remote, Configuration local) {
         if (!remote.voters().equals(local.voters())) {
             return "was started with the voters " + remote.voters() + ", but this member with " + local.voters();
         }

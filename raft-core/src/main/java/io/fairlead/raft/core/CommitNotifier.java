@@ -45,7 +45,7 @@ final class CommitNotifier {
     }
 
     /** Returns the time at which a delayed commit notification must be sent. */
-    long deadline() {
+    long notificationDeadline() {
         return deadline;
     }
 
@@ -76,7 +76,7 @@ final class CommitNotifier {
      */
     private boolean isWaitingForCommit(Progress progress) {
         return progress.commitSent
-                < Math.max(progress.commitAwaited, server.configurationId().index());
+                < Math.max(progress.commitAwaited, server.configurationEntryId().index());
     }
 
     private void trackBackToBackWrites(long now) {

@@ -15,7 +15,7 @@ final class ConfigurationHistory {
         history.addAll(restored);
     }
 
-    ConfigurationAt active() {
+    ConfigurationAt activeConfiguration() {
         return history.get(history.size() - 1);
     }
 
@@ -45,14 +45,15 @@ final class ConfigurationHistory {
     }
 
     void append(EntryId id, Configuration configuration) {
-        Invariant.checkOrder("configuration index", active().id().index(), "next configuration index", id.index());
+        Invariant.checkAtMost(
+                "configuration index", activeConfiguration().id().index(), "next configuration index", id.index());
         history.add(new ConfigurationAt(id, configuration));
     }
 
     /** Removes the configurations at or after {@code index}, and returns whether there were any. */
     boolean truncateFrom(long index) {
         boolean changed = false;
-        while (history.size() > 1 && active().id().index() >= index) {
+        while (history.size() > 1 && activeConfiguration().id().index() >= index) {
             history.remove(history.size() - 1);
             changed = true;
         }

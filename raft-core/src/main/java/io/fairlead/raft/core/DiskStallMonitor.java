@@ -18,15 +18,15 @@ final class DiskStallMonitor {
         this.server = server;
     }
 
-    long unsyncedNanos() {
+    long oldestUnsyncedWriteNanos() {
         return unsyncedNanos;
     }
 
     boolean isStalled() {
-        return lastsAtLeastTimeouts(STALLED_TIMEOUTS, unsyncedNanos);
+        return isAtLeastElectionTimeouts(STALLED_TIMEOUTS, unsyncedNanos);
     }
 
-    private boolean lastsAtLeastTimeouts(int timeouts, long nanos) {
+    private boolean isAtLeastElectionTimeouts(int timeouts, long nanos) {
         return nanos >= timeouts * server.settings.electionTimeoutNanos();
     }
 
@@ -37,7 +37,9 @@ final class DiskStallMonitor {
     void onDiskDelay(long oldestUnsyncedNanos, long now) {
         unsyncedNanos = oldestUnsyncedNanos;
         Leadership leadership = server.leadership();
-        if (leadership == null || !isStalled() || leadership.transfer().isPending()) {
+        if (leadership == null
+                || !isStalled()
+                || leadership.leadershipTransfer().isPending()) {
             return;
         }
         Progress successor = SuccessorSelector.selectBest(
@@ -45,14 +47,14 @@ final class DiskStallMonitor {
                 server.configuration(),
                 peer -> leadership.hasRecentContact(peer.peer, now)
                         && peer.hasIntactData()
-                        && !lastsAtLeastTimeouts(STALLED_TIMEOUTS, peer.unsyncedNanos));
+                        && !isAtLeastElectionTimeouts(STALLED_TIMEOUTS, peer.unsyncedNanos));
         if (successor == null) {
             return; // No healthy voter can take over, so remain the leader.
         }
-        if (lastsAtLeastTimeouts(STEP_DOWN_TIMEOUTS, unsyncedNanos)) {
+        if (isAtLeastElectionTimeouts(STEP_DOWN_TIMEOUTS, unsyncedNanos)) {
             server.roles.stepDown("the disk is stalled, and no other member took over", now);
         } else {
-            leadership.transfer().start(0, successor.peer, now);
+            leadership.leadershipTransfer().start(0, successor.peer, now);
         }
     }
 }

@@ -44,14 +44,14 @@ final class ElectionEligibility {
     }
 
     private boolean isRemovalUncommitted() {
-        ConfigurationAt active = server.configurations.active();
+        ConfigurationAt active = server.configurations.activeConfiguration();
         return active.id().index() > server.log.commitIndex()
                 && !active.configuration().isVoter(self);
     }
 
     private Configuration previousConfiguration() {
         return server.configurations
-                .activeAt(server.configurations.active().id().index() - 1)
+                .activeAt(server.configurations.activeConfiguration().id().index() - 1)
                 .configuration();
     }
 
@@ -66,7 +66,7 @@ final class ElectionEligibility {
 
     /** Returns whether the active configuration is committed and does not contain {@code member}. */
     boolean isRemoved(long member) {
-        ConfigurationAt active = server.configurations.active();
+        ConfigurationAt active = server.configurations.activeConfiguration();
         return active.id().index() <= server.log.commitIndex()
                 && !active.configuration().contains(member);
     }
@@ -75,12 +75,12 @@ final class ElectionEligibility {
      * Returns whether this member was once a voter and is missing from the active, committed configuration. This does
      * not prove removal: a member that is still catching up may not have reached a later entry that adds it again.
      */
-    boolean seemsRemoved() {
-        return isRemoved(self) && checkWasVoter();
+    boolean isRemovedAccordingToLog() {
+        return isRemoved(self) && computeAndCacheWasVoter();
     }
 
     /** Returns whether this member is or was a voter in a committed configuration, and caches a positive result. */
-    boolean checkWasVoter() {
+    boolean computeAndCacheWasVoter() {
         wasVoter = wasVoter || server.configurations.wasVoter(self, server.log.commitIndex());
         return wasVoter;
     }

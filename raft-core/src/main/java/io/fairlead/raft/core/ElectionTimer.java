@@ -81,13 +81,13 @@ final class ElectionTimer {
             startLeaderStickiness(lastLeaderContact);
         }
         if (!server.eligibility.isEligible()) {
-            deadline = server.eligibility.seemsRemoved() && !removed
+            deadline = server.eligibility.isRemovedAccordingToLog() && !removed
                     ? now + REMOVAL_GRACE_TIMEOUTS * timeoutNanos
                     : Long.MAX_VALUE;
         } else if (removed) {
-            deadline = drawLongDeadline(now);
+            deadline = randomExtendedDeadline(now);
         } else {
-            long wait = timeoutNanos << Math.max(0, updateFailedElections() - NORMAL_ELECTIONS);
+            long wait = timeoutNanos << Math.max(0, refreshFailedElectionCount() - NORMAL_ELECTIONS);
             deadline = now + wait + random.nextBelow(wait) + priorityDelayNanos();
         }
     }
@@ -99,7 +99,7 @@ final class ElectionTimer {
      */
     void onVoteCast(long now) {
         if (lastVoteTerm < server.term()) {
-            elections = Math.min(updateFailedElections() + 1, NORMAL_ELECTIONS + MAX_DOUBLINGS);
+            elections = Math.min(refreshFailedElectionCount() + 1, NORMAL_ELECTIONS + MAX_DOUBLINGS);
             lastVoteTerm = server.term();
             lastVoteNanos = now;
         }
@@ -112,14 +112,14 @@ final class ElectionTimer {
     }
 
     /** Returns the number of failed elections in a row, after resetting it if the latest election led to a commit. */
-    private int updateFailedElections() {
+    private int refreshFailedElectionCount() {
         if (elections > 0 && server.log.termAt(server.log.commitIndex()) >= lastVoteTerm) {
             elections = 0;
         }
         return elections;
     }
 
-    private long drawLongDeadline(long now) {
+    private long randomExtendedDeadline(long now) {
         return now + LONG_WAIT_TIMEOUTS * timeoutNanos + random.nextBelow(LONG_WAIT_TIMEOUTS * timeoutNanos);
     }
 
@@ -134,7 +134,7 @@ final class ElectionTimer {
         return now - lastLeaderContact >= REMOVAL_GRACE_TIMEOUTS * timeoutNanos;
     }
 
-    boolean isRemoved() {
+    boolean isMemberRemoved() {
         return removed;
     }
 
@@ -177,7 +177,7 @@ final class ElectionTimer {
     /** Suspends the election timer for quiescence. The leader is assumed to be alive as long as its node is. */
     void suspend(long now) {
         suspended = true;
-        deadline = drawLongDeadline(now);
+        deadline = randomExtendedDeadline(now);
         stickyUntil = Long.MAX_VALUE;
     }
 

@@ -41,7 +41,7 @@ final class Elections {
     }
 
     /** Returns the voters that rejected the latest campaign, with their reasons, for diagnostics. */
-    SortedMap<Long, Refusal> rejections() {
+    SortedMap<Long, Refusal> voteRejections() {
         return rejections;
     }
 
@@ -97,7 +97,7 @@ final class Elections {
     }
 
     void onRequestPreVote(RequestPreVote request, long now) {
-        Refusal refusal = checkPreVote(request, now);
+        Refusal refusal = preVoteRejectionReason(request, now);
         // A grant carries the requested term, so that the requester can tell it from a grant for another term. A
         // rejection carries this member's term, so that a requester with a stale term can catch up. Otherwise the
         // member with the best log could be rejected forever (pre-vote: dissertation §9.6).
@@ -109,7 +109,7 @@ final class Elections {
      * Returns the reason to reject a pre-vote, or {@code NONE} to grant it. A pre-vote changes neither the term, the
      * vote nor the election timer, so it can be granted to several members.
      */
-    private Refusal checkPreVote(RequestPreVote request, long now) {
+    private Refusal preVoteRejectionReason(RequestPreVote request, long now) {
         if (request.term() <= server.term() && !hasVotedForRequester(request)) {
             return Refusal.STALE_TERM;
         }
@@ -120,9 +120,9 @@ final class Elections {
             return Refusal.SICK_DISK;
         }
         if (server.eligibility.isLeaderSticky(now) && request.from() != server.leader()) {
-            return leaderStickinessReason(request.from());
+            return stickyLeaderRejectionReason(request.from());
         }
-        if (isUnknownBootstrapCandidate(request.from(), request.last())) {
+        if (isNonVoterWithEmptyLog(request.from(), request.last())) {
             return Refusal.REMOVED;
         }
         if (!isLogUpToDate(request.last())) {
@@ -132,7 +132,7 @@ final class Elections {
     }
 
     /** Returns the reason to give a candidate that is rejected because of leader stickiness. */
-    private Refusal leaderStickinessReason(long candidate) {
+    private Refusal stickyLeaderRejectionReason(long candidate) {
         if (server.leadership() != null && server.eligibility.isRemoved(candidate)) {
             return Refusal.REMOVED;
         }
@@ -187,9 +187,9 @@ final class Elections {
      * @param leader the leader that reported the removal, or 0 if it is known only from the log
      */
     void onRemovedFromGroup(long leader, long now) {
-        boolean firstNotice = !server.timer.isRemoved();
+        boolean firstNotice = !server.timer.isMemberRemoved();
         server.timer.markRemoved(now);
-        if (firstNotice && server.eligibility.checkWasVoter()) {
+        if (firstNotice && server.eligibility.computeAndCacheWasVoter()) {
             server.outbox.onRemovedFromGroup(leader);
         }
     }
@@ -209,12 +209,12 @@ final class Elections {
                 server.eligibility.isLeaderSticky(now) && !request.transfer() && request.from() != server.leader();
         if (request.term() > server.term()) {
             if (sticky) {
-                rejectVote(request, leaderStickinessReason(request.from()));
+                rejectVote(request, stickyLeaderRejectionReason(request.from()));
                 return;
             }
             server.roles.becomeFollower(request.term(), 0, "a candidate has a higher term", now);
         }
-        Refusal refusal = checkVote(request);
+        Refusal refusal = voteRejectionReason(request);
         if (refusal != Refusal.NONE) {
             rejectVote(request, refusal);
             return;
@@ -229,7 +229,7 @@ final class Elections {
     }
 
     /** Returns the reason to reject a vote request of the current term, or {@code NONE} to grant it (figure 2). */
-    private Refusal checkVote(RequestVote request) {
+    private Refusal voteRejectionReason(RequestVote request) {
         if (!server.repair.mayVoteFor(request.last())) {
             return Refusal.IN_REPAIR;
         }
@@ -242,7 +242,7 @@ final class Elections {
         if (server.leader() != 0) {
             return Refusal.LEADER_ALIVE;
         }
-        if (isUnknownBootstrapCandidate(request.from(), request.last())) {
+        if (isNonVoterWithEmptyLog(request.from(), request.last())) {
             return Refusal.REMOVED;
         }
         // Every majority includes a voter that has all committed entries. That voter must reject a candidate with an
@@ -255,7 +255,7 @@ final class Elections {
      * other members. An unknown candidate that has entries is accepted, because this member may lack the entry that
      * added it (dissertation §4.1).
      */
-    private boolean isUnknownBootstrapCandidate(long candidate, EntryId last) {
+    private boolean isNonVoterWithEmptyLog(long candidate, EntryId last) {
         Configuration configuration = server.configuration();
         return last.index() == 0 && !configuration.voters().isEmpty() && !configuration.isVoter(candidate);
     }

@@ -21,7 +21,7 @@ final class EntrySlice extends AbstractList<Entry> implements RandomAccess {
     }
 
     /** Returns whether this slice holds exactly the entries {@code first} to {@code last}, inclusive. */
-    boolean hasRange(long first, long last) {
+    boolean coversExactRange(long first, long last) {
         return from == first && entries.length == last + 1 - first;
     }
 

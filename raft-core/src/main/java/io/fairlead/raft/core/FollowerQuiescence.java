@@ -24,7 +24,7 @@ final class FollowerQuiescence {
     }
 
     /** Returns the process run ID of a member's node, or 0 if the node is unreachable. */
-    long processRunOf(long member) {
+    long processRunIdOf(long member) {
         return processRuns.getOrDefault(member, 0L);
     }
 
@@ -58,7 +58,7 @@ final class FollowerQuiescence {
                 && server.log.commitIndex() == heartbeat.commitIndex()
                 && !server.snapshotHandler.isInProgress()
                 && !server.repair.isActive();
-        if (heartbeat.quietLife() == 0 || heartbeat.quietLife() != processRunOf(heartbeat.from()) || !caughtUp) {
+        if (heartbeat.quietLife() == 0 || heartbeat.quietLife() != processRunIdOf(heartbeat.from()) || !caughtUp) {
             return false;
         }
         leaderProcessRun = heartbeat.quietLife();
@@ -85,7 +85,7 @@ final class FollowerQuiescence {
                 server.term(),
                 0,
                 0,
-                server.unsyncedNanos(),
+                server.oldestUnsyncedWriteNanos(),
                 server.repairState(),
                 true));
     }

@@ -29,13 +29,13 @@ final class GroupDiagnostics {
         GroupDiagnostics diagnostics = new GroupDiagnostics(server, elections, now);
         Leadership leadership = server.leadership();
         if (leadership != null) {
-            diagnostics.describeLeader(leadership);
+            diagnostics.addLeaderFindings(leadership);
         } else if (server.leader() != 0) {
-            diagnostics.describeFollower();
+            diagnostics.addFollowerFinding();
         } else {
-            diagnostics.describeMissingLeader();
+            diagnostics.addNoLeaderFindings();
         }
-        diagnostics.describeLocalDisk();
+        diagnostics.addDiskAndApplyFindings();
         return List.copyOf(diagnostics.findings);
     }
 
@@ -51,10 +51,10 @@ final class GroupDiagnostics {
         return then < 0 ? "never" : formatMillis(now - then) + " ago";
     }
 
-    private void describeLocalDisk() {
-        if (server.unsyncedNanos() > 0) {
+    private void addDiskAndApplyFindings() {
+        if (server.oldestUnsyncedWriteNanos() > 0) {
             addFinding("this member's disk is slow: its oldest write has been waiting for a sync for "
-                    + formatMillis(server.unsyncedNanos()));
+                    + formatMillis(server.oldestUnsyncedWriteNanos()));
         }
         long unapplied = server.commitIndex() - server.appliedIndex();
         if (unapplied > 0) {
@@ -62,8 +62,8 @@ final class GroupDiagnostics {
         }
     }
 
-    private void describeMissingLeader() {
-        if (server.timer.isRemoved()) {
+    private void addNoLeaderFindings() {
+        if (server.timer.isMemberRemoved()) {
             addFinding("this member was removed from the group: it must be added again before it can take part");
         }
         addFinding("no leader is known in term " + server.term() + "; last contact with a leader: "
@@ -80,11 +80,11 @@ final class GroupDiagnostics {
         if (server.snapshotHandler.isInProgress()) {
             addFinding("this member is receiving a snapshot and does not start elections until it is installed");
         }
-        ClusterBootstrap bootstrap = server.repair.bootstrap();
+        ClusterBootstrap bootstrap = server.repair.clusterBootstrap();
         if (bootstrap.mayBootstrap() && !bootstrap.clusterExists()) {
             addFinding(
                     "bootstrapping the cluster requires all voters to be running at the same time: waiting for members "
-                            + bootstrap.missingVoters());
+                            + bootstrap.votersNotConfirmedEmpty());
             bootstrap
                     .mismatchedVoters()
                     .forEach((member, reason) -> addFinding("member " + member + " " + reason
@@ -98,14 +98,14 @@ final class GroupDiagnostics {
             addFinding("because of the leader lease, this member grants no votes for another "
                     + formatMillis(server.timer.remainingStickinessNanos(now)));
         }
-        describeCampaign(configuration);
+        addElectionFindings(configuration);
     }
 
-    private void describeCampaign(Configuration configuration) {
-        SortedMap<Long, Refusal> refusals = elections.rejections();
+    private void addElectionFindings(Configuration configuration) {
+        SortedMap<Long, Refusal> refusals = elections.voteRejections();
         refusals.forEach((voter, refusal) ->
-                addFinding("member " + voter + " rejected the vote request: " + describeRejection(refusal)));
-        describeVotersInRepair(configuration, refusals);
+                addFinding("member " + voter + " rejected the vote request: " + describeVoteRejection(refusal)));
+        addFindingIfRepairBlocksElection(configuration, refusals);
         if (server.roles.currentRole() instanceof Role.Campaign campaign) {
             SortedSet<Long> unresponsive = new TreeSet<>(configuration.voters());
             unresponsive.addAll(configuration.outgoingVoters());
@@ -119,7 +119,7 @@ final class GroupDiagnostics {
     }
 
     /** Adds a finding if so many voters are in repair mode that no election can be won. */
-    private void describeVotersInRepair(Configuration configuration, SortedMap<Long, Refusal> refusals) {
+    private void addFindingIfRepairBlocksElection(Configuration configuration, SortedMap<Long, Refusal> refusals) {
         SortedSet<Long> repairing = new TreeSet<>();
         refusals.forEach((voter, refusal) -> {
             if (refusal == Refusal.IN_REPAIR) {
@@ -133,7 +133,7 @@ final class GroupDiagnostics {
         }
     }
 
-    private static String describeRejection(Refusal refusal) {
+    private static String describeVoteRejection(Refusal refusal) {
         return switch (refusal) {
             case STALE_TERM -> "it has a higher term";
             case LOG_BEHIND -> "its log is more up to date";
@@ -148,12 +148,12 @@ final class GroupDiagnostics {
         };
     }
 
-    private void describeFollower() {
+    private void addFollowerFinding() {
         addFinding("this member follows member " + server.leader() + " in term " + server.term() + "; last contact: "
                 + formatTimeSince(server.lastLeaderContactNanos(), now));
     }
 
-    private void describeLeader(Leadership leadership) {
+    private void addLeaderFindings(Leadership leadership) {
         addFinding("this member is the leader in term " + server.term()
                 + (leadership.hasCommittedInTerm()
                         ? ""
@@ -163,31 +163,31 @@ final class GroupDiagnostics {
             addFinding("no quorum has responded for " + formatMillis(silence)
                     + ": proposals are rejected, and this member will" + " step down");
         }
-        if (leadership.transfer().isPending()) {
+        if (leadership.leadershipTransfer().isPending()) {
             addFinding("leadership is being transferred to member "
-                    + leadership.transfer().target() + "; proposals are" + " waiting");
+                    + leadership.leadershipTransfer().target() + "; proposals are" + " waiting");
         }
-        String change = leadership.membership().describe();
+        String change = leadership.membershipChange().describe();
         if (change != null) {
             addFinding("the membership is changing: " + change);
         }
-        describeLease(leadership);
+        addLeaseFinding(leadership);
         long waiting = server.log.lastIndex() - server.commitIndex();
         if (waiting > 0) {
             addFinding(waiting + " entries (" + leadership.uncommittedBytes() + " bytes) are not committed yet");
         }
-        leadership.peers().stream()
+        leadership.peerProgress().stream()
                 .filter(progress -> !progress.isBeingRemoved())
                 .sorted(Comparator.comparingLong(Progress::matchIndex))
-                .forEach(this::describePeer);
+                .forEach(this::addPeerLagFindings);
     }
 
-    private void describeLease(Leadership leadership) {
+    private void addLeaseFinding(Leadership leadership) {
         if (!server.configuration().leaderLease()) {
             return;
         }
-        long remaining = leadership.reads().lease().remainingNanos(now);
-        if (leadership.reads().lease().isDisabled()) {
+        long remaining = leadership.readHandler().lease().remainingNanos(now);
+        if (leadership.readHandler().lease().isDisabled()) {
             addFinding(
                     "the leader lease is disabled for this term because a leadership transfer was started: each read needs"
                             + " confirmation from a quorum");
@@ -199,7 +199,7 @@ final class GroupDiagnostics {
         }
     }
 
-    private void describePeer(Progress progress) {
+    private void addPeerLagFindings(Progress progress) {
         long behind = server.log.lastIndex() - progress.matchIndex();
         boolean unresponsive = now - progress.contactNanos > server.settings.electionTimeoutNanos();
         boolean slowDisk = progress.unsyncedNanos > server.settings.heartbeatIntervalNanos();

@@ -43,7 +43,7 @@ final class InstallSnapshotHandler {
 
     void onSnapshotOffer(InstallSnapshot offer, long now) {
         if (!appendHandler.acceptLeaderMessage(
-                offer.from(), offer.term(), appendHandler.recordIfNewer(offer.term(), 0), now)) {
+                offer.from(), offer.term(), appendHandler.recordIfNewestLeaderMessage(offer.term(), 0), now)) {
             return;
         }
         SnapshotMeta offered = offer.snapshot();
@@ -60,7 +60,7 @@ final class InstallSnapshotHandler {
             appendHandler.commitTo(last.index());
             appendHandler.queueAcknowledgment(offer.from(), last.index(), 0, 0);
         } else if (isCurrentSnapshot(offered.id()) && (installing || from == offer.from())) {
-            sendStatus(offer.from(), offered.id(), Status.FETCHING);
+            sendFetchStatus(offer.from(), offered.id(), Status.FETCHING);
         } else if (!installing) {
             // Accept the snapshot even if its configuration lacks this member: the entry that adds the member may come
             // later, and may need its acknowledgment to commit. If another leader offered the same snapshot before,
@@ -75,7 +75,7 @@ final class InstallSnapshotHandler {
         return snapshot != null && snapshot.id() == snapshotId;
     }
 
-    private void sendStatus(long to, long snapshotId, Status status) {
+    private void sendFetchStatus(long to, long snapshotId, Status status) {
         server.send(new InstallSnapshotReply(self, to, server.term(), snapshotId, status, 0));
     }
 
@@ -110,7 +110,7 @@ final class InstallSnapshotHandler {
         if (isCurrentSnapshot(snapshotId) && !installing) {
             snapshot = null;
             if (server.leader() != 0 && server.leader() != self) {
-                sendStatus(server.leader(), snapshotId, Status.FAILED);
+                sendFetchStatus(server.leader(), snapshotId, Status.FAILED);
             }
         }
     }
@@ -127,9 +127,9 @@ final class InstallSnapshotHandler {
         EntryId last = installed.lastIncluded();
         if (log.contains(last)) {
             appendHandler.commitTo(last.index());
-            log.skipToSnapshot(last.index());
+            log.markAppliedBySnapshot(last.index());
         } else if (last.index() > log.commitIndex()) {
-            server.logEditor.reset(installed, now);
+            server.logEditor.resetToSnapshot(installed, now);
         }
         if (server.leader() != 0 && server.leader() != self) {
             appendHandler.queueAcknowledgment(server.leader(), last.index(), 0, 0);

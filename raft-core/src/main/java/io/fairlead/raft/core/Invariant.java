@@ -28,7 +28,7 @@ final class Invariant {
     }
 
     /** Requires {@code smaller <= larger}; formats only on failure, so it is free on the hot path. */
-    static void checkOrder(String smallerName, long smaller, String largerName, long larger) {
+    static void checkAtMost(String smallerName, long smaller, String largerName, long larger) {
         if (smaller > larger) {
             throw new InvariantViolation(smallerName + "=" + smaller + " must not exceed " + largerName + "=" + larger);
         }

@@ -52,7 +52,7 @@ final class LeaderLease {
             return 0;
         }
         long leasesEnabledIndex = server.configurations.leasesEnabledSinceIndex();
-        long leaseStartNanos = Quorum.majorityValue(configuration, id -> {
+        long leaseStartNanos = Quorum.highestValueReachedByQuorum(configuration, id -> {
             if (id == server.settings.memberId()) {
                 return now;
             }

@@ -19,7 +19,9 @@ final class LeaderPriorityPolicy {
 
     /** Transfers leadership to a responsive voter with a higher priority, if one has all committed entries. */
     void transferToPreferredLeader(Leadership leadership, long now) {
-        if (leadership.transfer().isPending() || now < nextAttempt || !server.eligibility.hasHigherPriorityVoter()) {
+        if (leadership.leadershipTransfer().isPending()
+                || now < nextAttempt
+                || !server.eligibility.hasHigherPriorityVoter()) {
             return;
         }
         Configuration configuration = server.configuration();
@@ -32,7 +34,7 @@ final class LeaderPriorityPolicy {
                         && progress.matchIndex() >= server.log.commitIndex());
         if (preferred != null) {
             nextAttempt = now + RETRY_TIMEOUTS * server.settings.electionTimeoutNanos();
-            leadership.transfer().start(0, preferred.peer, now);
+            leadership.leadershipTransfer().start(0, preferred.peer, now);
         }
     }
 }

@@ -37,16 +37,18 @@ final class LeaderQuiescence {
     }
 
     /** Returns this node's process run ID if heartbeats should ask the followers to quiesce, otherwise 0. */
-    long quiescedProcessRun() {
-        return quiesceRequestedNanos == Progress.NEVER ? 0 : server.quiescence.processRunOf(server.settings.memberId());
+    long processRunIdIfQuiescing() {
+        return quiesceRequestedNanos == Progress.NEVER
+                ? 0
+                : server.quiescence.processRunIdOf(server.settings.memberId());
     }
 
     /** Updates the quiescence state when a heartbeat is due, and returns whether the heartbeat must be sent. */
-    boolean checkHeartbeatNeeded(long now) {
-        if (hasNewActivity()) {
+    boolean updateAndCheckHeartbeatNeeded(long now) {
+        if (detectNewActivity()) {
             unquiesce(now);
         } else if (quiesceRequestedNanos != Progress.NEVER) {
-            quiesced = leadership.peers().stream().allMatch(progress -> progress.quiesced);
+            quiesced = leadership.peerProgress().stream().allMatch(progress -> progress.quiesced);
         } else if (now - idleSince >= IDLE_TIMEOUTS * server.settings.electionTimeoutNanos()) {
             quiesceRequestedNanos = now;
         }
@@ -55,13 +57,15 @@ final class LeaderQuiescence {
 
     /** Ends quiescence if there was any activity in this step. */
     void unquiesceIfActive(long now) {
-        if (quiesceRequestedNanos != Progress.NEVER && hasNewActivity()) {
+        if (quiesceRequestedNanos != Progress.NEVER && detectNewActivity()) {
             unquiesce(now);
         }
     }
 
-    private boolean hasNewActivity() {
-        return server.log.lastIndex() != lastIndex || leadership.reads().currentRound() != readRound || !isIdle();
+    private boolean detectNewActivity() {
+        return server.log.lastIndex() != lastIndex
+                || leadership.readHandler().currentRound() != readRound
+                || !refreshAndCheckIdle();
     }
 
     /**
@@ -70,14 +74,14 @@ final class LeaderQuiescence {
      */
     void unquiesce(long now) {
         lastIndex = server.log.lastIndex();
-        readRound = leadership.reads().currentRound();
+        readRound = leadership.readHandler().currentRound();
         idleSince = now;
         if (quiesceRequestedNanos == Progress.NEVER) {
             return;
         }
         quiesceRequestedNanos = Progress.NEVER;
-        for (Progress progress : leadership.peers()) {
-            if (quiesced && server.quiescence.processRunOf(progress.peer) != 0) {
+        for (Progress progress : leadership.peerProgress()) {
+            if (quiesced && server.quiescence.processRunIdOf(progress.peer) != 0) {
                 // Use now - 1, so that this assumed contact is not mistaken for a response to a message that is sent
                 // now.
                 progress.contactNanos = Math.max(progress.contactNanos, now - 1);
@@ -93,7 +97,7 @@ final class LeaderQuiescence {
     }
 
     /** Handles a follower's response to the request to quiesce, or its probe of whether the leader is alive. */
-    void onReply(Progress progress, HeartbeatReply reply, long now) {
+    void onHeartbeatReply(Progress progress, HeartbeatReply reply, long now) {
         if (quiesceRequestedNanos == Progress.NEVER) {
             return;
         }
@@ -110,21 +114,21 @@ final class LeaderQuiescence {
     }
 
     /** Returns whether no work is pending, and all members are reachable and caught up. */
-    private boolean isIdle() {
+    private boolean refreshAndCheckIdle() {
         ReplicatedLog log = server.log;
         long last = log.lastIndex();
         return leadership.hasCommittedInTerm()
                 && log.commitIndex() == last
                 && log.durableIndex() == last
-                && leadership.reads().isIdle()
-                && leadership.checkConfirmedAfterPause()
-                && !leadership.transfer().isPending()
-                && !leadership.membership().isInProgress()
+                && leadership.readHandler().isIdle()
+                && leadership.clearPauseIfQuorumResponded()
+                && !leadership.leadershipTransfer().isPending()
+                && !leadership.membershipChange().isInProgress()
                 && !server.disk.isStalled()
                 && server.eligibility.isEligible()
                 && !server.eligibility.hasHigherPriorityVoter()
-                && server.quiescence.processRunOf(server.settings.memberId()) != 0
-                && leadership.peers().stream().allMatch(progress -> isCaughtUp(progress, last));
+                && server.quiescence.processRunIdOf(server.settings.memberId()) != 0
+                && leadership.peerProgress().stream().allMatch(progress -> isCaughtUp(progress, last));
     }
 
     private boolean isCaughtUp(Progress progress, long last) {
@@ -133,6 +137,6 @@ final class LeaderQuiescence {
                 && progress.commitSent >= last
                 && progress.hasIntactData()
                 && !progress.isBeingRemoved()
-                && server.quiescence.processRunOf(progress.peer) != 0;
+                && server.quiescence.processRunIdOf(progress.peer) != 0;
     }
 }

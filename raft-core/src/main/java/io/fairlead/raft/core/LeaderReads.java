@@ -54,11 +54,11 @@ final class LeaderReads {
     }
 
     /** Serves a read from the lease, or queues it for the next round. For a local read, {@code peer} is this member. */
-    void read(long peer, long id, long now) {
+    void serveOrQueueRead(long peer, long id, long now) {
         if (lease.validateLease(now)) {
             completeRead(peer, id, server.log.commitIndex());
         } else {
-            rounds.add(peer, id, server.log.commitIndex());
+            rounds.queueRead(peer, id, server.log.commitIndex());
         }
     }
 
@@ -73,7 +73,7 @@ final class LeaderReads {
         long interval = server.settings.heartbeatIntervalNanos();
         boolean isBusy =
                 confirmedNanos != Progress.NEVER && now - confirmedNanos <= interval / BUSY_ROUNDS_PER_HEARTBEAT;
-        for (Progress progress : leadership.peers()) {
+        for (Progress progress : leadership.peerProgress()) {
             if (!isBusy || progress.inLastReadQuorum) {
                 leadership.sendHeartbeat(progress, now);
             } else {
@@ -85,12 +85,12 @@ final class LeaderReads {
 
     /** Completes the reads of the current round if a quorum has confirmed it. */
     void completeConfirmedReads(long now) {
-        List<ReadRounds.Read> confirmed = rounds.takeConfirmedReads(server.configuration(), this::ackedRoundOf);
+        List<ReadRounds.Read> confirmed = rounds.takeConfirmedReads(server.configuration(), this::lastReadRoundAckedBy);
         if (confirmed.isEmpty()) {
             return;
         }
         confirmedNanos = now;
-        for (Progress progress : leadership.peers()) {
+        for (Progress progress : leadership.peerProgress()) {
             progress.inLastReadQuorum = progress.ackedRound >= rounds.currentRound();
         }
         for (ReadRounds.Read read : confirmed) {
@@ -98,7 +98,7 @@ final class LeaderReads {
         }
     }
 
-    private long ackedRoundOf(long id) {
+    private long lastReadRoundAckedBy(long id) {
         if (id == self) {
             return rounds.currentRound();
         }

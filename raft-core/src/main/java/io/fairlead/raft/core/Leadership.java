@@ -120,7 +120,7 @@ final class Leadership {
         return null;
     }
 
-    List<Progress> peers() {
+    List<Progress> peerProgress() {
         return peers;
     }
 
@@ -130,7 +130,7 @@ final class Leadership {
 
     /** Returns the time of the next heartbeat, transfer timeout or commit notification. */
     long nextDeadline() {
-        return Math.min(heartbeatDeadline, Math.min(transfer.deadline(), commitNotifier.deadline()));
+        return Math.min(heartbeatDeadline, Math.min(transfer.deadline(), commitNotifier.notificationDeadline()));
     }
 
     /** Records that a request on {@code peer} is waiting for {@code index} to be committed. */
@@ -167,7 +167,7 @@ final class Leadership {
         if (transfer.isPending()) {
             return Refusal.TRANSFER_IN_PROGRESS;
         }
-        if (quorumUnresponsive || !checkConfirmedAfterPause()) {
+        if (quorumUnresponsive || !clearPauseIfQuorumResponded()) {
             return Refusal.NO_QUORUM;
         }
         int payload = proposal.payloadLength();
@@ -181,7 +181,7 @@ final class Leadership {
     /**
      * Returns whether a quorum has responded since the last process pause, and if so clears the record of the pause.
      */
-    boolean checkConfirmedAfterPause() {
+    boolean clearPauseIfQuorumResponded() {
         if (pauseEndNanos != Progress.NEVER && lastQuorumContact() >= pauseEndNanos) {
             pauseEndNanos = Progress.NEVER;
         }
@@ -206,8 +206,8 @@ final class Leadership {
             server.roles.stepDown("no response from a quorum within the maximum election timeout", now);
             return;
         }
-        peers.removeIf(progress -> checkRemovalFinished(progress, now));
-        if (!quiescence.checkHeartbeatNeeded(now)) {
+        peers.removeIf(progress -> tryFinishPeerRemoval(progress, now));
+        if (!quiescence.updateAndCheckHeartbeatNeeded(now)) {
             heartbeatDeadline = Long.MAX_VALUE;
             return;
         }
@@ -230,7 +230,7 @@ final class Leadership {
      * Returns whether a removed peer can be dropped: it was sent the commit of its removal, or its grace period is
      * over. The first call after that commit starts the grace period.
      */
-    private boolean checkRemovalFinished(Progress progress, long now) {
+    private boolean tryFinishPeerRemoval(Progress progress, long now) {
         if (!progress.isBeingRemoved() || progress.removalIndex > log.commitIndex()) {
             return false;
         }
@@ -251,7 +251,7 @@ final class Leadership {
                 commit,
                 reads.pendingReadRound(),
                 nonZeroTimestamp(now),
-                quiescence.quiescedProcessRun()));
+                quiescence.processRunIdIfQuiescing()));
     }
 
     /** Returns a send time that is never 0, because 0 in a message means that no response is wanted. */
@@ -264,21 +264,21 @@ final class Leadership {
      * Peers that may have lost a vote are excluded, because they cannot help to commit.
      */
     long lastQuorumContact() {
-        return timeReachedByQuorum(progress -> progress.quorumContactNanos);
+        return latestTimestampReachedByQuorum(progress -> progress.quorumContactNanos);
     }
 
     /** Returns the time since responses from a quorum last arrived, in nanoseconds. */
     long nanosSinceQuorumResponse(long now) {
-        return now - Math.min(now, timeReachedByQuorum(progress -> progress.quorumArrivalNanos));
+        return now - Math.min(now, latestTimestampReachedByQuorum(progress -> progress.quorumArrivalNanos));
     }
 
     /** Returns the time without responses from a quorum, minus an allowance for recent network latency. */
     long quorumOverdueNanos(long now) {
-        return nanosSinceQuorumResponse(now) - latency.extensionNanos();
+        return nanosSinceQuorumResponse(now) - latency.extraQuorumTimeoutNanos();
     }
 
-    private long timeReachedByQuorum(ToLongFunction<Progress> time) {
-        return Quorum.majorityValue(server.configuration(), id -> {
+    private long latestTimestampReachedByQuorum(ToLongFunction<Progress> time) {
+        return Quorum.highestValueReachedByQuorum(server.configuration(), id -> {
             Progress progress = progressOf(id);
             return id == settings.memberId()
                     ? Long.MAX_VALUE / 4
@@ -286,15 +286,15 @@ final class Leadership {
         });
     }
 
-    LeaderReads reads() {
+    LeaderReads readHandler() {
         return reads;
     }
 
-    LeadershipTransfer transfer() {
+    LeadershipTransfer leadershipTransfer() {
         return transfer;
     }
 
-    MembershipChange membership() {
+    MembershipChange membershipChange() {
         return membership;
     }
 
@@ -302,11 +302,11 @@ final class Leadership {
         return quiescence;
     }
 
-    SnapshotOffers snapshots() {
+    SnapshotOffers snapshotOffers() {
         return snapshots;
     }
 
-    LogReplicator replication() {
+    LogReplicator logReplicator() {
         return replication;
     }
 
@@ -315,7 +315,7 @@ final class Leadership {
         return progress != null && now - progress.contactNanos <= settings.electionTimeoutNanos();
     }
 
-    boolean hasIntactData(long peer) {
+    boolean peerHasIntactData(long peer) {
         Progress progress = progressOf(peer);
         return progress != null && progress.hasIntactData();
     }
@@ -359,7 +359,7 @@ final class Leadership {
         if (reply.sentAtNanos() != 0 && reply.sentAtNanos() == lastQuorumContact()) {
             latency.recordRoundTrip(now - reply.sentAtNanos(), now);
         }
-        quiescence.onReply(progress, reply, now);
+        quiescence.onHeartbeatReply(progress, reply, now);
         progress.probeSent = false;
         boolean tailMayBeLost = progress.state() == Progress.State.REPLICATE
                 && progress.matchIndex() < log.lastIndex()
@@ -388,7 +388,7 @@ final class Leadership {
      * no such candidate can win, and all preceding entries are committed with it.
      */
     void advanceCommit(long now) {
-        long index = Quorum.majorityValue(server.configuration(), this::matchIndexOf);
+        long index = Quorum.highestValueReachedByQuorum(server.configuration(), this::matchIndexOf);
         if (index > log.commitIndex() && log.termAt(index) == server.term()) {
             commitTo(index, now);
         }
@@ -396,10 +396,10 @@ final class Leadership {
 
     /** Commits the entries up to {@code index}, which must be an entry of this leader's term (§5.4.2). */
     void commitTo(long index, long now) {
-        Invariant.checkOrder("first index of the term", termStartIndex, "new commit index", index);
+        Invariant.checkAtMost("first index of the term", termStartIndex, "new commit index", index);
         releaseUncommittedBytes(index);
         log.commitTo(index);
-        server.logEditor.onCommitted();
+        server.logEditor.reportConfigurationIfCommitted();
         membership.onCommitted(now);
     }
 
@@ -416,7 +416,7 @@ final class Leadership {
     /** Returns whether the leader's own pending sync is all that keeps a quorum from having more entries. */
     boolean isCommitWaitingForLocalSync() {
         return log.durableIndex() < log.lastIndex()
-                && Quorum.majorityValue(
+                && Quorum.highestValueReachedByQuorum(
                                 server.configuration(),
                                 id -> id == settings.memberId() ? log.lastIndex() : matchIndexOf(id))
                         > log.commitIndex();
@@ -458,10 +458,10 @@ final class Leadership {
      * Returns the highest index, up to {@code limit}, that the peers no longer need. Peers that are unresponsive or
      * very far behind are ignored.
      */
-    long minActivePeerIndex(long limit, long now) {
+    long minMatchIndexOfActivePeers(long limit, long now) {
         long needed = limit;
         for (Progress progress : peers) {
-            long match = Math.max(progress.matchIndex(), progress.pendingSnapshot());
+            long match = Math.max(progress.matchIndex(), progress.pendingSnapshotIndex());
             if (hasRecentContact(progress.peer, now)
                     && match < needed
                     && limit - match <= RaftServer.MAX_RETAINED_FOR_PEER) {

@@ -100,7 +100,7 @@ final class LeadershipTransfer {
             timeoutNowSent = true;
             // Voters ignore leader stickiness in this election, so the lease no longer prevents stale reads
             // (dissertation §6.4.1).
-            leadership.reads().lease().disable();
+            leadership.readHandler().lease().disable();
             server.send(new TimeoutNow(server.settings.memberId(), target, server.term()));
         }
     }

@@ -1,7 +1,7 @@
 package io.fairlead.raft.core;
 
 import static io.fairlead.raft.core.Invariant.check;
-import static io.fairlead.raft.core.Invariant.checkOrder;
+import static io.fairlead.raft.core.Invariant.checkAtMost;
 
 import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.Configuration;
@@ -32,12 +32,12 @@ final class LogEditor {
      * §4.1).
      */
     void append(Entry entry, long now) {
-        checkOrder("term of the appended entry", entry.term(), "current term", server.term());
+        checkAtMost("term of the appended entry", entry.term(), "current term", server.term());
         check(
                 !server.isLeader() || entry.term() == server.term(),
                 "a leader may append only entries of its term (§5.3)");
         log.append(entry);
-        server.repair.onAppended(entry);
+        server.repair.recordIfRepairMarker(entry);
         if (entry.kind() == EntryKind.CONFIGURATION) {
             configurations.append(entry.id(), Configuration.decode(entry.payload()));
             onConfigurationChanged(now);
@@ -62,13 +62,13 @@ final class LogEditor {
      * Restarts the log after an installed snapshot. The configuration is taken from the snapshot, because this member
      * will never receive the membership changes that the snapshot replaces (§7).
      */
-    void reset(SnapshotMeta snapshot, long now) {
+    void resetToSnapshot(SnapshotMeta snapshot, long now) {
         check(!server.isLeader(), "a leader must not replace its log (Leader Append-Only, §5.3)");
         check(!log.contains(snapshot.lastIncluded()), "a log that matches the snapshot must be kept (figure 13)");
-        checkOrder("term of the snapshot", snapshot.lastIncluded().term(), "current term", server.term());
-        log.reset(snapshot.lastIncluded());
+        checkAtMost("term of the snapshot", snapshot.lastIncluded().term(), "current term", server.term());
+        log.resetToSnapshot(snapshot.lastIncluded());
         server.repair.onLogReset();
-        persistent.reset(snapshot.lastIncluded());
+        persistent.queueLogReset(snapshot.lastIncluded());
         long configurationTerm =
                 snapshot.configurationIndex() == 0 ? 0 : snapshot.lastIncluded().term();
         configurations.reset(new EntryId(configurationTerm, snapshot.configurationIndex()), snapshot.configuration());
@@ -76,8 +76,8 @@ final class LogEditor {
     }
 
     /** Reports the active configuration as committed, once, when the commit index reaches it. */
-    void onCommitted() {
-        ConfigurationAt active = configurations.active();
+    void reportConfigurationIfCommitted() {
+        ConfigurationAt active = configurations.activeConfiguration();
         if (active.id().index() > reportedIndex && active.id().index() <= log.commitIndex()) {
             reportedIndex = active.id().index();
             server.outbox.onConfigurationChanged(active.configuration(), active.id(), true);
@@ -85,14 +85,14 @@ final class LogEditor {
     }
 
     private void onConfigurationChanged(long now) {
-        ConfigurationAt active = configurations.active();
+        ConfigurationAt active = configurations.activeConfiguration();
         server.eligibility.onConfigurationChanged();
         Leadership leadership = server.leadership();
         if (leadership != null) {
             leadership.onConfigurationChanged(now);
-            leadership.transfer().onConfigurationChanged();
+            leadership.leadershipTransfer().onConfigurationChanged();
             leadership.advanceCommit(now);
-            leadership.reads().completeConfirmedReads(now);
+            leadership.readHandler().completeConfirmedReads(now);
         } else {
             server.timer.reset(now);
         }

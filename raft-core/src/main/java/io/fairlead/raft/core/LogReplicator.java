@@ -24,7 +24,7 @@ final class LogReplicator {
 
     /** Sends a peer its missing entries, as far as flow control allows. */
     void replicateTo(Progress progress, long now) {
-        while (progress.maySend()
+        while (progress.canSendAppend()
                 && (progress.nextIndex() <= log.lastIndex() || progress.state() == Progress.State.PROBE)) {
             if (!sendNextBatch(progress, now)) {
                 break;
@@ -36,7 +36,7 @@ final class LogReplicator {
     private boolean sendNextBatch(Progress progress, long now) {
         long next = progress.nextIndex();
         if (log.termAt(next - 1) == TermIndex.UNKNOWN || next <= progress.unreadableIndex) {
-            leadership.snapshots().offerSnapshot(progress, now);
+            leadership.snapshotOffers().offerSnapshot(progress, now);
             return false;
         }
         if (next < log.tail().firstIndex()) {
@@ -73,7 +73,7 @@ final class LogReplicator {
             // Wait for the peer's next response, so that a failing disk is not read again in every step.
             progress.probeSent = true;
         } else if (from == progress.nextIndex()
-                && progress.maySend()
+                && progress.canSendAppend()
                 && log.termAt(from - 1) != TermIndex.UNKNOWN
                 && log.contains(entries.get(entries.size() - 1).id())) {
             sendEntries(progress, entries, now);
@@ -97,7 +97,7 @@ final class LogReplicator {
                 server.term(),
                 prev,
                 log.commitIndex(),
-                leadership.reads().currentRound(),
+                leadership.readHandler().currentRound(),
                 Leadership.nonZeroTimestamp(now),
                 entries));
     }

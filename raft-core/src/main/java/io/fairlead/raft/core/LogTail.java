@@ -88,7 +88,7 @@ final class LogTail {
 
     /** Returns an immutable list of the entries {@code from} to {@code to}, inclusive. */
     List<Entry> slice(long from, long to) {
-        if (!lastSlice.hasRange(from, to)) {
+        if (!lastSlice.coversExactRange(from, to)) {
             @Nullable Entry[] entries = new @Nullable Entry[(int) (to + 1 - from)];
             int untilWrap = Math.min(entries.length, ring.length - ringSlotOf(from));
             System.arraycopy(ring, ringSlotOf(from), entries, 0, untilWrap);

@@ -60,7 +60,7 @@ final class MembershipChange {
      * </ul>
      */
     void start(long changeId, Configuration target, long expectedVersion, long now) {
-        ConfigurationAt current = server.configurations.active();
+        ConfigurationAt current = server.configurations.activeConfiguration();
         if (expectedVersion >= 0 && expectedVersion != current.id().index()) {
             rejectChange(
                     changeId,
@@ -76,7 +76,7 @@ final class MembershipChange {
                     changeId,
                     Refusal.TRANSFER_IN_PROGRESS,
                     "another membership change is in progress; wait until it" + " has finished");
-        } else if (leadership.transfer().isPending()) {
+        } else if (leadership.leadershipTransfer().isPending()) {
             rejectChange(
                     changeId,
                     Refusal.TRANSFER_IN_PROGRESS,
@@ -101,7 +101,7 @@ final class MembershipChange {
 
     /** Returns whether a membership change is in progress, including one that a previous leader started. */
     boolean isInProgress() {
-        ConfigurationAt current = server.configurations.active();
+        ConfigurationAt current = server.configurations.activeConfiguration();
         return pending != null || current.configuration().isJoint() || isUncommittedChange(current);
     }
 
@@ -125,7 +125,8 @@ final class MembershipChange {
 
     private @Nullable String describeMissingQuorum(SortedSet<Long> voters, Configuration current, long now) {
         SortedSet<Long> unavailable = new TreeSet<>(voters);
-        unavailable.removeIf(id -> id == server.settings.memberId() || !current.contains(id) || mayVote(id, now));
+        unavailable.removeIf(
+                id -> id == server.settings.memberId() || !current.contains(id) || isResponsiveWithIntactData(id, now));
         return voters.size() - unavailable.size() >= voters.size() / 2 + 1
                 ? null
                 : "among the voters " + voters + ", members " + unavailable
@@ -133,8 +134,8 @@ final class MembershipChange {
                         + " quorum, and the group would become unavailable";
     }
 
-    private boolean mayVote(long id, long now) {
-        return leadership.hasRecentContact(id, now) && leadership.hasIntactData(id);
+    private boolean isResponsiveWithIntactData(long id, long now) {
+        return leadership.hasRecentContact(id, now) && leadership.peerHasIntactData(id);
     }
 
     private void rejectChange(long change, Refusal refusal, String reason) {
@@ -148,7 +149,7 @@ final class MembershipChange {
         }
         Configuration withLearners = ConfigurationSteps.withNewVotersAsLearners(change.before, change.target);
         if (!withLearners.learners().equals(change.before.learners())) {
-            append(withLearners, now);
+            appendConfiguration(withLearners, now);
         }
         promoteIfCaughtUp(now);
     }
@@ -166,7 +167,7 @@ final class MembershipChange {
                 newVoter.updateProgress(progress.matchIndex(), server.log.lastIndex(), timeout, now);
             }
         }
-        if (!isCommitted(server.configurations.active())) {
+        if (!isCommitted(server.configurations.activeConfiguration())) {
             return;
         }
         for (CatchUpTracker newVoter : change.newVoters) {
@@ -176,9 +177,9 @@ final class MembershipChange {
                 return;
             }
         }
-        if (change.newVoters.stream().allMatch(each -> each.isDone() && leadership.hasIntactData(each.member))) {
+        if (change.newVoters.stream().allMatch(each -> each.isDone() && leadership.peerHasIntactData(each.member))) {
             change.votersChanged = true;
-            append(ConfigurationSteps.nextConfiguration(server.configuration(), change.target), now);
+            appendConfiguration(ConfigurationSteps.nextConfiguration(server.configuration(), change.target), now);
         }
     }
 
@@ -202,12 +203,12 @@ final class MembershipChange {
     private void abortChange(PendingChange change, String reason, long now) {
         pending = null;
         if (!server.configuration().equals(change.before)) {
-            append(change.before, now);
+            appendConfiguration(change.before, now);
         }
         rejectChange(change.id, Refusal.NO_QUORUM, reason + "; the membership is unchanged");
     }
 
-    private void append(Configuration next, long now) {
+    private void appendConfiguration(Configuration next, long now) {
         Entry entry = Entry.proposal(EntryKind.CONFIGURATION, 0, 0, ByteBuffer.wrap(next.encode()));
         server.logEditor.append(entry.stamp(server.term(), server.log.lastIndex() + 1), now);
     }
@@ -219,13 +220,13 @@ final class MembershipChange {
      * steps down only now, because until now it might be the only member that can be elected (dissertation §4.2.2).
      */
     void onCommitted(long now) {
-        ConfigurationAt current = server.configurations.active();
+        ConfigurationAt current = server.configurations.activeConfiguration();
         if (!isCommitted(current)) {
             return;
         }
         if (current.configuration().isJoint()) {
             if (current.configuration().autoLeave()) {
-                append(ConfigurationSteps.leaveJointConsensus(current.configuration()), now);
+                appendConfiguration(ConfigurationSteps.leaveJointConsensus(current.configuration()), now);
             }
             return;
         }
@@ -252,7 +253,7 @@ final class MembershipChange {
         if (current.isJoint()) {
             return "joint configuration: voters " + current.outgoingVoters() + " become " + current.voters();
         }
-        return isUncommittedChange(server.configurations.active())
+        return isUncommittedChange(server.configurations.activeConfiguration())
                 ? "not committed: members "
                         + current.members().stream().map(Member::id).toList()
                 : null;

@@ -36,14 +36,14 @@ final class MessageDispatcher {
         if (message instanceof AppendEntries m) {
             server.appendHandler.onAppendEntries(m, now);
         } else if (message instanceof AppendEntriesReply m) {
-            Leadership leadership = checkResponseTerm(m.term(), now);
+            Leadership leadership = handleResponseTerm(m.term(), now);
             if (leadership != null) {
                 leadership.onAppendEntriesReply(m, now);
             }
         } else if (message instanceof Heartbeat m) {
             server.appendHandler.onHeartbeat(m, now);
         } else if (message instanceof HeartbeatReply m) {
-            Leadership leadership = checkResponseTerm(m.term(), now);
+            Leadership leadership = handleResponseTerm(m.term(), now);
             if (leadership != null) {
                 leadership.onHeartbeatReply(m, now);
             }
@@ -56,11 +56,11 @@ final class MessageDispatcher {
         } else if (message instanceof ReadIndexReply m) {
             server.reads.onReply(m);
         } else {
-            onInfrequentMessage(message, now);
+            dispatchControlMessage(message, now);
         }
     }
 
-    private void onInfrequentMessage(RaftMessage message, long now) {
+    private void dispatchControlMessage(RaftMessage message, long now) {
         server.quiescence.unquiesce(now);
         if (message instanceof RequestPreVote m) {
             elections.onRequestPreVote(m, now);
@@ -73,16 +73,16 @@ final class MessageDispatcher {
         } else if (message instanceof InstallSnapshot m) {
             server.snapshotHandler.onSnapshotOffer(m, now);
         } else if (message instanceof InstallSnapshotReply m) {
-            Leadership leadership = checkResponseTerm(m.term(), now);
+            Leadership leadership = handleResponseTerm(m.term(), now);
             if (leadership != null) {
-                leadership.snapshots().onReply(m, now);
+                leadership.snapshotOffers().onReply(m, now);
             }
         } else if (message instanceof TimeoutNow m) {
             elections.onTimeoutNow(m, now);
         } else if (message instanceof RollCall m) {
-            server.repair.bootstrap().onBootstrapProbe(m);
+            server.repair.clusterBootstrap().onBootstrapProbe(m);
         } else if (message instanceof RollCallReply m) {
-            server.repair.bootstrap().onReply(m, now);
+            server.repair.clusterBootstrap().onBootstrapProbeReply(m, now);
         }
     }
 
@@ -93,7 +93,7 @@ final class MessageDispatcher {
      * may acknowledge entries that have since been replaced; counting it could commit an entry that only a minority
      * has.
      */
-    private @Nullable Leadership checkResponseTerm(long term, long now) {
+    private @Nullable Leadership handleResponseTerm(long term, long now) {
         if (term > server.term()) {
             server.roles.becomeFollower(term, 0, "a follower has a higher term", now);
         }

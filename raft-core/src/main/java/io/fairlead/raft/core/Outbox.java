@@ -39,11 +39,11 @@ public interface Outbox {
     void readEntries(long peer, long from, long to, int maxBytes);
 
     /**
-     * Reports that a read from {@link RaftServer#readIndex} may be served once this member has applied {@code index}.
+     * Reports that a read from {@link RaftServer#requestReadIndex} may be served once this member has applied {@code index}.
      */
     void onReadReady(long readId, long index);
 
-    /** Reports that a read from {@link RaftServer#readIndex} was rejected. */
+    /** Reports that a read from {@link RaftServer#requestReadIndex} was rejected. */
     void onReadRejected(long readId, Refusal refusal);
 
     /** Reports that this member or the leader rejected a proposal. The proposal will never be applied. */

@@ -1,8 +1,8 @@
 package io.fairlead.raft.core;
 
 import static io.fairlead.raft.core.Invariant.check;
+import static io.fairlead.raft.core.Invariant.checkAtMost;
 import static io.fairlead.raft.core.Invariant.checkEqual;
-import static io.fairlead.raft.core.Invariant.checkOrder;
 
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
@@ -40,7 +40,7 @@ final class PersistentState {
         this.votedFor = restored.votedFor();
         this.durableTerm = currentTerm;
         this.firstUnsubmittedIndex = log.lastIndex() + 1;
-        checkOrder("term of the last entry", log.lastEntryId().term(), "current term", currentTerm);
+        checkAtMost("term of the last entry", log.lastEntryId().term(), "current term", currentTerm);
     }
 
     long term() {
@@ -60,7 +60,7 @@ final class PersistentState {
      * or clearing the vote within a term, would allow a second vote in that term (§5.1, §5.2).
      */
     void enterTerm(long term, long vote) {
-        checkOrder("current term", currentTerm, "new term", term);
+        checkAtMost("current term", currentTerm, "new term", term);
         if (term > currentTerm) {
             currentTerm = term;
             votedFor = vote;
@@ -86,7 +86,7 @@ final class PersistentState {
     }
 
     /** Records the end of repair mode in the next disk batch, and returns the number of that batch. */
-    long endRepair() {
+    long queueEndOfRepair() {
         pendingEndOfRepair = true;
         return lastBatchNumber + 1;
     }
@@ -100,7 +100,7 @@ final class PersistentState {
     }
 
     /** Records that the next disk batch must discard the log and restart it after {@code lastIncluded}. */
-    void reset(EntryId lastIncluded) {
+    void queueLogReset(EntryId lastIncluded) {
         pendingReset = lastIncluded;
         pendingTruncate = 0;
         firstUnsubmittedIndex = log.lastIndex() + 1;
@@ -110,7 +110,7 @@ final class PersistentState {
      * Sends a message as soon as the current term is on disk. Otherwise this member could respond in one term, restart
      * in an earlier one, and accept entries from a deposed leader (figure 2, dissertation §3.8).
      */
-    void send(RaftMessage message) {
+    void sendWhenTermDurable(RaftMessage message) {
         if (durableTerm < currentTerm) {
             messagesAfterSync.add(message);
         } else {

@@ -123,7 +123,7 @@ final class Progress {
         return nextIndex;
     }
 
-    long pendingSnapshot() {
+    long pendingSnapshotIndex() {
         return pendingSnapshot;
     }
 
@@ -142,7 +142,7 @@ final class Progress {
     }
 
     /** Returns whether flow control allows another AppendEntries message to this peer. */
-    boolean maySend() {
+    boolean canSendAppend() {
         if (state == State.REPLICATE) {
             return !inflights.isFull() && !diskReadPending;
         }

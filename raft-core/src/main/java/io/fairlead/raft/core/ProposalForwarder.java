@@ -51,7 +51,7 @@ final class ProposalForwarder {
         this.knownFromTerm = isTermReliable ? restored.hardState().term() + 1 : Long.MAX_VALUE;
     }
 
-    void add(Entry proposal) {
+    void queueProposal(Entry proposal) {
         outgoing.add(proposal);
     }
 
@@ -72,7 +72,7 @@ final class ProposalForwarder {
                 server.settings.memberId(), server.leader(), server.term(), processRun, nextNumber++, proposals));
     }
 
-    void onNotSent(ForwardProposals unsent) {
+    void rejectUnsentProposals(ForwardProposals unsent) {
         for (Entry proposal : unsent.proposals()) {
             server.outbox.onProposalRejected(proposal.source(), proposal.sequence(), Refusal.NOT_LEADER);
         }

@@ -24,12 +24,13 @@ final class Quorum {
     private Quorum() {}
 
     /** Returns the highest value that a quorum has reached, or {@code Long.MAX_VALUE} if there are no voters. */
-    static long majorityValue(Configuration configuration, LongUnaryOperator valueOf) {
+    static long highestValueReachedByQuorum(Configuration configuration, LongUnaryOperator valueOf) {
         return Math.min(
-                majorityValue(configuration.voters(), valueOf), majorityValue(configuration.outgoingVoters(), valueOf));
+                highestValueReachedByQuorum(configuration.voters(), valueOf),
+                highestValueReachedByQuorum(configuration.outgoingVoters(), valueOf));
     }
 
-    private static long majorityValue(SortedSet<Long> voters, LongUnaryOperator valueOf) {
+    private static long highestValueReachedByQuorum(SortedSet<Long> voters, LongUnaryOperator valueOf) {
         if (voters.isEmpty()) {
             return Long.MAX_VALUE;
         }

@@ -29,7 +29,7 @@ final class QuorumLatency {
     }
 
     /** Returns the extra time that the leader waits for a quorum before it steps down. */
-    long extensionNanos() {
+    long extraQuorumTimeoutNanos() {
         return Math.min(ROUND_TRIPS * peakNanos, MAX_EXTENSION_TIMEOUTS * timeoutNanos);
     }
 }

@@ -102,7 +102,7 @@ public final class RaftServer {
     public void onTick(long now) {
         Leadership leadership = leadership();
         if (leadership != null) {
-            leadership.transfer().onTick(now);
+            leadership.leadershipTransfer().onTick(now);
         }
         reads.expireRequests(now);
         if (leadership != null) {
@@ -117,7 +117,7 @@ public final class RaftServer {
             if (leader() != 0) {
                 roles.becomeFollower(term(), 0, "election timeout elapsed, but this member may not campaign", now);
             }
-            if (eligibility.seemsRemoved() && timer.isRemovalGraceOver(now)) {
+            if (eligibility.isRemovedAccordingToLog() && timer.isRemovalGraceOver(now)) {
                 elections.onRemovedFromGroup(0, now);
             }
         }
@@ -127,7 +127,7 @@ public final class RaftServer {
     public long nextDeadlineNanos() {
         Leadership leadership = leadership();
         long deadline = leadership != null ? leadership.nextDeadline() : timer.deadline();
-        return Math.min(deadline, Math.min(repair.deadline(), reads.deadline()));
+        return Math.min(deadline, Math.min(repair.nextProbeOrMarkerDeadline(), reads.oldestRequestDeadline()));
     }
 
     /** Appends a proposal if this member is the leader, and otherwise forwards it. Without a leader, it is rejected. */
@@ -142,14 +142,14 @@ public final class RaftServer {
         } else if (isRemoved()) {
             outbox.onProposalRejected(proposal.source(), proposal.sequence(), Refusal.REMOVED);
         } else {
-            forwarder.add(proposal);
+            forwarder.queueProposal(proposal);
         }
     }
 
     /** Asks for an index at which a read that begins now is linearizable (dissertation §6.4). */
-    public void readIndex(long readId, long now) {
+    public void requestReadIndex(long readId, long now) {
         quiescence.unquiesce(now);
-        reads.read(readId, now);
+        reads.startRead(readId, now);
     }
 
     /** Called when all disk batches up to this number are durable. */
@@ -176,7 +176,7 @@ public final class RaftServer {
     public void onEntriesRead(long peer, long from, List<Entry> entries, long now) {
         Leadership leadership = leadership();
         if (leadership != null) {
-            leadership.replication().onEntriesRead(peer, from, entries, now);
+            leadership.logReplicator().onEntriesRead(peer, from, entries, now);
         }
     }
 
@@ -189,7 +189,7 @@ public final class RaftServer {
         }
         Leadership leadership = leadership();
         if (leadership != null) {
-            leadership.snapshots().onSnapshotAvailable();
+            leadership.snapshotOffers().onSnapshotAvailable();
         }
     }
 
@@ -234,8 +234,8 @@ public final class RaftServer {
     }
 
     /** Rejects forwarded proposals that the transport dropped before sending, so that they can be retried safely. */
-    public void onNotSent(ForwardProposals unsent) {
-        forwarder.onNotSent(unsent);
+    public void onForwardedProposalsNotSent(ForwardProposals unsent) {
+        forwarder.rejectUnsentProposals(unsent);
     }
 
     /** Records how long the oldest unsynced write has been waiting; 0 means that none is waiting. */
@@ -262,9 +262,9 @@ public final class RaftServer {
         quiescence.unquiesce(now);
         Leadership leadership = leadership();
         if (leadership != null) {
-            leadership.transfer().start(changeId, target, now);
+            leadership.leadershipTransfer().start(changeId, target, now);
         } else {
-            rejectChange(changeId);
+            rejectChangeAsNotLeader(changeId);
         }
     }
 
@@ -273,13 +273,13 @@ public final class RaftServer {
         quiescence.unquiesce(now);
         Leadership leadership = leadership();
         if (leadership != null) {
-            leadership.membership().start(changeId, target, expectedVersion, now);
+            leadership.membershipChange().start(changeId, target, expectedVersion, now);
         } else {
-            rejectChange(changeId);
+            rejectChangeAsNotLeader(changeId);
         }
     }
 
-    private void rejectChange(long changeId) {
+    private void rejectChangeAsNotLeader(long changeId) {
         outbox.onChangeFinished(changeId, Refusal.NOT_LEADER, "this member is not the leader");
     }
 
@@ -290,7 +290,7 @@ public final class RaftServer {
     public long compactableUpTo(long limit, long now) {
         long safe = Math.min(limit, Math.min(log.appliedIndex(), log.commitIndex()));
         Leadership leadership = leadership();
-        return leadership != null ? leadership.minActivePeerIndex(safe, now) : safe;
+        return leadership != null ? leadership.minMatchIndexOfActivePeers(safe, now) : safe;
     }
 
     /**
@@ -308,10 +308,10 @@ public final class RaftServer {
         if (!snapshotHandler.isInstalling()) {
             log.applyCommitted(settings.maxApplyBytes(), outbox);
         }
-        log.evict(
+        log.evictCachedEntries(
                 leadership == null || !log.tail().isAboveEvictionThreshold()
                         ? Long.MAX_VALUE
-                        : leadership.minActivePeerIndex(log.lastIndex(), now) + 1);
+                        : leadership.minMatchIndexOfActivePeers(log.lastIndex(), now) + 1);
     }
 
     /**
@@ -331,12 +331,12 @@ public final class RaftServer {
     }
 
     /**
-     * Returns whether {@link #readIndex} could make progress now. It cannot while the leader has a read round in
+     * Returns whether {@link #requestReadIndex} could make progress now. It cannot while the leader has a read round in
      * flight.
      */
     public boolean canStartRead() {
         Leadership leadership = leadership();
-        return leadership == null || leadership.reads().pendingReadRound() == 0;
+        return leadership == null || leadership.readHandler().pendingReadRound() == 0;
     }
 
     private boolean hasPendingFollowerWork() {
@@ -352,7 +352,7 @@ public final class RaftServer {
 
     /** Sends a message as soon as the current term is on disk. */
     void send(RaftMessage message) {
-        persistent.send(message);
+        persistent.sendWhenTermDurable(message);
     }
 
     /** Sends a message once all changes up to the end of this step are on disk. */
@@ -388,7 +388,7 @@ public final class RaftServer {
 
     /** Returns whether this member was removed from the group, as far as it knows. */
     public boolean isRemoved() {
-        return timer.isRemoved() || eligibility.seemsRemoved();
+        return timer.isMemberRemoved() || eligibility.isRemovedAccordingToLog();
     }
 
     /** Returns the ID of the known leader, or 0 if none is known. */
@@ -439,12 +439,12 @@ public final class RaftServer {
 
     /** Returns the active configuration, which may not be committed yet. */
     public Configuration configuration() {
-        return configurations.active().configuration();
+        return configurations.activeConfiguration().configuration();
     }
 
     /** Returns the term and index of the entry that contains the active configuration. */
-    public EntryId configurationId() {
-        return configurations.active().id();
+    public EntryId configurationEntryId() {
+        return configurations.activeConfiguration().id();
     }
 
     /** Returns the configuration that was active at {@code index}. */
@@ -470,7 +470,7 @@ public final class RaftServer {
     /** Returns the remaining time of this member's leader lease, or a value of 0 or less if it has none. */
     public long leaseRemainingNanos(long now) {
         Leadership leadership = leadership();
-        return leadership != null ? leadership.reads().lease().remainingNanos(now) : 0;
+        return leadership != null ? leadership.readHandler().lease().remainingNanos(now) : 0;
     }
 
     /** Returns the leader state, or null if this member is not the leader. */
@@ -478,8 +478,8 @@ public final class RaftServer {
         return roles.leadership();
     }
 
-    long unsyncedNanos() {
-        return disk.unsyncedNanos();
+    long oldestUnsyncedWriteNanos() {
+        return disk.oldestUnsyncedWriteNanos();
     }
 
     /** Returns whether and how this member may have lost data. Any value other than WHOLE means repair mode. */
@@ -495,16 +495,16 @@ public final class RaftServer {
      * Describes why the group has no leader or is slow: one finding per line, with the most important first. The cost
      * is linear in the number of members.
      */
-    public List<String> explain(long now) {
+    public List<String> describeDiagnostics(long now) {
         return GroupDiagnostics.diagnose(this, elections, now);
     }
 
     /** Returns the replication status of the other members, or an empty list if this member is not the leader. */
-    public List<FollowerStatus> followers(long now) {
+    public List<FollowerStatus> followerStatuses(long now) {
         Leadership leadership = leadership();
         return leadership == null
                 ? List.of()
-                : leadership.peers().stream()
+                : leadership.peerProgress().stream()
                         .filter(progress -> !progress.isBeingRemoved())
                         .map(progress -> new FollowerStatus(
                                 progress.peer,
@@ -528,7 +528,7 @@ public final class RaftServer {
             log.commitIndex(),
             log.appliedIndex(),
             log.entryBeforeFirst().index(),
-            configurationId().index(),
+            configurationEntryId().index(),
             random.state()
         }) {
             digest = new SplitMix(digest ^ part).next();

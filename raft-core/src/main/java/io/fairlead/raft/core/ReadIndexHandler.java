@@ -25,10 +25,10 @@ final class ReadIndexHandler {
     }
 
     /** Starts a linearizable read for a client of this member. */
-    void read(long readId, long now) {
+    void startRead(long readId, long now) {
         Leadership leadership = server.leadership();
         if (leadership != null) {
-            leadership.reads().read(self, readId, now);
+            leadership.readHandler().serveOrQueueRead(self, readId, now);
         } else if (server.leader() != 0) {
             pendingRequests.put(readId, now);
             server.send(new ReadIndexRequest(self, server.leader(), readId));
@@ -40,7 +40,7 @@ final class ReadIndexHandler {
     void onRequest(ReadIndexRequest request, long now) {
         Leadership leadership = server.leadership();
         if (leadership != null) {
-            leadership.reads().read(request.from(), request.requestId(), now);
+            leadership.readHandler().serveOrQueueRead(request.from(), request.requestId(), now);
         } else {
             server.send(new ReadIndexReply(self, request.from(), request.requestId(), Refusal.NOT_LEADER, 0));
         }
@@ -58,7 +58,7 @@ final class ReadIndexHandler {
     }
 
     /** Returns the time at which the oldest pending ReadIndex request times out. */
-    long deadline() {
+    long oldestRequestDeadline() {
         Map.Entry<Long, Long> oldest = pendingRequests.firstEntry();
         return oldest == null ? Long.MAX_VALUE : oldest.getValue() + server.settings.electionTimeoutNanos();
     }

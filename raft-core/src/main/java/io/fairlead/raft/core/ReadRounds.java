@@ -34,7 +34,7 @@ final class ReadRounds {
     }
 
     /** Queues a read for the next round, with the current commit index as its read index. */
-    void add(long peer, long id, long commitIndex) {
+    void queueRead(long peer, long id, long commitIndex) {
         queued.add(new Read(peer, id, commitIndex));
     }
 
@@ -63,7 +63,7 @@ final class ReadRounds {
      * leader that was deposed without noticing would return stale data (§8).
      */
     List<Read> takeConfirmedReads(Configuration configuration, LongUnaryOperator ackedRound) {
-        if (inFlight.isEmpty() || Quorum.majorityValue(configuration, ackedRound) < round) {
+        if (inFlight.isEmpty() || Quorum.highestValueReachedByQuorum(configuration, ackedRound) < round) {
             return List.of();
         }
         List<Read> confirmed = inFlight;

@@ -62,12 +62,12 @@ final class RepairMode {
                 || (standing == Standing.REFILLING && lostUpTo != null && last.isAtLeastAsUpToDateAs(lostUpTo));
     }
 
-    ClusterBootstrap bootstrap() {
+    ClusterBootstrap clusterBootstrap() {
         return bootstrap;
     }
 
     /** Records the index of an appended entry if it is this member's repair marker. */
-    void onAppended(Entry entry) {
+    void recordIfRepairMarker(Entry entry) {
         if (isActive() && entry.source() == processRun && entry.kind() == EntryKind.NO_OP) {
             markerIndex = entry.index();
         }
@@ -94,7 +94,7 @@ final class RepairMode {
         if (bootstrap.areAllLogsEmpty()) {
             completeBootstrap(now);
         } else if (server.leader() != 0) {
-            repairFromLeader(now);
+            proposeMarkerOrFinishRepair(now);
         }
     }
 
@@ -103,7 +103,7 @@ final class RepairMode {
      * voter reported, because it may have voted in that term with a previous disk (§5.2).
      */
     private void completeBootstrap(long now) {
-        long term = Math.max(1, Math.max(server.term(), bootstrap.latestTerm()));
+        long term = Math.max(1, Math.max(server.term(), bootstrap.highestReportedTerm()));
         if (term > server.term()) {
             server.roles.becomeFollower(term, 0, "bootstrapping the cluster", now);
         }
@@ -111,7 +111,7 @@ final class RepairMode {
         finishRepair("bootstrapping the cluster, because all voters have empty logs");
     }
 
-    private void repairFromLeader(long now) {
+    private void proposeMarkerOrFinishRepair(long now) {
         if (markerIndex != 0 && markerIndex <= Math.min(log.commitIndex(), log.durableIndex())) {
             // This member may have lost its vote of this term. Recording a vote for the elected leader keeps it from
             // voting for a second candidate (§5.2).
@@ -125,7 +125,7 @@ final class RepairMode {
 
     private void finishRepair(String reason) {
         endReason = reason;
-        finalBatch = server.persistent.endRepair();
+        finalBatch = server.persistent.queueEndOfRepair();
     }
 
     /** Leaves repair mode once the disk batch that records the end of the repair is durable. */
@@ -141,10 +141,12 @@ final class RepairMode {
     }
 
     /** Returns the time at which the next bootstrap probe or repair marker is due. */
-    long deadline() {
+    long nextProbeOrMarkerDeadline() {
         if (!isActive() || finalBatch != 0) {
             return Long.MAX_VALUE;
         }
-        return Math.min(bootstrap.deadline(), server.leader() != 0 && markerIndex == 0 ? nextMarkerAt : Long.MAX_VALUE);
+        return Math.min(
+                bootstrap.nextProbeDeadline(),
+                server.leader() != 0 && markerIndex == 0 ? nextMarkerAt : Long.MAX_VALUE);
     }
 }

@@ -1,8 +1,8 @@
 package io.fairlead.raft.core;
 
 import static io.fairlead.raft.core.Invariant.check;
+import static io.fairlead.raft.core.Invariant.checkAtMost;
 import static io.fairlead.raft.core.Invariant.checkEqual;
-import static io.fairlead.raft.core.Invariant.checkOrder;
 
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
@@ -70,15 +70,15 @@ final class ReplicatedLog {
 
     /** Checks the required order of the applied, commit, durable and last indexes. */
     private void checkIndexOrder() {
-        checkOrder("index before the first entry", beforeFirst.index(), "applied index", appliedIndex);
-        checkOrder(
+        checkAtMost("index before the first entry", beforeFirst.index(), "applied index", appliedIndex);
+        checkAtMost(
                 "applied index",
                 appliedIndex,
                 "last index passed to the state machine",
                 Math.max(applyingIndex, appliedBeforeLoss));
-        checkOrder("last index passed to the state machine", applyingIndex, "commit index", commitIndex);
-        checkOrder("commit index", commitIndex, "last index", lastIndex());
-        checkOrder("durable index", durableIndex, "last index", lastIndex());
+        checkAtMost("last index passed to the state machine", applyingIndex, "commit index", commitIndex);
+        checkAtMost("commit index", commitIndex, "last index", lastIndex());
+        checkAtMost("durable index", durableIndex, "last index", lastIndex());
     }
 
     private void checkIsNextIndex(Entry entry) {
@@ -163,7 +163,7 @@ final class ReplicatedLog {
         check(
                 index > beforeFirst.index(),
                 () -> "entry " + index + " is removed, though the log starts after " + beforeFirst);
-        checkOrder("first truncated index", index, "last index", lastIndex());
+        checkAtMost("first truncated index", index, "last index", lastIndex());
         terms.truncateFrom(index);
         tail.truncateFrom(index);
         durableIndex = Math.min(durableIndex, lastIndex());
@@ -179,9 +179,9 @@ final class ReplicatedLog {
      * is on disk. If the snapshot were acknowledged earlier and then lost, the old log would look intact, and the loss
      * would go undetected.
      */
-    void reset(EntryId lastIncluded) {
+    void resetToSnapshot(EntryId lastIncluded) {
         long index = lastIncluded.index();
-        checkOrder("commit index", commitIndex, "snapshot index", index);
+        checkAtMost("commit index", commitIndex, "snapshot index", index);
         durableIndex = Math.min(durableIndex, commitIndex);
         beforeFirst = lastIncluded;
         terms.reset(lastIncluded);
@@ -196,7 +196,7 @@ final class ReplicatedLog {
     }
 
     /** Marks the entries up to {@code index} as committed and applied, because an installed snapshot includes them. */
-    void skipToSnapshot(long index) {
+    void markAppliedBySnapshot(long index) {
         commitIndex = Math.max(commitIndex, index);
         applyingIndex = Math.max(applyingIndex, index);
         appliedIndex = Math.max(appliedIndex, index);
@@ -244,7 +244,7 @@ final class ReplicatedLog {
         if (index <= commitIndex) {
             return false;
         }
-        checkOrder("commit index", index, "last index", lastIndex());
+        checkAtMost("commit index", index, "last index", lastIndex());
         commitIndex = index;
         checkIndexOrder();
         return true;
@@ -257,16 +257,16 @@ final class ReplicatedLog {
      */
     void applyCommitted(long maxBytes, Outbox outbox) {
         long limit = Math.min(commitIndex, durableIndex);
-        while (applyingIndex < limit && applyingBytes(applyingIndex) < Math.max(1, maxBytes)) {
+        while (applyingIndex < limit && unappliedBytesUpTo(applyingIndex) < Math.max(1, maxBytes)) {
             long from = applyingIndex + 1;
             if (from < tail.firstIndex()) {
                 applyingIndex = Math.min(limit, tail.firstIndex() - 1);
                 outbox.apply(from, applyingIndex, List.of());
             } else {
                 long to = limit;
-                if (applyingBytes(limit - 1) >= maxBytes) {
+                if (unappliedBytesUpTo(limit - 1) >= maxBytes) {
                     to = from;
-                    while (applyingBytes(to) < maxBytes) {
+                    while (unappliedBytesUpTo(to) < maxBytes) {
                         to++;
                     }
                 }
@@ -282,7 +282,7 @@ final class ReplicatedLog {
     }
 
     /** Returns the size of the cached entries up to {@code index} that are not applied yet. */
-    private long applyingBytes(long index) {
+    private long unappliedBytesUpTo(long index) {
         return tail.bytesInRange(Math.max(appliedIndex + 1, tail.firstIndex()), index);
     }
 
@@ -299,7 +299,7 @@ final class ReplicatedLog {
      *
      * @param neededFrom the first index that a peer still needs
      */
-    void evict(long neededFrom) {
+    void evictCachedEntries(long neededFrom) {
         tail.evict(Math.min(durableIndex, Math.min(applyingIndex, appliedIndex)), neededFrom);
     }
 }

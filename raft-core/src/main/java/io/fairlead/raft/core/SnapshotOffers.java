@@ -57,7 +57,7 @@ final class SnapshotOffers {
     }
 
     void onSnapshotAvailable() {
-        for (Progress progress : leadership.peers()) {
+        for (Progress progress : leadership.peerProgress()) {
             if (progress.snapshotRequested) {
                 progress.snapshotRequested = false;
                 progress.probeSent = false;

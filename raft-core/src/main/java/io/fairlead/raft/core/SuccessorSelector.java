@@ -40,7 +40,7 @@ final class SuccessorSelector {
             Configuration configuration,
             Predicate<Progress> eligible,
             Comparator<Progress> order) {
-        return leadership.peers().stream()
+        return leadership.peerProgress().stream()
                 .filter(progress -> mayLead(configuration, progress.peer) && eligible.test(progress))
                 .max(order)
                 .orElse(null);

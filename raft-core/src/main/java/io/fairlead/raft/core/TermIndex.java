@@ -51,7 +51,7 @@ final class TermIndex {
 
     /** Forgets the entries before {@code index}, whose own term stays known. */
     void compactTo(long index) {
-        int run = findTermPosition(index);
+        int run = findTermRangeContaining(index);
         if (run > 0) {
             System.arraycopy(firstIndexes, run, firstIndexes, 0, runs - run);
             System.arraycopy(terms, run, terms, 0, runs - run);
@@ -61,13 +61,13 @@ final class TermIndex {
     }
 
     long termAt(long index) {
-        int run = findTermPosition(index);
+        int run = findTermRangeContaining(index);
         return run < 0 ? UNKNOWN : terms[run];
     }
 
     /** Returns the highest index up to {@code index} whose term is at most {@code term}, or that is compacted. */
     long lastIndexOfTermAtMost(long term, long index) {
-        int run = findTermPosition(index);
+        int run = findTermRangeContaining(index);
         long candidate = index;
         while (run >= 0 && terms[run] > term) {
             candidate = firstIndexes[run] - 1;
@@ -76,7 +76,7 @@ final class TermIndex {
         return candidate;
     }
 
-    private int findTermPosition(long index) {
+    private int findTermRangeContaining(long index) {
         int run = runs - 1;
         while (run >= 0 && firstIndexes[run] > index) {
             run--;

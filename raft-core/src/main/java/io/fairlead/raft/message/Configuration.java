@@ -267,7 +267,7 @@ public record Configuration(
                         + "; the data is corrupt or from a newer version");
             }
             int flags = in.readByte();
-            int memberCount = checkedCount(in.readInt(), bytes.length);
+            int memberCount = validateMemberCount(in.readInt(), bytes.length);
             List<Member> members = new ArrayList<>();
             for (int i = 0; i < memberCount; i++) {
                 members.add(new Member(in.readLong(), in.readUTF(), in.readLong(), in.readInt()));
@@ -275,7 +275,7 @@ public record Configuration(
             List<SortedSet<Long>> sets = new ArrayList<>();
             for (int set = 0; set < 4; set++) {
                 SortedSet<Long> ids = new TreeSet<>();
-                int count = checkedCount(in.readInt(), bytes.length);
+                int count = validateMemberCount(in.readInt(), bytes.length);
                 for (int i = 0; i < count; i++) {
                     ids.add(in.readLong());
                 }
@@ -311,7 +311,7 @@ public record Configuration(
         return (flags & WITHOUT_SESSIONS) != 0 ? Sessions.NONE : Sessions.UNKNOWN;
     }
 
-    private static int checkedCount(int count, int limit) {
+    private static int validateMemberCount(int count, int limit) {
         if (count < 0 || count > limit) {
             throw new IllegalArgumentException(
                     "invalid encoded configuration: it declares " + count + " members in " + limit + " bytes");

@@ -28,7 +28,7 @@ final class AdminRequests {
     }
 
     /** Registers a caller's future, and returns the ID under which the core will report the outcome. */
-    long add(CompletableFuture<Void> done) {
+    long registerRequest(CompletableFuture<Void> done) {
         long changeId = ++lastChangeId;
         waiting.put(changeId, done);
         return changeId;
@@ -44,11 +44,11 @@ final class AdminRequests {
             completions.add(() -> done.complete(null));
         } else {
             String message = "group " + groupId + " did not make the requested change: " + reason;
-            fail(done, new NotAcceptedException(refusal, leader, message + leaderHint(refusal, leader)));
+            queueFailure(done, new NotAcceptedException(refusal, leader, message + formatLeaderHint(refusal, leader)));
         }
     }
 
-    private static String leaderHint(Refusal refusal, long leader) {
+    private static String formatLeaderHint(Refusal refusal, long leader) {
         if (refusal != Refusal.NOT_LEADER) {
             return "";
         }
@@ -65,12 +65,12 @@ final class AdminRequests {
 
     /** Fails all pending membership changes and leadership transfers because the group is stopping. */
     void failAll(RaftException failure) {
-        waiting.values().forEach(done -> fail(done, failure));
+        waiting.values().forEach(done -> queueFailure(done, failure));
         waiting.clear();
         completeFinished();
     }
 
-    private void fail(CompletableFuture<Void> done, RaftException failure) {
+    private void queueFailure(CompletableFuture<Void> done, RaftException failure) {
         completions.add(() -> done.completeExceptionally(failure));
     }
 }

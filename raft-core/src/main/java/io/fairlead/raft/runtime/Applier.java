@@ -137,7 +137,7 @@ final class Applier<R> {
     }
 
     /** Queues a task for the applier. May be called from any thread. */
-    void offer(ApplierTask task) {
+    void queueTask(ApplierTask task) {
         stage.offer(task);
     }
 
@@ -147,11 +147,11 @@ final class Applier<R> {
     }
 
     /** Runs a read of the state machine: immediately on the applier's thread, otherwise between two batches. */
-    void read(Consumer<@Nullable RaftException> reader) {
+    void runOrQueueRead(Consumer<@Nullable RaftException> reader) {
         if (worker.isCurrent()) {
             reader.accept(stopped ? stoppedException() : null);
         } else {
-            offer(new ApplierTask.Read(reader));
+            queueTask(new ApplierTask.Read(reader));
         }
     }
 
@@ -165,7 +165,7 @@ final class Applier<R> {
             ApplierTask task = tasks.get(i);
             if (task instanceof ApplierTask.Close close) {
                 runOrStopGroup(this::applyBatch);
-                close(close.done());
+                closeStateMachine(close.done());
             } else if (task instanceof ApplierTask.Read read) {
                 readers.add(read.reader());
             } else {
@@ -174,7 +174,7 @@ final class Applier<R> {
         }
         runOrStopGroup(() -> {
             applyBatch();
-            releaseReads();
+            completeReadyReads();
         });
         if (!readers.isEmpty()) {
             readers.forEach(reader -> reader.accept(stopped ? stoppedException() : null));
@@ -192,7 +192,7 @@ final class Applier<R> {
             try {
                 work.run();
             } catch (Throwable e) {
-                stop(e);
+                stopAfterFailure(e);
             }
         }
     }
@@ -205,20 +205,20 @@ final class Applier<R> {
             waitingReads.add(new WaitingReads(release.index(), nextReadNumber++, release.reads()));
         } else if (task instanceof ApplierTask.Restore restore) {
             applyBatch();
-            restore(restore.snapshot());
+            restoreSnapshot(restore.snapshot());
         } else if (task instanceof ApplierTask.TakeSnapshot take) {
             applyBatch();
             captureSnapshot(take.snapshotId());
         }
     }
 
-    private void stop(Throwable cause) {
+    private void stopAfterFailure(Throwable cause) {
         stopped = true;
-        batch.fail(cause);
+        batch.failAllProposals(cause);
         failures.onFatalError("the state machine could not apply the entries after " + applied, cause);
     }
 
-    private void close(CompletionCallback done) {
+    private void closeStateMachine(CompletionCallback done) {
         stopped = true;
         @Nullable Throwable error = null;
         try {
@@ -331,7 +331,7 @@ final class Applier<R> {
      * Completes the reads whose read index has been applied. A read that completed earlier could miss a write that
      * another member has already acknowledged (dissertation §6.4, step 4).
      */
-    private void releaseReads() {
+    private void completeReadyReads() {
         WaitingReads next;
         while ((next = waitingReads.peek()) != null
                 && (next.index() <= applied.index() || next.reads().isDone())) {
@@ -340,7 +340,7 @@ final class Applier<R> {
         }
     }
 
-    private void restore(SnapshotMeta snapshot) throws IOException {
+    private void restoreSnapshot(SnapshotMeta snapshot) throws IOException {
         EntryId last = snapshot.lastIncluded();
         // An older snapshot would undo entries that the core will not pass to the applier again (§7).
         if (last.index() <= collectedIndex) {

@@ -68,12 +68,12 @@ final class CommandBatch<R> {
     void apply(StateMachine<R> stateMachine) {
         results.resetForBatch(entries.size());
         if (!entries.isEmpty()) {
-            applyAll(stateMachine);
+            invokeStateMachine(stateMachine);
         }
-        results.checkComplete(proposals);
+        results.requireAwaitedResults(proposals);
     }
 
-    private void applyAll(StateMachine<R> stateMachine) {
+    private void invokeStateMachine(StateMachine<R> stateMachine) {
         try {
             stateMachine.applyAll(commands, results);
         } catch (RuntimeException | Error e) {
@@ -124,15 +124,15 @@ final class CommandBatch<R> {
     }
 
     /** Fails the batch's proposals with an unknown outcome, because the group stopped while applying them. */
-    void fail(Throwable cause) {
+    void failAllProposals(Throwable cause) {
         for (Proposal<R> proposal : proposals) {
             if (proposal != null) {
-                fail(proposal, cause);
+                failProposal(proposal, cause);
             }
         }
     }
 
-    private void fail(Proposal<R> proposal, Throwable cause) {
+    private void failProposal(Proposal<R> proposal, Throwable cause) {
         try {
             proposal.callback.onFailed(new GroupStoppedException(
                     "group " + groupId + " stopped while the command was being applied: "
@@ -209,7 +209,7 @@ final class CommandBatch<R> {
             size = 0;
         }
 
-        void checkComplete(List<? extends @Nullable Object> awaited) {
+        void requireAwaitedResults(List<? extends @Nullable Object> awaited) {
             for (int i = 0; i < size; i++) {
                 if (results[i] == MISSING && awaited.get(i) != null) {
                     throw new IllegalStateException("the state machine returned no result for command " + i + " of "

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 final class DataLossDetector {
     private static final Logger log = LoggerFactory.getLogger(DataLossDetector.class);
 
-    private final GroupContext<?> parts;
+    private final GroupContext<?> context;
     private final long memberId;
     private final Configuration configuration;
     private Standing standing = Standing.WHOLE;
@@ -28,21 +28,21 @@ final class DataLossDetector {
      *
      * @param configuration the newest known configuration
      */
-    DataLossDetector(GroupContext<?> parts, Configuration configuration) {
-        this.parts = parts;
-        this.memberId = parts.host().memberId();
+    DataLossDetector(GroupContext<?> context, Configuration configuration) {
+        this.context = context;
+        this.memberId = context.host().memberId();
         this.configuration = configuration;
     }
 
     /** Returns the member's repair state, based on the data losses found so far. */
-    Standing standing() {
+    Standing repairState() {
         return standing;
     }
 
     /** Records that the member started with an empty disk. It is either new, or its disk was replaced. */
     void recordEmptyDisk() throws IOException {
         standing = isSoleVoter() ? Standing.WHOLE : Standing.UNPROVEN;
-        parts.standing().write(standing, "began with an empty disk");
+        context.repairStateFile().write(standing, "began with an empty disk");
     }
 
     /**
@@ -51,20 +51,20 @@ final class DataLossDetector {
      * @param empty whether the log is empty although the member has run before
      * @throws GroupStoppedException if data was lost and there is no other voter to restore it from
      */
-    void checkLog(boolean empty) throws IOException {
-        Optional<Standing> stored = parts.standing().read();
+    void startRepairIfLogLost(boolean empty) throws IOException {
+        Optional<Standing> stored = context.repairStateFile().read();
         standing = stored.orElse(Standing.WHOLE);
         if (stored.isPresent() && standing != Standing.WHOLE) {
             log.warn(
                     "member is still in repair mode: group={} member={} standing={}",
-                    parts.groupId(),
+                    context.groupId(),
                     memberId,
                     standing);
         }
-        Damage corruption = parts.log().recovered().damage();
+        Damage corruption = context.log().recovered().damage();
         if (corruption != null) {
             enterRepairMode(corruption.hardStateInDoubt() ? Standing.IN_DOUBT : Standing.REFILLING, corruption.what());
-            parts.log().beginRepair();
+            context.log().beginRepair();
         } else if (empty && stored.isEmpty()) {
             recordDataLoss("its log is missing: no entry, term or vote is present");
         }
@@ -74,7 +74,7 @@ final class DataLossDetector {
     void recordDataLoss(String description) throws IOException {
         if (!standing.hasLost()) {
             enterRepairMode(Standing.IN_DOUBT, description);
-            parts.standing().write(standing, description);
+            context.repairStateFile().write(standing, description);
         }
     }
 
@@ -86,7 +86,7 @@ final class DataLossDetector {
         if (isSoleVoter()) {
             throw new GroupStoppedException(
                     "member " + Long.toHexString(memberId) + " is the only voter of group "
-                            + parts.groupId()
+                            + context.groupId()
                             + ", so no other member can restore the data that it lost: " + description + ". Nothing was"
                             + " changed. Restore the"
                             + " whole data directory from a backup, or move it aside and start again with an empty one",
@@ -96,7 +96,7 @@ final class DataLossDetector {
         log.error(
                 "member enters repair mode: group={} member={} standing={} cause={}. It does not vote until it has"
                         + " recovered the lost data from its peers",
-                parts.groupId(),
+                context.groupId(),
                 memberId,
                 standing,
                 description);

@@ -37,7 +37,7 @@ final class DiskDelayMonitor {
         this.listener = listener;
     }
 
-    /** Returns the time at which {@link #checkForDelay} must be called next. */
+    /** Returns the time at which {@link #reportDelayIfDue} must be called next. */
     long deadlineNanos() {
         return deadlineNanos;
     }
@@ -65,7 +65,7 @@ final class DiskDelayMonitor {
     }
 
     /** Reports the delay of the oldest pending write, if it has reached the threshold. */
-    void checkForDelay(long now) {
+    void reportDelayIfDue(long now) {
         if (now < deadlineNanos) {
             return;
         }

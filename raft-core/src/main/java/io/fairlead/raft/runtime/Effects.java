@@ -39,7 +39,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
     private static final long MAX_APPLY_BYTES = 64L << 20;
     private static final long PEER_LINGER_NANOS = 10_000_000_000L;
 
-    private final GroupContext<R> parts;
+    private final GroupContext<R> context;
     private final HostContext host;
     private final long groupId;
     private final Inbox inbox;
@@ -59,7 +59,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
     private Configuration committed;
 
     Effects(
-            GroupContext<R> parts,
+            GroupContext<R> context,
             Recovery recovery,
             Inbox inbox,
             EventDispatcher events,
@@ -67,19 +67,19 @@ final class Effects<R> implements Outbox, Applier.Listener {
             PendingProposals<R> pending,
             AtomicInteger pendingReads,
             long source) {
-        this.parts = parts;
-        this.host = parts.host();
-        this.groupId = parts.groupId();
+        this.context = context;
+        this.host = context.host();
+        this.groupId = context.groupId();
         this.inbox = inbox;
         this.events = events;
         this.published = published;
-        GroupWorkers workers = parts.workers();
+        GroupWorkers workers = context.workers();
         this.applier = new Applier<>(
                 groupId,
                 source,
-                parts.stateMachine(),
-                parts.log(),
-                parts.snapshots(),
+                context.stateMachine(),
+                context.log(),
+                context.snapshots(),
                 pending,
                 published,
                 recovery.applied(),
@@ -96,32 +96,32 @@ final class Effects<R> implements Outbox, Applier.Listener {
                 groupId,
                 host.config().requestTimeout().toNanos(),
                 pendingReads,
-                applier::offer,
+                applier::queueTask,
                 published::appliedIndex,
                 workers.notifier(),
-                parts.random().nextId() >>> 1);
-        this.leaderRequests = new LeaderRequests(parts, inbox, source);
+                context.random().nextId() >>> 1);
+        this.leaderRequests = new LeaderRequests(context, inbox, source);
         this.adminRequests = new AdminRequests(groupId, workers.notifier());
         this.logWriter = new LogWriter(
                 groupId,
-                parts.log(),
+                context.log(),
                 host.transport(),
                 workers,
                 new InlineSyncPolicy(
                         host.inlineSyncActive(), host.config().electionTimeout().toNanos()),
                 host.config().segmentBytes(),
-                batch -> inbox.offerPersisted(now -> onPersisted(batch, now)),
+                batch -> inbox.queuePersistedReport(now -> onPersisted(batch, now)),
                 inbox,
                 host.clock(),
                 events,
                 new MetadataFiles(),
                 recovery.restored().standing() == Standing.WHOLE);
         this.snapshots = new SnapshotCoordinator(
-                parts, recovery, inbox, events, published, proposals, applier::offer, this::server);
+                context, recovery, inbox, events, published, proposals, applier::queueTask, this::server);
         this.server = new RaftServer(
-                settings(host.memberId(), host.config()),
+                toServerSettings(host.memberId(), host.config()),
                 recovery.restored(),
-                parts.random().nextId(),
+                context.random().nextId(),
                 host.clock().nanoTime(),
                 this);
         this.diagnostics = new LeaderDiagnostics(server, host.transport(), host.memberId());
@@ -132,7 +132,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
         this.committed = server.configuration();
     }
 
-    private static ServerSettings settings(long memberId, RaftConfig config) {
+    private static ServerSettings toServerSettings(long memberId, RaftConfig config) {
         return new ServerSettings(
                 memberId,
                 config.electionTimeout().toNanos(),
@@ -158,7 +158,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
         return pendingRequests;
     }
 
-    ReadTracker reads() {
+    ReadTracker readTracker() {
         return reads;
     }
 
@@ -170,7 +170,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
         return adminRequests;
     }
 
-    SnapshotCoordinator snapshots() {
+    SnapshotCoordinator snapshotCoordinator() {
         return snapshots;
     }
 
@@ -187,22 +187,22 @@ final class Effects<R> implements Outbox, Applier.Listener {
     }
 
     /** Registers the peers and publishes the initial state. This is the first task that the group's loop runs. */
-    void start(long now) {
-        host.peers().add(groupId, server.configuration());
+    void publishInitialState(long now) {
+        host.peers().registerGroupMembers(groupId, server.configuration());
         published.publish(server.configuration());
         events.onStarted(
                 Role.valueOf(server.role()),
                 server.term(),
                 server.configuration(),
-                server.configurationId().index(),
-                server.configurationId().index() <= server.commitIndex());
-        snapshots.start(now);
+                server.configurationEntryId().index(),
+                server.configurationEntryId().index() <= server.commitIndex());
+        snapshots.announceStoredSnapshot(now);
     }
 
     @Override
     public void send(RaftMessage message) {
         if (HeartbeatBundle.takes(message)) {
-            host.bundler().offer(groupId, message);
+            host.bundler().sendOrQueueHeartbeat(groupId, message);
         } else {
             host.transport().send(groupId, message);
         }
@@ -211,7 +211,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
     @Override
     public void persist(PersistBatch batch) {
         diskMonitor.onWriteQueued(batch.number(), host.clock().nanoTime());
-        logWriter.offer(batch, host.config().loopWaitsForDisk() || isSoleVoter());
+        logWriter.queueBatch(batch, host.config().loopWaitsForDisk() || isSoleVoter());
     }
 
     private boolean isSoleVoter() {
@@ -258,26 +258,26 @@ final class Effects<R> implements Outbox, Applier.Listener {
     private final class MetadataFiles implements LogWriter.MetadataStore {
         @Override
         public void clearRepairMarkers() throws IOException {
-            parts.standing().delete();
-            if (parts.log().recovered().damage() != null) {
-                parts.log().endRepair();
+            context.repairStateFile().delete();
+            if (context.log().recovered().damage() != null) {
+                context.log().endRepair();
             }
         }
 
         @Override
         public void recordNewestConfiguration(ConfigurationAt newest) throws IOException {
-            parts.newestConfiguration().storeIfNewer(newest);
+            context.newestConfiguration().storeIfNewer(newest);
         }
     }
 
     @Override
     public void apply(long from, long to, List<Entry> entries) {
-        applier.offer(new ApplierTask.Apply(from, to, entries, host.clock().nanoTime()));
+        applier.queueTask(new ApplierTask.Apply(from, to, entries, host.clock().nanoTime()));
     }
 
     @Override
     public void onApplied(EntryId applied, long durable, List<ConfigurationAt> configurations) {
-        inbox.offerApplied(now -> {
+        inbox.queueAppliedReport(now -> {
             server.onApplied(applied.index(), now);
             proposals.onApplied(applied.term());
             snapshots.onApplied(applied.index(), durable, now);
@@ -286,15 +286,15 @@ final class Effects<R> implements Outbox, Applier.Listener {
 
     @Override
     public void readEntries(long peer, long from, long to, int maxBytes) {
-        parts.workers().background().execute(() -> {
-            List<Entry> read = read(from, to, maxBytes);
+        context.workers().background().execute(() -> {
+            List<Entry> read = readLogEntriesOrEmpty(from, to, maxBytes);
             inbox.offer(now -> server.onEntriesRead(peer, from, read, now));
         });
     }
 
-    private List<Entry> read(long from, long to, int maxBytes) {
+    private List<Entry> readLogEntriesOrEmpty(long from, long to, int maxBytes) {
         try {
-            return parts.log().read(from, to, maxBytes);
+            return context.log().read(from, to, maxBytes);
         } catch (IOException e) {
             log.error(
                     "cannot read a log entry for a follower, which will receive a snapshot if this persists: group={}"
@@ -330,8 +330,8 @@ final class Effects<R> implements Outbox, Applier.Listener {
 
     @Override
     public void onConfigurationChanged(Configuration configuration, EntryId at, boolean isCommitted) {
-        checkSessionMode(configuration);
-        host.peers().add(groupId, configuration);
+        requireMatchingSessionMode(configuration);
+        host.peers().registerGroupMembers(groupId, configuration);
         published.publish(configuration);
         if (isCommitted && !configuration.isJoint()) {
             for (Member member : committed.members()) {
@@ -348,12 +348,12 @@ final class Effects<R> implements Outbox, Applier.Listener {
      * Stops the group if this member and the others disagree on whether sessions are enabled. Sessions add a header to
      * every command, so this member would misinterpret the commands.
      */
-    private void checkSessionMode(Configuration configuration) {
-        if (!configuration.sessions().agreesWith(parts.sessions())) {
+    private void requireMatchingSessionMode(Configuration configuration) {
+        if (!configuration.sessions().agreesWith(context.sessions())) {
             throw new GroupStoppedException(
                     "group " + groupId + " runs " + configuration.sessions().inWords()
                             + " on the other members, but was opened "
-                            + parts.sessions().inWords() + " on member "
+                            + context.sessions().inWords() + " on member "
                             + host.memberId()
                             + ": open it in the same way as on the other members, with an empty data directory",
                     Effect.NONE);
@@ -362,9 +362,9 @@ final class Effects<R> implements Outbox, Applier.Listener {
 
     /** Drops a removed member's address after a delay, so that the member can still be notified of its removal. */
     private void schedulePeerRemoval(long memberId) {
-        parts.workers().loop().schedule(PEER_LINGER_NANOS, () -> {
+        context.workers().loop().schedule(PEER_LINGER_NANOS, () -> {
             if (!server.configuration().contains(memberId)) {
-                host.peers().remove(groupId, memberId);
+                host.peers().releasePeer(groupId, memberId);
             }
         });
     }
@@ -376,13 +376,13 @@ final class Effects<R> implements Outbox, Applier.Listener {
 
     @Override
     public void requestSnapshot(long peer, long minIndex) {
-        snapshots.provideSnapshot(minIndex);
+        snapshots.provideSnapshotForFollower(minIndex);
     }
 
     @Override
     public void fetchSnapshot(long from, SnapshotMeta snapshot) {
-        checkSessionMode(snapshot.configuration());
-        snapshots.fetch(from, snapshot);
+        requireMatchingSessionMode(snapshot.configuration());
+        snapshots.startDownload(from, snapshot);
     }
 
     @Override

@@ -59,7 +59,7 @@ final class ElectionTimeoutAdvisor implements RaftListener {
         private long median;
 
         /** Adds a sample, and returns whether it completed a window and so produced a new median. */
-        boolean add(long value) {
+        boolean addLatencySample(long value) {
             values[count++] = value;
             if (count < SIZE) {
                 return false;
@@ -78,9 +78,9 @@ final class ElectionTimeoutAdvisor implements RaftListener {
 
     @Override
     public void onLogSynced(int entries, long bytes, long writeNanos, long elapsedNanos) {
-        if (syncs.add(elapsedNanos)) {
+        if (syncs.addLatencySample(elapsedNanos)) {
             syncNanos = syncs.median();
-            warnIfPersistent(checkElectionTimeout(0, 0));
+            warnIfPersistent(recommendTimeoutIfTooShort(0, 0));
         }
     }
 
@@ -92,7 +92,7 @@ final class ElectionTimeoutAdvisor implements RaftListener {
 
     /** Records the round-trip time of a heartbeat from this leader to a peer. */
     void recordRoundTrip(long peer, long elapsedNanos) {
-        if (roundTrips.computeIfAbsent(peer, any -> new MedianWindow()).add(elapsedNanos)) {
+        if (roundTrips.computeIfAbsent(peer, any -> new MedianWindow()).addLatencySample(elapsedNanos)) {
             warnIfPersistent(recommendations());
         }
     }
@@ -117,10 +117,10 @@ final class ElectionTimeoutAdvisor implements RaftListener {
                 roundTrip = median;
             }
         }
-        return checkElectionTimeout(farthest, roundTrip);
+        return recommendTimeoutIfTooShort(farthest, roundTrip);
     }
 
-    private List<String> checkElectionTimeout(long farthest, long roundTrip) {
+    private List<String> recommendTimeoutIfTooShort(long farthest, long roundTrip) {
         long broadcast = roundTrip + syncNanos;
         if (broadcast * MIN_TIMEOUT_RATIO <= config.electionTimeout().toNanos()) {
             return List.of();

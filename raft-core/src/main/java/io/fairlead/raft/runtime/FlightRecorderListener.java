@@ -55,7 +55,7 @@ final class FlightRecorderListener implements RaftListener {
         @Label("Member")
         long memberId;
 
-        final void commitWithIds(FlightRecorderListener origin) {
+        final void recordEventWithIds(FlightRecorderListener origin) {
             groupId = origin.groupId;
             memberId = origin.memberId;
             commit();
@@ -148,14 +148,14 @@ final class FlightRecorderListener implements RaftListener {
             election.won = role == Role.LEADER;
             election.leader = leader;
             election.because = reason;
-            election.commitWithIds(this);
+            election.recordEventWithIds(this);
             election = null;
         }
         if (leaderTerm != 0 && (role != Role.LEADER || term != leaderTerm) && isRecorderInitialized()) {
             StepDown event = new StepDown();
             event.term = leaderTerm;
             event.because = reason;
-            event.commitWithIds(this);
+            event.recordEventWithIds(this);
         }
         leaderTerm = role == Role.LEADER ? term : 0;
     }
@@ -179,7 +179,7 @@ final class FlightRecorderListener implements RaftListener {
         event.index = index;
         event.bytes = bytes;
         event.time = elapsedNanos;
-        event.commitWithIds(this);
+        event.recordEventWithIds(this);
     }
 
     @Override
@@ -189,7 +189,7 @@ final class FlightRecorderListener implements RaftListener {
         }
         BackPressure event = new BackPressure();
         event.refused = count;
-        event.commitWithIds(this);
+        event.recordEventWithIds(this);
     }
 
     @Override
@@ -200,7 +200,7 @@ final class FlightRecorderListener implements RaftListener {
             event.writeTime = writeNanos;
             event.entries = entries;
             event.bytes = bytes;
-            event.commitWithIds(this);
+            event.recordEventWithIds(this);
         }
     }
 }

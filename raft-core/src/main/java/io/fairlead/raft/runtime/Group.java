@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class Group<R> implements RaftGroup<R> {
     private static final int READS_PER_PROPOSAL = 8;
 
-    private final GroupContext<R> parts;
+    private final GroupContext<R> context;
     private final HostContext host;
     private final PublishedState published;
     private final PendingProposals<R> pending;
@@ -67,15 +67,15 @@ public final class Group<R> implements RaftGroup<R> {
      * @param onEnding called when the loop has stopped, while the other stages may still be running
      * @param onClosed called when all stages have stopped
      */
-    Group(GroupContext<R> parts, Recovery recovery, Runnable onEnding, Runnable onClosed) {
-        this.parts = parts;
-        this.host = parts.host();
-        this.readableByAll = parts.stateMachine().readableByAll();
+    Group(GroupContext<R> context, Recovery recovery, Runnable onEnding, Runnable onClosed) {
+        this.context = context;
+        this.host = context.host();
+        this.readableByAll = context.stateMachine().readableByAll();
         this.onEnding = onEnding;
         this.onClosed = onClosed;
-        GroupWorkers workers = parts.workers();
-        this.loopGuard = new ThreadGuard(parts.groupId(), List.of(workers.loop()));
-        this.applierGuard = new ThreadGuard(parts.groupId(), List.of(workers.loop(), workers.applier()));
+        GroupWorkers workers = context.workers();
+        this.loopGuard = new ThreadGuard(context.groupId(), List.of(workers.loop()));
+        this.applierGuard = new ThreadGuard(context.groupId(), List.of(workers.loop(), workers.applier()));
         this.stopped = new GuardedFuture<>(applierGuard);
         this.published = new PublishedState(
                 recovery.appliedConfiguration().configuration(),
@@ -86,19 +86,21 @@ public final class Group<R> implements RaftGroup<R> {
         this.maxPendingReads = (int) Math.min(
                 Integer.MAX_VALUE / 2, (long) READS_PER_PROPOSAL * host.config().maxPendingProposals());
         this.requestTimeoutNanos = host.config().requestTimeout().toNanos();
-        this.source = parts.random().nextId();
-        this.events = new EventDispatcher(parts.groupId(), host.memberId());
+        this.source = context.random().nextId();
+        this.events = new EventDispatcher(context.groupId(), host.memberId());
         this.timeoutAdvisor = new ElectionTimeoutAdvisor(
-                parts.groupId(), host.memberId(), host.config(), host.timeoutWarningLogged());
+                context.groupId(), host.memberId(), host.config(), host.timeoutWarningLogged());
         events.addListener(timeoutAdvisor);
-        events.addListener(new MetricsListener(parts.groupId(), host.metrics(), published, pending, pendingReads));
+        events.addListener(new MetricsListener(context.groupId(), host.metrics(), published, pending, pendingReads));
         events.addListener(new FlightRecorderListener(
-                parts.groupId(),
+                context.groupId(),
                 host.memberId(),
                 host.config().electionTimeout().toNanos() / 4));
-        this.inbox = new Inbox(parts.groupId(), host.memberId(), parts.workers().loop(), this::step);
-        this.effects = new Effects<>(parts, recovery, inbox, events, published, pending, pendingReads, source);
-        this.loop = new GroupLoop<>(parts, inbox, effects, published, events, timeoutAdvisor, this::onHalted);
+        this.inbox =
+                new Inbox(context.groupId(), host.memberId(), context.workers().loop(), this::forwardInputsToLoop);
+        this.effects = new Effects<>(context, recovery, inbox, events, published, pending, pendingReads, source);
+        this.loop =
+                new GroupLoop<>(context, inbox, effects, published, events, timeoutAdvisor, this::closeRemainingStages);
         this.server = effects.server();
         published.publish(server); // Publish now, so that the status shows the recovered log before the loop has run.
     }
@@ -107,23 +109,24 @@ public final class Group<R> implements RaftGroup<R> {
      * Forwards the inbox's inputs to the loop, which is constructed after the inbox. No inputs are queued before
      * {@link #start}.
      */
-    private void step(List<Object> inputs) {
-        loop.step(inputs);
+    private void forwardInputsToLoop(List<Object> inputs) {
+        loop.processInputs(inputs);
     }
 
     /** Returns the Raft core. Only the loop's thread may use it, which includes a single-threaded simulation. */
-    public RaftServer core() {
+    public RaftServer raftServer() {
         return server;
     }
 
     /** Starts this member's participation in the group. */
     void start() {
-        inbox.offer(effects::start);
+        inbox.offer(effects::publishInitialState);
     }
 
     /** Accepts an incoming message for this group. Returns false if the message was dropped. */
-    boolean receive(RaftMessage message) {
-        return effects.snapshots().receive(message) || (!loop.isHalted() && inbox.receive(message));
+    boolean tryAcceptMessage(RaftMessage message) {
+        return effects.snapshotCoordinator().tryHandleChunkMessage(message)
+                || (!loop.isHalted() && inbox.tryQueueMessage(message));
     }
 
     /**
@@ -145,13 +148,13 @@ public final class Group<R> implements RaftGroup<R> {
     /**
      * Handles forwarded proposals that the transport never sent to the leader, and that are therefore safe to retry.
      */
-    void onNotSent(ForwardProposals unsent) {
-        inbox.offer(now -> server.onNotSent(unsent));
+    void onProposalsNotSent(ForwardProposals unsent) {
+        inbox.offer(now -> server.onForwardedProposalsNotSent(unsent));
     }
 
     @Override
     public long groupId() {
-        return parts.groupId();
+        return context.groupId();
     }
 
     @Override
@@ -208,10 +211,10 @@ public final class Group<R> implements RaftGroup<R> {
         }
         Proposal<R> proposal = new Proposal<>(entry, callback, host.clock().nanoTime(), requestTimeoutNanos);
         if (!pending.add(proposal)) {
-            callback.onFailed(overloadedException(pending.describe()));
+            callback.onFailed(overloadedException(pending.describeCountAndSize()));
             return;
         }
-        inbox.propose(proposal, effects.applier().isInProposalCallback());
+        inbox.queueProposal(proposal, effects.applier().isInProposalCallback());
         if (loop.isHalted() && pending.remove(entry.sequence()) != null) {
             callback.onFailed(stoppedException());
         }
@@ -265,7 +268,7 @@ public final class Group<R> implements RaftGroup<R> {
         }
         ReadFuture read = new ReadFuture(usesExecutor, usesExecutor ? loopGuard : applierGuard);
         if (consistency instanceof Consistency.Bounded bounded) {
-            return submitToLoop(read, now -> readBounded(read, bounded, now));
+            return submitToLoop(read, now -> startBoundedStalenessRead(read, bounded, now));
         }
         inbox.offerRead(read);
         failIfHalted(read);
@@ -281,7 +284,7 @@ public final class Group<R> implements RaftGroup<R> {
         CompletableFuture<T> result = new GuardedFuture<>(applierGuard);
         barrier.whenComplete((index, failure) -> {
             if (failure == null) {
-                effects.applier().read(refusal -> executeRead(result, read, refusal));
+                effects.applier().runOrQueueRead(refusal -> executeRead(result, read, refusal));
                 failIfHalted(result);
             } else {
                 result.completeExceptionally(failure);
@@ -304,10 +307,10 @@ public final class Group<R> implements RaftGroup<R> {
         }
     }
 
-    private void readBounded(ReadFuture read, Consistency.Bounded bounded, long now) {
+    private void startBoundedStalenessRead(ReadFuture read, Consistency.Bounded bounded, long now) {
         long sinceContactNanos = now - server.lastLeaderContactNanos();
         if (server.leader() != 0 && sinceContactNanos <= bounded.maxStaleness().toNanos()) {
-            effects.reads().addBoundedStalenessRead(read, bounded.minIndex(), now);
+            effects.readTracker().addBoundedStalenessRead(read, bounded.minIndex(), now);
             return;
         }
         // A quiescent group sends no heartbeats, so this member may still be current. Use a linearizable read.
@@ -322,7 +325,7 @@ public final class Group<R> implements RaftGroup<R> {
                 "member " + memberId() + " of group " + groupId() + " has had no contact with the leader for longer"
                         + " than "
                         + bounded.maxStaleness());
-        parts.workers().notifier().execute(() -> read.completeExceptionally(stale));
+        context.workers().notifier().execute(() -> read.completeExceptionally(stale));
     }
 
     @Override
@@ -341,7 +344,7 @@ public final class Group<R> implements RaftGroup<R> {
             return CompletableFuture.failedFuture(
                     overloadedException("askLeader requests of " + LeaderRequests.MAX_OUTGOING_BYTES + " bytes"));
         }
-        ByteBuffer copy = LeaderRequests.copyOf(request);
+        ByteBuffer copy = LeaderRequests.copyWithinSizeLimit(request);
         CompletableFuture<ByteBuffer> result = new GuardedFuture<>(loopGuard);
         return submitToLoop(result, now -> effects.leaderRequests().sendRequest(copy, result, server.leader(), now));
     }
@@ -369,9 +372,9 @@ public final class Group<R> implements RaftGroup<R> {
         }
         return submitToLoop(done, now -> {
             List<String> findings = effects.diagnostics().describeProblems(now);
-            findings.addAll(effects.snapshots().describeFailures());
+            findings.addAll(effects.snapshotCoordinator().describeFailures());
             findings.addAll(timeoutAdvisor.recommendations());
-            parts.workers().notifier().execute(() -> done.complete(List.copyOf(findings)));
+            context.workers().notifier().execute(() -> done.complete(List.copyOf(findings)));
         });
     }
 
@@ -379,8 +382,8 @@ public final class Group<R> implements RaftGroup<R> {
     public CompletionStage<List<FollowerStatus>> followers() {
         CompletableFuture<List<FollowerStatus>> done = new GuardedFuture<>(loopGuard);
         return submitToLoop(done, now -> {
-            List<FollowerStatus> followers = server.followers(now);
-            parts.workers().notifier().execute(() -> done.complete(followers));
+            List<FollowerStatus> followers = server.followerStatuses(now);
+            context.workers().notifier().execute(() -> done.complete(followers));
         });
     }
 
@@ -393,7 +396,7 @@ public final class Group<R> implements RaftGroup<R> {
     public CompletionStage<Void> transferLeadership(long target) {
         CompletableFuture<Void> done = new GuardedFuture<>(loopGuard);
         return submitToLoop(
-                done, now -> server.transferLeadership(effects.adminRequests().add(done), target, now));
+                done, now -> server.transferLeadership(effects.adminRequests().registerRequest(done), target, now));
     }
 
     @Override
@@ -401,9 +404,9 @@ public final class Group<R> implements RaftGroup<R> {
         CompletableFuture<Void> done = new GuardedFuture<>(loopGuard);
         return submitToLoop(done, now -> {
                     Configuration targetConfiguration = Memberships.toConfiguration(target, server.configuration())
-                            .with(parts.sessions());
+                            .with(context.sessions());
                     server.changeMembership(
-                            effects.adminRequests().add(done), targetConfiguration, expectedVersion, now);
+                            effects.adminRequests().registerRequest(done), targetConfiguration, expectedVersion, now);
                 })
                 .thenApply(nothing -> published.configuration());
     }
@@ -411,7 +414,7 @@ public final class Group<R> implements RaftGroup<R> {
     @Override
     public CompletionStage<Long> takeSnapshot() {
         CompletableFuture<Long> done = new GuardedFuture<>(applierGuard);
-        return submitToLoop(done, now -> effects.snapshots().requestSnapshot(done));
+        return submitToLoop(done, now -> effects.snapshotCoordinator().requestSnapshot(done));
     }
 
     @Override
@@ -424,7 +427,7 @@ public final class Group<R> implements RaftGroup<R> {
             try {
                 task.run(now);
             } catch (IllegalArgumentException e) {
-                parts.workers().notifier().execute(() -> done.completeExceptionally(e));
+                context.workers().notifier().execute(() -> done.completeExceptionally(e));
             }
         });
         failIfHalted(done);
@@ -446,7 +449,7 @@ public final class Group<R> implements RaftGroup<R> {
     /** Throws if waiting on the current thread for the group to stop would deadlock. */
     void checkCloseWouldNotDeadlock() {
         if (!stopped.isDone()) {
-            GroupWorkers workers = parts.workers();
+            GroupWorkers workers = context.workers();
             new ThreadGuard(groupId(), List.of(workers.loop(), workers.applier(), workers.notifier())).run();
         }
     }
@@ -478,12 +481,12 @@ public final class Group<R> implements RaftGroup<R> {
     }
 
     /** Closes the remaining stages one after another when the loop has stopped. The log writer is closed last. */
-    private void onHalted(@Nullable Throwable cause) {
+    private void closeRemainingStages(@Nullable Throwable cause) {
         onEnding.run();
-        GroupWorkers workers = parts.workers();
+        GroupWorkers workers = context.workers();
         effects.applier()
-                .offer(new ApplierTask.Close(error -> workers.background().execute(() -> {
-                    effects.snapshots().close();
+                .queueTask(new ApplierTask.Close(error -> workers.background().execute(() -> {
+                    effects.snapshotCoordinator().close();
                     workers.snapshots()
                             .execute(() -> effects.logWriter().close(logError -> finishClose(cause, error, logError)));
                 })));
@@ -492,7 +495,7 @@ public final class Group<R> implements RaftGroup<R> {
     private void finishClose(@Nullable Throwable cause, @Nullable Throwable error, @Nullable Throwable logError) {
         @Nullable Throwable snapshotError = null;
         try {
-            parts.snapshots().close();
+            context.snapshots().close();
         } catch (IOException e) {
             snapshotError = e;
         }
@@ -502,7 +505,7 @@ public final class Group<R> implements RaftGroup<R> {
         }
         @Nullable Throwable failure = first;
         onClosed.run();
-        parts.workers().notifier().execute(() -> {
+        context.workers().notifier().execute(() -> {
             if (failure == null) {
                 stopped.complete(null);
             } else {

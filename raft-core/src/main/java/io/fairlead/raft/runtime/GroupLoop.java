@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupLoop<R> {
     private static final long NEVER = Long.MAX_VALUE;
 
-    private final GroupContext<R> parts;
+    private final GroupContext<R> context;
     private final HostContext host;
     private final Worker worker;
     private final Inbox inbox;
@@ -59,22 +59,22 @@ final class GroupLoop<R> {
      * @param onHalted called once when the loop has stopped, with the cause, or with null after a regular close
      */
     GroupLoop(
-            GroupContext<R> parts,
+            GroupContext<R> context,
             Inbox inbox,
             Effects<R> effects,
             PublishedState published,
             EventDispatcher events,
             ElectionTimeoutAdvisor timeoutAdvisor,
             Consumer<@Nullable Throwable> onHalted) {
-        this.parts = parts;
-        this.host = parts.host();
-        this.worker = parts.workers().loop();
+        this.context = context;
+        this.host = context.host();
+        this.worker = context.workers().loop();
         this.inbox = inbox;
         this.server = effects.server();
         this.pendingRequests = effects.pendingRequests();
         this.leaderRequests = effects.leaderRequests();
         this.adminRequests = effects.adminRequests();
-        this.snapshots = effects.snapshots();
+        this.snapshots = effects.snapshotCoordinator();
         this.diskMonitor = effects.diskMonitor();
         this.published = published;
         this.events = events;
@@ -86,7 +86,7 @@ final class GroupLoop<R> {
 
     /** Processes all inputs that were queued since the previous step. */
     @SuppressWarnings("CatchingUnchecked") // Any failure must stop this group, but not the shared worker.
-    void step(List<Object> inputs) {
+    void processInputs(List<Object> inputs) {
         assert worker.isCurrent();
         int i = 0;
         try {
@@ -134,7 +134,7 @@ final class GroupLoop<R> {
         } else if (input instanceof ForwardProposals forwarded && server.isLeader()) {
             pendingRequests.addToBatch(forwarded);
         } else if (input instanceof RaftMessage message) {
-            if (!leaderRequests.receive(message, server.isLeader(), now)) {
+            if (!leaderRequests.tryHandleMessage(message, server.isLeader(), now)) {
                 recordRoundTrip(message, now);
                 server.onMessage(message, now);
             }
@@ -144,8 +144,8 @@ final class GroupLoop<R> {
             pendingRequests.addRead(read);
         } else if (input instanceof LoopRequest request) {
             request.task().run(now);
-        } else if (input instanceof Inbox.Stop end) {
-            halt(end.cause());
+        } else if (input instanceof Inbox.Stop stop) {
+            halt(stop.cause());
         }
     }
 
@@ -162,7 +162,7 @@ final class GroupLoop<R> {
 
     private void finishStep(long now) {
         pendingRequests.submitPending(now);
-        diskMonitor.checkForDelay(now);
+        diskMonitor.reportDelayIfDue(now);
         if (now >= server.nextDeadlineNanos()) {
             server.onTick(now);
         }
@@ -223,7 +223,7 @@ final class GroupLoop<R> {
 
     private void onTimer() {
         timer = null;
-        inbox.stepNow();
+        inbox.runLoopStepNow();
     }
 
     /**
@@ -279,9 +279,9 @@ final class GroupLoop<R> {
     private void rejectAfterHalt(Object input) {
         GroupStoppedException failure = new GroupStoppedException(haltMessage(), Effect.NONE);
         if (input instanceof ReadFuture read) {
-            parts.workers().notifier().execute(() -> read.completeExceptionally(failure));
+            context.workers().notifier().execute(() -> read.completeExceptionally(failure));
         } else if (input instanceof LoopRequest request) {
-            parts.workers().notifier().execute(() -> request.done().completeExceptionally(failure));
+            context.workers().notifier().execute(() -> request.done().completeExceptionally(failure));
         }
     }
 
@@ -296,7 +296,7 @@ final class GroupLoop<R> {
     /** Returns the error message for requests to a stopped group. May be called from any thread. */
     String haltMessage() {
         Throwable cause = haltCause;
-        return "group " + parts.groupId() + " has stopped on member " + host.memberId()
+        return "group " + context.groupId() + " has stopped on member " + host.memberId()
                 + (cause == null ? "" : ": " + describeCause(cause));
     }
 

@@ -49,11 +49,11 @@ final class HeartbeatBundler {
         this.self = self;
         this.transport = transport;
         this.worker = worker;
-        this.stage = new Stage<>(worker, this::send);
+        this.stage = new Stage<>(worker, this::bundleAndSend);
     }
 
     /** Sends a heartbeat or heartbeat response, in a bundle if possible. It must pass {@link HeartbeatBundle#takes}. */
-    void offer(long groupId, RaftMessage message) {
+    void sendOrQueueHeartbeat(long groupId, RaftMessage message) {
         if (hasSeveralGroups.getAsBoolean()) {
             stage.offer(new Message(groupId, message));
         } else {
@@ -66,7 +66,7 @@ final class HeartbeatBundler {
         stage.offer(new NodeHeartbeatItem(to, processRun, sequence));
     }
 
-    private void send(List<Item> items) {
+    private void bundleAndSend(List<Item> items) {
         assert worker.isCurrent();
         TreeMap<Long, Bundle> bundles = new TreeMap<>();
         for (Item item : items) {
@@ -80,10 +80,10 @@ final class HeartbeatBundler {
                 bundle.sequence = heartbeat.sequence();
             }
         }
-        bundles.forEach(this::send);
+        bundles.forEach(this::sendBundle);
     }
 
-    private void send(long to, Bundle bundle) {
+    private void sendBundle(long to, Bundle bundle) {
         List<Part> parts = bundle.parts;
         if (bundle.processRun == 0 && parts.size() == 1) {
             transport.send(parts.get(0).groupId(), parts.get(0).message()); // A single message needs no bundle.

@@ -37,12 +37,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Hosts all Raft groups of one process. They share one transport and a fixed number of workers.
  *
- * <p><b>Threads:</b> any. {@link #open} blocks on disk I/O, and {@link #closeWorkers} waits for running tasks.
+ * <p><b>Threads:</b> any. {@link #openGroup} blocks on disk I/O, and {@link #closeWorkers} waits for running tasks.
  */
 public final class Host implements Transport.Receiver {
     private static final Logger log = LoggerFactory.getLogger(Host.class);
 
-    private final HostContext parts;
+    private final HostContext context;
     private final MemberFile.Origin origin;
     private final Disk disk;
     private final Stores stores;
@@ -74,7 +74,7 @@ public final class Host implements Transport.Receiver {
             this.size = size;
         }
 
-        Worker worker(int number) {
+        Worker getOrStartWorker(int number) {
             int position = Math.floorMod(number, size);
             Worker existing = started.get(position);
             if (existing != null) {
@@ -123,11 +123,11 @@ public final class Host implements Transport.Receiver {
         this.snapshots = new WorkerPool(workers, "raft-snapshot", 1);
         this.notifiers = new WorkerPool(workers, "raft-notify", 1);
         this.sessions = new WorkerPool(workers, "raft-session", 1);
-        this.parts = new HostContext(
+        this.context = new HostContext(
                 memberId,
                 config,
                 transport,
-                new HeartbeatBundler(memberId, transport, this.loops.worker(0), this::hostsSeveralGroups),
+                new HeartbeatBundler(memberId, transport, this.loops.getOrStartWorker(0), this::hostsSeveralGroups),
                 new PeerRegistry(memberId, transport),
                 clock,
                 metrics,
@@ -142,15 +142,15 @@ public final class Host implements Transport.Receiver {
 
     private NodeHeartbeat newNodeHeartbeat() {
         return new NodeHeartbeat(
-                parts.memberId(),
-                parts.config().heartbeatInterval().toNanos(),
-                parts.config().electionTimeout().toNanos(),
-                loops.worker(0),
+                context.memberId(),
+                context.config().heartbeatInterval().toNanos(),
+                context.config().electionTimeout().toNanos(),
+                loops.getOrStartWorker(0),
                 loops.started::values,
-                parts.bundler(),
-                parts.peers(),
+                context.bundler(),
+                context.peers(),
                 groups::values,
-                parts.clock(),
+                context.clock(),
                 randomness);
     }
 
@@ -160,7 +160,7 @@ public final class Host implements Transport.Receiver {
      * @param sessions whether {@code stateMachine} uses client sessions
      * @throws IOException if the disk fails
      */
-    public <R> Group<R> open(
+    public <R> Group<R> openGroup(
             long groupId, String directory, Membership initial, StateMachine<R> stateMachine, Sessions sessions)
             throws IOException {
         if (closed) {
@@ -172,20 +172,20 @@ public final class Host implements Transport.Receiver {
         Configuration configuration =
                 Memberships.toConfiguration(initial, Configuration.empty()).with(sessions);
         Stores.LogSettings settings = new Stores.LogSettings(
-                parts.config().segmentBytes(),
-                parts.config().logCacheBytes(),
+                context.config().segmentBytes(),
+                context.config().logCacheBytes(),
                 origin.clusterId(),
                 groupId,
-                parts.memberId(),
+                context.memberId(),
                 origin.incarnation());
         LogStore entries = stores.openLog(disk, directory + "/log", settings);
         @Nullable SnapshotStore snapshotStore = null;
         try {
             snapshotStore = stores.openSnapshots(disk, directory + "/snapshot");
             int number = opened.getAndIncrement();
-            Worker loop = loops.worker(number);
-            GroupContext<R> groupParts = new GroupContext<>(
-                    parts,
+            Worker loop = loops.getOrStartWorker(number);
+            GroupContext<R> groupContext = new GroupContext<>(
+                    context,
                     groupId,
                     entries,
                     snapshotStore,
@@ -196,21 +196,21 @@ public final class Host implements Transport.Receiver {
                     sessions,
                     new GroupWorkers(
                             loop,
-                            logWriters.worker(number),
-                            stateMachine.neverWaits() ? loop : appliers.worker(number),
-                            background.worker(0),
-                            snapshots.worker(0),
-                            notifiers.worker(0)),
+                            logWriters.getOrStartWorker(number),
+                            stateMachine.neverWaits() ? loop : appliers.getOrStartWorker(number),
+                            background.getOrStartWorker(0),
+                            snapshots.getOrStartWorker(0),
+                            notifiers.getOrStartWorker(0)),
                     new SplitMix(randomness.getAsLong()));
-            Recovery recovery = Recovery.recover(groupParts, configuration);
-            Group<R> group = new Group<>(groupParts, recovery, this::onGroupStopping, () -> unregisterGroup(groupId));
+            Recovery recovery = Recovery.recover(groupContext, configuration);
+            Group<R> group = new Group<>(groupContext, recovery, this::onGroupStopping, () -> unregisterGroup(groupId));
             if (groups.putIfAbsent(groupId, group) != null) {
                 throw new IllegalStateException("group " + groupId + " is already open");
             }
             openGroups.incrementAndGet();
             group.start();
             if (nodeHeartbeat != null) {
-                nodeHeartbeat.reportNodesTo(group);
+                nodeHeartbeat.sendNodeStatusesToGroup(group);
             }
             return group;
         } catch (IOException | RuntimeException e) {
@@ -241,7 +241,7 @@ public final class Host implements Transport.Receiver {
         if (group != null) {
             openGroups.decrementAndGet();
             for (Member member : group.configuration().members()) {
-                parts.peers().remove(groupId, member.id());
+                context.peers().releasePeer(groupId, member.id());
             }
         }
     }
@@ -256,9 +256,9 @@ public final class Host implements Transport.Receiver {
             return;
         }
         Group<?> group = groups.get(groupId);
-        if (group == null || message.to() != parts.memberId() || !group.receive(message)) {
+        if (group == null || message.to() != context.memberId() || !group.tryAcceptMessage(message)) {
             droppedMessages.increment();
-            log.trace("message dropped: member={} group={} message={}", parts.memberId(), groupId, message);
+            log.trace("message dropped: member={} group={} message={}", context.memberId(), groupId, message);
         }
     }
 
@@ -271,7 +271,7 @@ public final class Host implements Transport.Receiver {
     public void onNotSent(long groupId, RaftMessage message) {
         Group<?> group = groups.get(groupId);
         if (group != null && message instanceof ForwardProposals proposals) {
-            group.onNotSent(proposals);
+            group.onProposalsNotSent(proposals);
         }
     }
 
@@ -281,12 +281,12 @@ public final class Host implements Transport.Receiver {
 
     /** Returns the clock that all groups of this node use. */
     public Clock clock() {
-        return parts.clock();
+        return context.clock();
     }
 
     /** Returns the worker for the client sessions of all groups, and starts it on first use. */
     public Worker sessionWorker() {
-        return sessions.worker(0);
+        return sessions.getOrStartWorker(0);
     }
 
     /** Returns the number of messages that were dropped because they had no recipient here, or its inbox was full. */

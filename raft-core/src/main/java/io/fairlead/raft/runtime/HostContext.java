@@ -20,6 +20,6 @@ record HostContext(
         PeerRegistry peers,
         Clock clock,
         Metrics metrics,
-        SnapshotThrottles snapshotRates,
+        SnapshotThrottles snapshotThrottles,
         AtomicBoolean timeoutWarningLogged,
         AtomicBoolean inlineSyncActive) {}

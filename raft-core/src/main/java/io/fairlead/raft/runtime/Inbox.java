@@ -53,7 +53,7 @@ final class Inbox implements FailureHandler {
     }
 
     /** Queues an incoming message. Returns false if the queue is full and the message was dropped. */
-    boolean receive(RaftMessage message) {
+    boolean tryQueueMessage(RaftMessage message) {
         if (queuedMessages.incrementAndGet() > MAX_QUEUED_MESSAGES) {
             queuedMessages.decrementAndGet();
             return false;
@@ -68,10 +68,10 @@ final class Inbox implements FailureHandler {
      *
      * @param fromCallback whether the caller is a completion callback, on the applier's worker
      */
-    void propose(Proposal<?> proposal, boolean fromCallback) {
+    void queueProposal(Proposal<?> proposal, boolean fromCallback) {
         stage.offerWithoutWakeUp(proposal);
         if (fromCallback ? countCallbackProposal() : !tryDeferWakeUp()) {
-            stage.schedule();
+            stage.wakeWorker();
         }
     }
 
@@ -92,7 +92,7 @@ final class Inbox implements FailureHandler {
     void offerRead(ReadFuture read) {
         stage.offerWithoutWakeUp(read);
         if (awaitsReads) {
-            stage.schedule();
+            stage.wakeWorker();
         }
     }
 
@@ -102,8 +102,8 @@ final class Inbox implements FailureHandler {
     }
 
     /** Queues a task and wakes the loop. */
-    void offer(LoopTask report) {
-        stage.offer(report);
+    void offer(LoopTask task) {
+        stage.offer(task);
     }
 
     /**
@@ -114,10 +114,10 @@ final class Inbox implements FailureHandler {
      * <p>No wake-up is lost: this method reads the flag after queuing, and the loop checks the queue again after
      * setting the flag.
      */
-    void offerPersisted(LoopTask report) {
+    void queuePersistedReport(LoopTask report) {
         stage.offerWithoutWakeUp(report);
         if (awaitsPersisted) {
-            stage.schedule();
+            stage.wakeWorker();
         }
     }
 
@@ -125,11 +125,11 @@ final class Inbox implements FailureHandler {
      * Queues the applier's report of an applied batch. Wakes the loop only if it is waiting for one, or if the batch's
      * callbacks made new proposals.
      */
-    void offerApplied(LoopTask report) {
+    void queueAppliedReport(LoopTask report) {
         stage.offerWithoutWakeUp(report);
         if (awaitsApplied || callbackProposals > 0) {
             callbackProposals = 0;
-            stage.schedule();
+            stage.wakeWorker();
         }
     }
 
@@ -173,7 +173,7 @@ final class Inbox implements FailureHandler {
     }
 
     /** Runs one step of the loop now, even if the queue is empty. Call it on the loop's thread, between steps. */
-    void stepNow() {
-        stage.runNow();
+    void runLoopStepNow() {
+        stage.runHandlerNow();
     }
 }

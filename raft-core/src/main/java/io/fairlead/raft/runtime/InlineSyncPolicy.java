@@ -40,14 +40,16 @@ final class InlineSyncPolicy {
 
     /** Tries to acquire the permit to write {@code batch} on the loop. {@link #release} releases the permit. */
     boolean tryAcquire(PersistBatch batch) {
-        return smoothedNanos <= fastSyncNanos && isSmall(batch) && inlineSyncActive.compareAndSet(false, true);
+        return smoothedNanos <= fastSyncNanos
+                && isSmallPlainAppend(batch)
+                && inlineSyncActive.compareAndSet(false, true);
     }
 
     void release() {
         inlineSyncActive.set(false);
     }
 
-    private static boolean isSmall(PersistBatch batch) {
+    private static boolean isSmallPlainAppend(PersistBatch batch) {
         if (batch.reset() != null || batch.truncateFrom() != 0 || batch.endsRepair()) {
             return false; // A log reset, a truncation or the end of a repair may delete files, which is slow.
         }

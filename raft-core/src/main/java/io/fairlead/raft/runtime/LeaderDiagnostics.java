@@ -35,7 +35,7 @@ final class LeaderDiagnostics {
                         .ifPresent(problem -> findings.add("cannot connect to member " + member.id() + " " + problem));
             }
         }
-        findings.addAll(server.explain(now));
+        findings.addAll(server.describeDiagnostics(now));
         return findings;
     }
 }

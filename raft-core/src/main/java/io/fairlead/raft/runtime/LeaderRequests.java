@@ -71,12 +71,12 @@ final class LeaderRequests {
      *
      * @param firstRequestId a random number, so that a late response from before a restart matches no new request
      */
-    LeaderRequests(GroupContext<?> parts, Inbox inbox, long firstRequestId) {
-        this.groupId = parts.groupId();
-        this.memberId = parts.host().memberId();
-        this.timeoutNanos = parts.host().config().requestTimeout().toNanos();
-        this.transport = parts.host().transport();
-        this.notifier = parts.workers().notifier();
+    LeaderRequests(GroupContext<?> context, Inbox inbox, long firstRequestId) {
+        this.groupId = context.groupId();
+        this.memberId = context.host().memberId();
+        this.timeoutNanos = context.host().config().requestTimeout().toNanos();
+        this.transport = context.host().transport();
+        this.notifier = context.workers().notifier();
         this.inbox = inbox;
         this.lastRequestId = firstRequestId;
     }
@@ -105,12 +105,13 @@ final class LeaderRequests {
         OutgoingRequest request =
                 new OutgoingRequest(leader, response, content.remaining() + OVERHEAD_BYTES, now + timeoutNanos);
         if (leader == 0) {
-            fail(request, notAcceptedException(Refusal.NOT_LEADER, 0, RefusalMessages.describe(Refusal.NOT_LEADER)));
+            failRequest(
+                    request, notAcceptedException(Refusal.NOT_LEADER, 0, RefusalMessages.describe(Refusal.NOT_LEADER)));
             return;
         }
         long requestId = ++lastRequestId;
         outgoing.put(requestId, request);
-        send(new LeaderQuestion(memberId, leader, requestId, content), now);
+        sendOrDeliverLocally(new LeaderQuestion(memberId, leader, requestId, content), now);
     }
 
     private void onResponse(LeaderAnswer message) {
@@ -121,9 +122,9 @@ final class LeaderRequests {
         outgoing.remove(message.requestId());
         ByteBuffer content = message.content().asReadOnlyBuffer();
         if (message.refusal() != Refusal.NONE) {
-            fail(request, notAcceptedException(message.refusal(), message.from(), decodeReason(content)));
+            failRequest(request, notAcceptedException(message.refusal(), message.from(), decodeReason(content)));
         } else if (message.failed()) {
-            fail(
+            failRequest(
                     request,
                     outcomeUnknownException(
                             "member " + message.from() + " failed to handle the request: " + decodeReason(content)));
@@ -148,13 +149,13 @@ final class LeaderRequests {
             OutgoingRequest request = iterator.next();
             if (matchesTarget.test(request.leader())) {
                 iterator.remove();
-                fail(request, outcomeUnknownException(reason));
+                failRequest(request, outcomeUnknownException(reason));
             }
         }
     }
 
     /** Handles an {@code askLeader} request or response. Returns false for any other message. */
-    boolean receive(RaftMessage message, boolean isLeader, long now) {
+    boolean tryHandleMessage(RaftMessage message, boolean isLeader, long now) {
         if (message instanceof LeaderQuestion request) {
             onRequest(request, isLeader, now);
             return true;
@@ -189,7 +190,7 @@ final class LeaderRequests {
             Function<ByteBuffer, CompletionStage<ByteBuffer>> currentHandler, ByteBuffer content, long number) {
         boolean ignored = CompletableFuture.completedFuture(content)
                 .thenCompose(currentHandler)
-                .thenApply(LeaderRequests::copyOf)
+                .thenApply(LeaderRequests::copyWithinSizeLimit)
                 .handle((response, failure) -> {
                     inbox.offer(now -> onHandlerCompleted(number, response, failure, now));
                     return true;
@@ -211,25 +212,26 @@ final class LeaderRequests {
         } else if (cause instanceof RaftException stopped && stopped.effect() == Effect.NONE) {
             rejectRequest(request, Refusal.NOT_LEADER, String.valueOf(stopped.getMessage()), now);
         } else if (response == null) {
-            reply(request, Refusal.NONE, true, encodeReason(String.valueOf(cause)), now);
+            sendResponse(request, Refusal.NONE, true, encodeReason(String.valueOf(cause)), now);
         } else {
-            reply(request, Refusal.NONE, false, response, now);
+            sendResponse(request, Refusal.NONE, false, response, now);
         }
     }
 
     private void rejectRequest(LeaderQuestion request, Refusal refusal, String reason, long now) {
-        reply(request, refusal, false, encodeReason(reason), now);
+        sendResponse(request, refusal, false, encodeReason(reason), now);
     }
 
-    private void reply(LeaderQuestion request, Refusal refusal, boolean failed, ByteBuffer content, long now) {
-        send(new LeaderAnswer(memberId, request.from(), request.requestId(), refusal, failed, content), now);
+    private void sendResponse(LeaderQuestion request, Refusal refusal, boolean failed, ByteBuffer content, long now) {
+        sendOrDeliverLocally(
+                new LeaderAnswer(memberId, request.from(), request.requestId(), refusal, failed, content), now);
     }
 
     /** Sends a message. A message to this member itself is delivered directly, without the transport. */
-    private void send(RaftMessage message, long now) {
+    private void sendOrDeliverLocally(RaftMessage message, long now) {
         if (message.to() == memberId) {
             // A member sends requests to itself only while it is the leader.
-            boolean handled = receive(message, true, now);
+            boolean handled = tryHandleMessage(message, true, now);
             assert handled;
         } else {
             transport.send(groupId, message);
@@ -244,7 +246,7 @@ final class LeaderRequests {
                 break;
             }
             iterator.remove();
-            fail(request, outcomeUnknownException("the leader did not respond in time"));
+            failRequest(request, outcomeUnknownException("the leader did not respond in time"));
         }
         for (Iterator<IncomingRequest> iterator = incoming.values().iterator(); iterator.hasNext(); ) {
             IncomingRequest request = iterator.next();
@@ -258,12 +260,12 @@ final class LeaderRequests {
 
     /** Fails all outgoing requests because the group is stopping. */
     void failAll(RaftException failure) {
-        outgoing.values().forEach(request -> fail(request, failure));
+        outgoing.values().forEach(request -> failRequest(request, failure));
         outgoing.clear();
         incoming.clear();
     }
 
-    private void fail(OutgoingRequest request, RaftException failure) {
+    private void failRequest(OutgoingRequest request, RaftException failure) {
         outgoingBytes.addAndGet(-request.bytes());
         notifier.execute(() -> request.response().completeExceptionally(failure));
     }
@@ -278,7 +280,7 @@ final class LeaderRequests {
     }
 
     /** Returns a read-only copy of the buffer's remaining bytes, after checking the size limit. */
-    static ByteBuffer copyOf(ByteBuffer bytes) {
+    static ByteBuffer copyWithinSizeLimit(ByteBuffer bytes) {
         if (bytes.remaining() > RaftGroup.MAX_QUESTION_BYTES) {
             throw new IllegalArgumentException("the askLeader response has " + bytes.remaining() + " bytes; the"
                     + " limit is "

@@ -97,7 +97,7 @@ final class LogWriter {
         this.inlineSync = inlineSync;
         // The next segment is preallocated when the small first segment after a start is half full.
         this.prepareEveryBytes = segmentBytes / 128;
-        this.stage = new Stage<>(workers.logWriter(), this::write);
+        this.stage = new Stage<>(workers.logWriter(), this::writeAndSyncBatches);
     }
 
     /**
@@ -105,11 +105,11 @@ final class LogWriter {
      *
      * @param mayWriteInline whether the loop may block to write the batch itself
      */
-    void offer(PersistBatch batch, boolean mayWriteInline) {
+    void queueBatch(PersistBatch batch, boolean mayWriteInline) {
         stage.offerWithoutWakeUp(batch);
         if (!mayWriteInline || !inlineSync.tryAcquire(batch)) {
-            stage.schedule();
-        } else if (!stage.scheduleOn(workers.loop(), inlineSync::release)) {
+            stage.wakeWorker();
+        } else if (!stage.tryScheduleOnWorker(workers.loop(), inlineSync::release)) {
             inlineSync.release();
         }
     }
@@ -138,7 +138,7 @@ final class LogWriter {
      * leader in the same term. If entries were acknowledged before the sync, a crash could lose entries that count as
      * committed.
      */
-    private void write(List<PersistBatch> batches) {
+    private void writeAndSyncBatches(List<PersistBatch> batches) {
         assert workers.logWriter().isCurrent() || workers.loop().isCurrent();
         if (failed) {
             return;
@@ -164,7 +164,7 @@ final class LogWriter {
                 }
             }
             if (sync) {
-                sync(startNanos, entries, bytes - bytesBefore);
+                syncLogAndMetadata(startNanos, entries, bytes - bytesBefore);
             }
             for (int i = 0; i < batches.size(); i++) {
                 for (RaftMessage message : batches.get(i).messagesAfterSync()) {
@@ -183,7 +183,7 @@ final class LogWriter {
      * Syncs the log, and then updates the metadata files. If the repair markers were deleted first, a crash would let
      * the member vote without the entries that it had lost, and so elect a leader that lacks them (§5.4.1).
      */
-    private void sync(long startNanos, int entries, long written) throws IOException {
+    private void syncLogAndMetadata(long startNanos, int entries, long written) throws IOException {
         long writtenAt = clock.nanoTime();
         log.sync();
         long syncedAt = clock.nanoTime();

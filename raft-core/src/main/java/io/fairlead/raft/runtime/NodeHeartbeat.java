@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * <p>A heartbeat is sent only after every loop has run since the previous one, so that the other loops cannot mask a
  * hung one.
  *
- * <p><b>Threads:</b> the first loop owns all state. Any thread may call {@link #onHeartbeat}, {@link #reportNodesTo}
+ * <p><b>Threads:</b> the first loop owns all state. Any thread may call {@link #onHeartbeat}, {@link #sendNodeStatusesToGroup}
  * and {@link #renewProcessRunId}.
  */
 final class NodeHeartbeat {
@@ -42,7 +42,7 @@ final class NodeHeartbeat {
     private volatile boolean stopped;
 
     /** The latest heartbeat from a node, and whether the node has timed out since. */
-    private record LastHeartbeat(long processRun, long onHeartbeatTimer, long atNanos, boolean timedOut) {
+    private record LastHeartbeat(long processRun, long sequence, long atNanos, boolean timedOut) {
         long processRunIfAlive() {
             return timedOut ? 0 : processRun;
         }
@@ -91,7 +91,7 @@ final class NodeHeartbeat {
     }
 
     /** Sends the current status of all known nodes to a newly opened group. */
-    void reportNodesTo(Group<?> group) {
+    void sendNodeStatusesToGroup(Group<?> group) {
         worker.execute(() -> {
             group.onNodeStatus(self, processRun, 0);
             nodes.forEach((member, last) -> group.onNodeStatus(member, last.processRunIfAlive(), last.atNanos()));
@@ -111,7 +111,7 @@ final class NodeHeartbeat {
         worker.execute(() -> {
             long now = clock.nanoTime();
             LastHeartbeat before = nodes.get(member);
-            if (before != null && before.processRun() == senderRun && sequence <= before.onHeartbeatTimer()) {
+            if (before != null && before.processRun() == senderRun && sequence <= before.sequence()) {
                 return;
             }
             nodes.put(member, new LastHeartbeat(senderRun, sequence, now, false));
@@ -129,14 +129,14 @@ final class NodeHeartbeat {
         if (now - dueNanos > nodeTimeoutNanos / 2) {
             nodes.replaceAll(
                     (member, last) -> // This process was paused, so restart each node's timeout.
-                    new LastHeartbeat(last.processRun(), last.onHeartbeatTimer(), now, last.timedOut()));
+                    new LastHeartbeat(last.processRun(), last.sequence(), now, last.timedOut()));
         }
         detectNodeTimeouts(now);
         if (allLoopsResponded) {
             allLoopsResponded = false;
             lastSequence++;
-            peers.members().forEach(member -> bundler.offerNodeHeartbeat(member, processRun, lastSequence));
-            probeLoops(List.copyOf(loops.get()).iterator());
+            peers.peerIds().forEach(member -> bundler.offerNodeHeartbeat(member, processRun, lastSequence));
+            probeLoopLiveness(List.copyOf(loops.get()).iterator());
         }
         scheduleHeartbeat(now);
     }
@@ -146,15 +146,15 @@ final class NodeHeartbeat {
             long member = each.getKey();
             LastHeartbeat last = each.getValue();
             if (!last.timedOut() && now - last.atNanos() > nodeTimeoutNanos) {
-                each.setValue(new LastHeartbeat(last.processRun(), last.onHeartbeatTimer(), last.atNanos(), true));
+                each.setValue(new LastHeartbeat(last.processRun(), last.sequence(), last.atNanos(), true));
                 notifyGroups(group -> group.onNodeStatus(member, 0, last.atNanos()));
             }
         }
     }
 
-    private void probeLoops(Iterator<Worker> others) {
+    private void probeLoopLiveness(Iterator<Worker> others) {
         if (others.hasNext()) {
-            others.next().execute(() -> probeLoops(others));
+            others.next().execute(() -> probeLoopLiveness(others));
         } else {
             worker.execute(() -> allLoopsResponded = true);
         }

@@ -76,7 +76,7 @@ public final class OfflineGroups {
      */
     public interface GroupStateFactory<T> {
         /** Creates the description of one group. {@code Survivor.GroupState} documents the parameters. */
-        T create(
+        T createGroupState(
                 long groupId,
                 EntryId last,
                 long term,
@@ -111,7 +111,7 @@ public final class OfflineGroups {
                     : stored.isLogMissing() && storedStanding.isEmpty()
                             ? "the log in " + directory + "/log is missing"
                             : "";
-            return factory.create(
+            return factory.createGroupState(
                     groupId,
                     stored.last,
                     Math.max(stored.hardState.term(), stored.last.term()),
@@ -196,7 +196,7 @@ public final class OfflineGroups {
             }
             if (!endsWithForcedConfiguration(found, member.clusterId())) {
                 StoredState stored = StoredState.load(disk, directory, found, snapshots);
-                entries.append(singleVoterWrite(stored, member));
+                entries.append(buildSingleVoterLogWrite(stored, member));
                 entries.sync();
             }
         }
@@ -214,7 +214,7 @@ public final class OfflineGroups {
      * Returns a log write that starts a new term and makes this member the only voter. The configuration takes effect
      * as soon as it is in the log (§6).
      */
-    private static LogStore.Write singleVoterWrite(StoredState stored, MemberFile member) {
+    private static LogStore.Write buildSingleVoterLogWrite(StoredState stored, MemberFile member) {
         long term = Math.max(stored.hardState.term(), stored.last.term()) + 1;
         Configuration before = stored.configuration;
         Member self = before.member(member.memberId()).orElseGet(() -> Member.of(member.memberId(), ""));

@@ -25,7 +25,7 @@ final class PeerRegistry {
     }
 
     /** Registers the other members of a group's configuration with the transport. */
-    void add(long groupId, Configuration configuration) {
+    void registerGroupMembers(long groupId, Configuration configuration) {
         for (Member member : configuration.members()) {
             if (member.id() != self) {
                 peers.compute(member.id(), (id, existing) -> {
@@ -41,12 +41,12 @@ final class PeerRegistry {
     }
 
     /** Returns the sorted IDs of all peers that at least one group uses. */
-    SortedSet<Long> members() {
+    SortedSet<Long> peerIds() {
         return new TreeSet<>(peers.keySet());
     }
 
     /** Records that a group no longer uses a peer, and removes the peer from the transport if no other group does. */
-    void remove(long groupId, long memberId) {
+    void releasePeer(long groupId, long memberId) {
         peers.computeIfPresent(memberId, (id, existing) -> {
             SortedSet<Long> groups = new TreeSet<>(existing.groups());
             groups.remove(groupId);

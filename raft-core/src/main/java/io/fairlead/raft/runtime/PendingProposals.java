@@ -66,7 +66,7 @@ final class PendingProposals<R> {
             releaseCapacity(proposal);
             throw new IllegalArgumentException("proposal " + proposal.sequence + " was already proposed");
         }
-        put(proposal);
+        putInTable(proposal);
         return true;
     }
 
@@ -75,7 +75,7 @@ final class PendingProposals<R> {
         bytes.addAndGet(-proposal.bytes);
     }
 
-    private void put(Proposal<R> proposal) {
+    private void putInTable(Proposal<R> proposal) {
         if (!slots.compareAndSet(slotOf(proposal.sequence), null, proposal)) {
             overflow.put(proposal.sequence, proposal);
         }
@@ -114,7 +114,7 @@ final class PendingProposals<R> {
             return false;
         }
         proposal.sequence = sequence;
-        put(proposal);
+        putInTable(proposal);
         return true;
     }
 
@@ -133,7 +133,7 @@ final class PendingProposals<R> {
     }
 
     /** Describes the number and size of the pending proposals, for error messages. */
-    String describe() {
+    String describeCountAndSize() {
         return count.get() + " proposals of " + bytes.get() + " bytes";
     }
 
@@ -142,7 +142,7 @@ final class PendingProposals<R> {
     }
 
     /** Returns the proposals that have timed out at {@code now}, sorted by sequence number. */
-    List<Proposal<R>> expiredAt(long now) {
+    List<Proposal<R>> findExpiredProposals(long now) {
         return isEmpty() ? List.of() : sortedBySequence(proposal -> proposal.deadlineNanos - now <= 0);
     }
 

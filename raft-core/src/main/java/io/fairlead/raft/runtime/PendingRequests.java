@@ -75,17 +75,18 @@ final class PendingRequests<R> {
     /** Submits new and retried proposals and reads to the core, after all inputs of a step have been processed. */
     void submitPending(long now) {
         if (leaderChanged && server.leader() != 0) {
-            proposals.retry(server, now); // Resubmit older proposals before new ones, to preserve the callers' order.
+            proposals.resubmitQueuedProposals(
+                    server, now); // Resubmit older proposals before new ones, to preserve the callers' order.
         }
         if (batcher.size() > 0) {
-            batcher.releaseIfReady(inFlightCount(), input -> propose(input, now));
+            batcher.releaseIfReady(inFlightProposalCount(), input -> submitProposalToCore(input, now));
             holdsForwarded &= batcher.size() > 0;
         }
         reads.requestReadIndex(server, now);
         if (leaderChanged || now >= retryAtNanos) {
             if (server.leader() != 0) {
-                proposals.retry(server, now);
-                reads.retry(server, now);
+                proposals.resubmitQueuedProposals(server, now);
+                reads.retryQueuedReads(server, now);
             }
             retryAtNanos = NEVER; // Without a leader, the next leader change triggers the retry.
         }
@@ -102,7 +103,7 @@ final class PendingRequests<R> {
 
     /** Returns how many more proposals can join the batch before it must be submitted. */
     int remainingBatchCapacity() {
-        return batcher.remainingCapacity(inFlightCount());
+        return batcher.remainingCapacity(inFlightProposalCount());
     }
 
     /**
@@ -118,7 +119,7 @@ final class PendingRequests<R> {
      * applied, and a leader's entries until they are committed. If the batch contains forwarded proposals, only
      * uncommitted entries count, so that a slow state machine on the leader does not delay followers.
      */
-    private long inFlightCount() {
+    private long inFlightProposalCount() {
         int local = proposals.inFlightCount() - batcher.size();
         if (!server.isLeader()) {
             return local;
@@ -128,9 +129,9 @@ final class PendingRequests<R> {
     }
 
     @SuppressWarnings("unchecked") // All proposals of a group have the result type R.
-    private void propose(Object input, long now) {
+    private void submitProposalToCore(Object input, long now) {
         if (input instanceof Proposal<?> proposal) {
-            proposals.propose((Proposal<R>) proposal, server, now);
+            proposals.submitOrAwaitLeader((Proposal<R>) proposal, server, now);
         } else {
             server.onMessage((ForwardProposals) input, now);
         }
@@ -138,12 +139,12 @@ final class PendingRequests<R> {
 
     /** Records the term of the proposals that the core has just sent, and fails requests that have timed out. */
     void afterFlush(long now) {
-        proposals.afterFlush(server.term());
+        proposals.recordForwardingTerm(server.term());
         if (now >= sweepAtNanos) {
             sweepAtNanos = NEVER;
             Function<Refusal, String> describeRefusal =
                     refusal -> RefusalMessages.describe(refusal, server, diagnostics, now);
-            long due = now + timeoutReductionNanos(now);
+            long due = now + leaderlessTimeoutReductionNanos(now);
             proposals.expireProposals(server.leader(), due, describeRefusal);
             reads.expireReads(server.leader(), due, describeRefusal);
             leaderRequests.expireRequests(now);
@@ -153,7 +154,7 @@ final class PendingRequests<R> {
     /**
      * Returns by how many nanoseconds request timeouts are shortened, because no leader has been known for too long.
      */
-    private long timeoutReductionNanos(long now) {
+    private long leaderlessTimeoutReductionNanos(long now) {
         return leaderlessSince != NEVER && now - leaderlessSince >= noLeaderTimeoutNanos
                 ? requestTimeoutNanos - noLeaderTimeoutNanos
                 : 0;

@@ -51,7 +51,7 @@ final class ProposalTracker<R> {
     }
 
     /** Submits a new proposal, or queues it until a leader is known. */
-    void propose(Proposal<R> proposal, RaftServer server, long now) {
+    void submitOrAwaitLeader(Proposal<R> proposal, RaftServer server, long now) {
         if (!isPending(proposal)) {
             // The proposal timed out in the queue. Its caller was told that it has no effect, so it must not be
             // submitted.
@@ -69,7 +69,7 @@ final class ProposalTracker<R> {
     private void submit(Proposal<R> proposal, RaftServer server, long now) {
         if (proposal.callback.hasGivenUp()) {
             if (pending.remove(proposal.sequence) != null) {
-                fail(proposal, notAcceptedException(proposal.lastRefusal, server.leader()));
+                failProposal(proposal, notAcceptedException(proposal.lastRefusal, server.leader()));
             }
             return;
         }
@@ -97,7 +97,7 @@ final class ProposalTracker<R> {
     }
 
     /** Records that the proposals of this step were forwarded to the leader of {@code term}. */
-    void afterFlush(long term) {
+    void recordForwardingTerm(long term) {
         for (int i = 0; i < submitted.size(); i++) {
             submitted.get(i).submittedTerm = term;
         }
@@ -119,7 +119,7 @@ final class ProposalTracker<R> {
             if (refusal == Refusal.OVERLOADED) {
                 pending.recordRejection();
             }
-            fail(proposal, notAcceptedException(refusal, leader));
+            failProposal(proposal, notAcceptedException(refusal, leader));
         }
     }
 
@@ -163,7 +163,7 @@ final class ProposalTracker<R> {
     void onSnapshotRestored(long term, long before) {
         for (Proposal<R> proposal : pending.sortedBySequence()) {
             if (proposal.inDoubt && proposal.submissionNumber <= before && pending.remove(proposal.sequence) != null) {
-                fail(
+                failProposal(
                         proposal,
                         new OutcomeUnknownException("group " + groupId
                                 + " caught up from a snapshot; it is unknown whether the snapshot includes the"
@@ -194,7 +194,7 @@ final class ProposalTracker<R> {
     }
 
     /** Submits the proposals that are queued for a retry to the current leader. */
-    void retry(RaftServer server, long now) {
+    void resubmitQueuedProposals(RaftServer server, long now) {
         for (int count = retryQueue.size(); count > 0 && server.leader() != 0; count--) {
             Proposal<R> proposal = retryQueue.remove();
             proposal.awaitsRetry = false;
@@ -206,9 +206,9 @@ final class ProposalTracker<R> {
 
     /** Fails the proposals that have timed out. The error message describes their last rejection. */
     void expireProposals(long leader, long now, Function<Refusal, String> describeRefusal) {
-        for (Proposal<R> proposal : pending.expiredAt(now)) {
+        for (Proposal<R> proposal : pending.findExpiredProposals(now)) {
             if (pending.remove(proposal.sequence) != null) {
-                fail(
+                failProposal(
                         proposal,
                         proposal.inDoubt
                                 ? new OutcomeUnknownException("group " + groupId
@@ -224,7 +224,8 @@ final class ProposalTracker<R> {
     void failAll(String reason, @Nullable Throwable cause) {
         for (Proposal<R> proposal : pending.sortedBySequence()) {
             if (pending.remove(proposal.sequence) != null) {
-                fail(proposal, stoppedException(reason, proposal.inDoubt ? Effect.UNKNOWN : Effect.NONE, cause));
+                failProposal(
+                        proposal, stoppedException(reason, proposal.inDoubt ? Effect.UNKNOWN : Effect.NONE, cause));
             }
         }
         retryQueue.clear();
@@ -249,7 +250,7 @@ final class ProposalTracker<R> {
                 : new GroupStoppedException(reason, effect, cause);
     }
 
-    private void fail(Proposal<R> proposal, RaftException failure) {
+    private void failProposal(Proposal<R> proposal, RaftException failure) {
         notifier.execute(() -> {
             try {
                 proposal.callback.onFailed(failure);

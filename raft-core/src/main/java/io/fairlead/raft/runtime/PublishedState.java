@@ -39,7 +39,7 @@ final class PublishedState {
             roleName = name;
             role = Role.valueOf(name);
         }
-        long configurationIndex = server.configurationId().index();
+        long configurationIndex = server.configurationEntryId().index();
         if (last.role() == role
                 && last.commitIndex() == server.commitIndex()
                 && last.lastIndex() == server.lastIndex()

@@ -86,7 +86,7 @@ final class ReadTracker {
         arrived = new ArrayList<>();
         batches.add(batch);
         if (server.leader() == 0 && server.isRemoved()) {
-            fail(
+            failBatch(
                     batch,
                     new NotAcceptedException(
                             Refusal.REMOVED, 0, "group " + groupId + ": " + RefusalMessages.describe(Refusal.REMOVED)));
@@ -101,7 +101,7 @@ final class ReadTracker {
     private void requestReadIndex(List<ReadBatch> reads, RaftServer server, long now) {
         long readId = ++lastReadId;
         inFlight.put(readId, reads);
-        server.readIndex(readId, now);
+        server.requestReadIndex(readId, now);
     }
 
     /** Handles a confirmed read index: its reads complete as soon as that index is applied. */
@@ -146,7 +146,7 @@ final class ReadTracker {
     }
 
     /** Requests a new read index for the reads that are queued for a retry, if a leader is known. */
-    void retry(RaftServer server, long now) {
+    void retryQueuedReads(RaftServer server, long now) {
         if (server.leader() != 0) {
             retryQueue.removeIf(ReadBatch::isDone);
             if (!retryQueue.isEmpty()) {
@@ -161,13 +161,13 @@ final class ReadTracker {
     void expireReads(long leader, long now, Function<Refusal, String> describeRefusal) {
         for (ReadBatch batch : batches) {
             if (batch.deadlineNanos - now <= 0 && !batch.isDone()) {
-                fail(
+                failBatch(
                         batch,
                         new NotAcceptedException(
                                 lastRefusal,
                                 leader,
                                 "group " + groupId + " could not serve the read in time: "
-                                        + describeDelay(batch, describeRefusal)));
+                                        + describeTimeoutCause(batch, describeRefusal)));
             }
         }
         Predicate<ReadBatch> hasEnded = batch -> batch.isDone() || batch.deadlineNanos - now <= 0;
@@ -175,7 +175,7 @@ final class ReadTracker {
         retryQueue.removeIf(hasEnded);
     }
 
-    private String describeDelay(ReadBatch batch, Function<Refusal, String> describeRefusal) {
+    private String describeTimeoutCause(ReadBatch batch, Function<Refusal, String> describeRefusal) {
         if (batch.readIndex < 0) {
             return describeRefusal.apply(lastRefusal);
         }
@@ -192,13 +192,13 @@ final class ReadTracker {
             batches.add(new ReadBatch(arrived, 0, pendingReads));
             arrived = new ArrayList<>();
         }
-        batches.forEach(batch -> fail(batch, failure));
+        batches.forEach(batch -> failBatch(batch, failure));
         batches.clear();
         inFlight.clear();
         retryQueue.clear();
     }
 
-    private void fail(ReadBatch batch, RaftException failure) {
+    private void failBatch(ReadBatch batch, RaftException failure) {
         notifier.execute(() -> batch.fail(failure));
     }
 }

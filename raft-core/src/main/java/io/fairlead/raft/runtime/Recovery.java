@@ -50,18 +50,18 @@ record Recovery(
      * @throws GroupStoppedException if the group's only voter has lost data
      * @throws InvalidConfigException if this member is not among the initial members
      */
-    static Recovery recover(GroupContext<?> parts, Configuration initial) throws IOException {
-        long self = parts.host().memberId();
-        Recovered recovered = parts.log().recovered();
-        @Nullable SnapshotMeta snapshot = parts.snapshots().latest().orElse(null);
-        Optional<ConfigurationAt> written = parts.configurations().read();
+    static Recovery recover(GroupContext<?> context, Configuration initial) throws IOException {
+        long self = context.host().memberId();
+        Recovered recovered = context.log().recovered();
+        @Nullable SnapshotMeta snapshot = context.snapshots().latest().orElse(null);
+        Optional<ConfigurationAt> written = context.configurationFile().read();
         boolean empty = recovered.damage() == null
                 && recovered.last().index() == 0
                 && recovered.hardState().equals(HardState.INITIAL);
         boolean fresh = empty && written.isEmpty() && snapshot == null;
         boolean bootstraps = fresh
                 || (empty
-                        && hasNeverBootstrapped(parts, snapshot)
+                        && hasNeverBootstrapped(context, snapshot)
                         && !initial.members().isEmpty());
         if (bootstraps && !initial.members().isEmpty() && initial.member(self).isEmpty()) {
             throw new InvalidConfigException(List.of(UnknownMemberMessage.format(self, initial.members())
@@ -71,38 +71,38 @@ record Recovery(
         ConfigurationAt base = bootstraps ? requested : written.orElse(requested);
         ConfigurationAt newest = newestConfiguration(base, snapshot, recovered);
         if (!bootstraps) {
-            checkSessionMode(parts, base);
-            checkSessionMode(parts, newest);
+            requireMatchingSessionMode(context, base);
+            requireMatchingSessionMode(context, newest);
         }
         DataLossDetector lossDetector = new DataLossDetector(
-                parts, parts.newestConfiguration().pickNewer(newest).configuration());
+                context, context.newestConfiguration().pickNewer(newest).configuration());
         if (bootstraps) {
             if (written.isPresent()) {
                 // Store the new configuration first, because the next step may mark a sole voter as intact.
-                parts.configurations().write(base);
+                context.configurationFile().write(base);
             }
             lossDetector.recordEmptyDisk();
         } else {
-            lossDetector.checkLog(empty);
+            lossDetector.startRepairIfLogLost(empty);
         }
         if (written.isEmpty() || base.configuration().sessions() == Sessions.UNKNOWN) {
-            parts.configurations().write(base);
+            context.configurationFile().write(base);
         }
         if (newest.id().index() > 0) {
             // The member may have crashed after syncing the log but before updating this file.
-            parts.newestConfiguration().storeIfNewer(newest);
+            context.newestConfiguration().storeIfNewer(newest);
         }
-        long applied = restoreStateMachine(parts.stateMachine(), parts, snapshot);
-        Recovered log = reconcileLog(parts.log(), recovered, snapshot, applied, lossDetector);
-        Standing standing = lossDetector.standing();
+        long applied = restoreStateMachine(context.stateMachine(), context, snapshot);
+        Recovered log = reconcileLog(context.log(), recovered, snapshot, applied, lossDetector);
+        Standing standing = lossDetector.repairState();
         EntryId appliedId = new EntryId(termAt(applied, log), applied);
         EntryId replayedFrom = standing.hasLost() ? log.beforeFirst() : appliedId;
         List<ConfigurationAt> configurations = configurationHistory(newerConfiguration(base, snapshot), log);
         LOG.info(
                 "Raft log recovered: group={} member={} first={} last={} term={} applied={} snapshot={} fresh={}"
                         + " standing={}",
-                parts.groupId(),
-                parts.host().memberId(),
+                context.groupId(),
+                context.host().memberId(),
                 log.beforeFirst().index() + 1,
                 log.last(),
                 log.hardState().term(),
@@ -217,11 +217,11 @@ record Recovery(
     }
 
     /** Rejects opening a group with sessions if it was created without them, and vice versa. */
-    private static void checkSessionMode(GroupContext<?> parts, ConfigurationAt known) {
+    private static void requireMatchingSessionMode(GroupContext<?> context, ConfigurationAt known) {
         Sessions sessions = known.configuration().sessions();
-        if (!sessions.agreesWith(parts.sessions())) {
-            throw new InvalidConfigException(List.of("group " + parts.groupId() + " was created " + sessions.inWords()
-                    + " and cannot be opened " + parts.sessions().inWords() + ": open it as before, "
+        if (!sessions.agreesWith(context.sessions())) {
+            throw new InvalidConfigException(List.of("group " + context.groupId() + " was created " + sessions.inWords()
+                    + " and cannot be opened " + context.sessions().inWords() + ": open it as before, "
                     + (sessions == Sessions.KEPT ? "with a SessionConfig" : "without a SessionConfig")));
         }
     }
@@ -230,10 +230,13 @@ record Recovery(
      * Returns whether a member with an empty log has never completed a bootstrap. Such a member has acknowledged
      * nothing, so it may restart with different initial members, for example to replace one that never started.
      */
-    private static boolean hasNeverBootstrapped(GroupContext<?> parts, @Nullable SnapshotMeta snapshot)
+    private static boolean hasNeverBootstrapped(GroupContext<?> context, @Nullable SnapshotMeta snapshot)
             throws IOException {
         return snapshot == null
-                && parts.standing().read().filter(Standing.UNPROVEN::equals).isPresent();
+                && context.repairStateFile()
+                        .read()
+                        .filter(Standing.UNPROVEN::equals)
+                        .isPresent();
     }
 
     /**
@@ -270,12 +273,12 @@ record Recovery(
      * the applied index.
      */
     private static long restoreStateMachine(
-            StateMachine<?> stateMachine, GroupContext<?> parts, @Nullable SnapshotMeta snapshot) throws IOException {
+            StateMachine<?> stateMachine, GroupContext<?> context, @Nullable SnapshotMeta snapshot) throws IOException {
         long applied = stateMachine.durableIndex();
         if (snapshot == null || applied >= snapshot.lastIncluded().index()) {
             return applied;
         }
-        try (InputStream stream = parts.snapshots().open(snapshot)) {
+        try (InputStream stream = context.snapshots().open(snapshot)) {
             stateMachine.restore(stream, snapshot.lastIncluded().index());
         } catch (IOException e) {
             throw new IOException(

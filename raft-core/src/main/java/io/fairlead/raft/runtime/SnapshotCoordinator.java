@@ -23,7 +23,7 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
     private static final long RETRY_NANOS = 1_000_000_000L;
     private static final long IN_USE_NANOS = 30_000_000_000L;
 
-    private final GroupContext<?> parts;
+    private final GroupContext<?> context;
     private final HostContext host;
     private final Inbox inbox;
     private final EventDispatcher events;
@@ -50,7 +50,7 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
      * @param core supplies the Raft core, which does not exist yet when this constructor runs
      */
     SnapshotCoordinator(
-            GroupContext<?> parts,
+            GroupContext<?> context,
             Recovery recovery,
             Inbox inbox,
             EventDispatcher events,
@@ -58,54 +58,54 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
             ProposalTracker<?> proposals,
             Consumer<ApplierTask> applier,
             Supplier<RaftServer> core) {
-        this.parts = parts;
-        this.host = parts.host();
+        this.context = context;
+        this.host = context.host();
         this.inbox = inbox;
         this.events = events;
         this.published = published;
         this.proposals = proposals;
         this.applier = applier;
         this.core = core;
-        GroupWorkers workers = parts.workers();
+        GroupWorkers workers = context.workers();
         this.snapshots = new Snapshotter(
-                parts.groupId(),
-                parts.snapshots(),
+                context.groupId(),
+                context.snapshots(),
                 host.config().snapshotEveryEntries(),
-                parts.random(),
+                context.random(),
                 applier,
                 workers.snapshots(),
                 workers.notifier(),
                 host.clock(),
                 this);
         this.sender = new SnapshotSender(
-                parts.groupId(),
-                parts.snapshots(),
+                context.groupId(),
+                context.snapshots(),
                 host.transport(),
                 workers.background(),
-                host.snapshotRates().outgoing(),
+                host.snapshotThrottles().outgoing(),
                 host.clock());
         this.fetcher = new SnapshotFetcher(
-                parts.groupId(),
+                context.groupId(),
                 host.memberId(),
-                parts.snapshots(),
+                context.snapshots(),
                 host.transport(),
                 workers.background(),
-                host.snapshotRates().incoming(),
+                host.snapshotThrottles().incoming(),
                 host.config().electionTimeout().toNanos(),
                 this);
         this.compactor = new LogCompactor(
-                parts.groupId(),
+                context.groupId(),
                 host.config(),
-                parts.log(),
-                parts.configurations(),
+                context.log(),
+                context.configurationFile(),
                 recovery.writtenConfigurationIndex(),
                 workers.background(),
                 first -> inbox.offer(now -> onCompacted(first, now)));
-        this.durableIndex = parts.stateMachine().durableIndex();
+        this.durableIndex = context.stateMachine().durableIndex();
     }
 
     /** Reports the latest stored snapshot to the core at startup, so that the core can offer it to followers. */
-    void start(long now) {
+    void announceStoredSnapshot(long now) {
         SnapshotMeta latest = snapshots.latest();
         if (latest != null) {
             core.get().onSnapshotAvailable(latest, now);
@@ -113,7 +113,7 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
     }
 
     /** Handles a snapshot chunk or chunk request, on any thread. Returns false for other messages. */
-    boolean receive(RaftMessage message) {
+    boolean tryHandleChunkMessage(RaftMessage message) {
         if (message instanceof FetchSnapshotChunk fetch) {
             sender.onChunkRequest(fetch);
             return true;
@@ -134,7 +134,7 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
     void onApplied(long index, long durable, long now) {
         durableIndex = durable;
         snapshots.onApplied(index, durable);
-        compact(now);
+        compactLogIfDue(now);
     }
 
     /** Fails all pending snapshot requests because the group is stopping. */
@@ -148,12 +148,12 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
     }
 
     /** Provides a snapshot at {@code minIndex} or later, for a follower that needs entries that have been compacted. */
-    void provideSnapshot(long minIndex) {
+    void provideSnapshotForFollower(long minIndex) {
         SnapshotMeta latest = snapshots.latest();
         if (latest != null && latest.lastIncluded().index() >= minIndex) {
             inbox.offer(now -> core.get().onSnapshotAvailable(latest, now));
         } else {
-            snapshots.requestForFollower(minIndex, published.appliedIndex());
+            snapshots.requestSnapshotForFollower(minIndex, published.appliedIndex());
         }
     }
 
@@ -170,7 +170,7 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
             snapshots.onWritten(snapshot, published.appliedIndex(), durableIndex);
             core.get().onSnapshotAvailable(snapshot, now);
             deleteObsolete();
-            compact(now);
+            compactLogIfDue(now);
         });
     }
 
@@ -195,7 +195,7 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
             lastFailure = cause;
             published.publishFailedSnapshots(published.failedSnapshots() + 1);
             snapshots.onWriteFailed(cause);
-            parts.workers()
+            context.workers()
                     .loop()
                     .schedule(
                             RETRY_NANOS,
@@ -209,7 +209,7 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
     }
 
     /** Starts to download a snapshot that a peer has offered. */
-    void fetch(long from, SnapshotMeta snapshot) {
+    void startDownload(long from, SnapshotMeta snapshot) {
         fetching = snapshot;
         fetchingFrom = from;
         fetchingSince = host.clock().nanoTime();
@@ -272,18 +272,18 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
         });
     }
 
-    private void compact(long now) {
+    private void compactLogIfDue(long now) {
         RaftServer server = core.get();
         compactor.maybeCompact(server, server.appliedIndex(), Math.max(durableIndex, snapshots.latestIndex()), now);
         if (compactor.isBlockedByFollower() && !compactionScheduled) {
             compactionScheduled = true;
-            parts.workers()
+            context.workers()
                     .loop()
                     .schedule(
                             RETRY_NANOS,
                             () -> inbox.offer(later -> {
                                 compactionScheduled = false;
-                                compact(later);
+                                compactLogIfDue(later);
                             }));
         }
     }
@@ -291,6 +291,6 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
     private void onCompacted(long firstIndex, long now) {
         compactor.onCompactionFinished();
         core.get().onCompacted(firstIndex);
-        compact(now); // A newer snapshot may have been written during the compaction.
+        compactLogIfDue(now); // A newer snapshot may have been written during the compaction.
     }
 }

@@ -248,7 +248,7 @@ final class SnapshotFetcher {
     }
 
     private void continueFetch(Fetch fetch, SnapshotStore.Incoming incoming) throws IOException {
-        cancel(fetch.timeoutTimer);
+        cancelTimer(fetch.timeoutTimer);
         long size = fetch.snapshot.sizeBytes();
         if (fetch.received == size) {
             fetch.incoming = null;
@@ -340,8 +340,8 @@ final class SnapshotFetcher {
 
     private void closeFetch(Fetch fetch) {
         current = null;
-        cancel(fetch.timeoutTimer);
-        cancel(fetch.progressTimer);
+        cancelTimer(fetch.timeoutTimer);
+        cancelTimer(fetch.progressTimer);
         SnapshotStore.Incoming incoming = fetch.incoming;
         fetch.incoming = null;
         if (incoming != null) {
@@ -353,7 +353,7 @@ final class SnapshotFetcher {
         }
     }
 
-    private static void cancel(Worker.@Nullable Timer timer) {
+    private static void cancelTimer(Worker.@Nullable Timer timer) {
         if (timer != null) {
             timer.cancel();
         }

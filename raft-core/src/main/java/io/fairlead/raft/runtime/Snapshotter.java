@@ -119,7 +119,7 @@ final class Snapshotter {
     /**
      * Records that a follower needs a snapshot at {@code minIndex} or later. It is taken once that index is applied.
      */
-    void requestForFollower(long minIndex, long appliedIndex) {
+    void requestSnapshotForFollower(long minIndex, long appliedIndex) {
         neededIndex = Math.max(neededIndex, minIndex);
         takeSnapshotIfNeeded(appliedIndex);
     }

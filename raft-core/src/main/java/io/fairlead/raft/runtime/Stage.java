@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * operation, and no allocation if the item extends {@link Queued}.
  *
  * <p><b>Threads:</b> any thread may add items. Batches run one at a time on the worker, or on another one with
- * {@link #scheduleOn}. A stage that is scheduled or running is not scheduled again, so a busy stage needs no wake-ups.
+ * {@link #tryScheduleOnWorker}. A stage that is scheduled or running is not scheduled again, so a busy stage needs no wake-ups.
  *
  * <p><b>Memory:</b> the queue has no limit of its own. Each user limits its items in flight.
  */
@@ -55,7 +55,7 @@ final class Stage<T> {
     /** Queues {@code item} and makes sure that it will be handled. */
     void offer(T item) {
         offerWithoutWakeUp(item);
-        schedule();
+        wakeWorker();
     }
 
     /** Queues {@code item} without waking the worker. The item is handled with the next batch. */
@@ -69,7 +69,7 @@ final class Stage<T> {
     }
 
     /** Schedules the worker to handle the queued items, unless it is already scheduled or running. */
-    void schedule() {
+    void wakeWorker() {
         if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
             worker.execute(batchTask);
         }
@@ -83,7 +83,7 @@ final class Stage<T> {
      * @param afterBatch runs on that worker after the batch
      * @return false if a batch was already scheduled or running, in which case nothing is done
      */
-    boolean scheduleOn(Worker other, Runnable afterBatch) {
+    boolean tryScheduleOnWorker(Worker other, Runnable afterBatch) {
         if (scheduled.get() || !scheduled.compareAndSet(false, true)) {
             return false;
         }
@@ -109,7 +109,7 @@ final class Stage<T> {
     }
 
     /** Calls the handler immediately, even if the queue is empty. Must run on the worker, outside the handler. */
-    void runNow() {
+    void runHandlerNow() {
         try {
             handleBatch(true);
         } finally {
@@ -130,7 +130,7 @@ final class Stage<T> {
 
     private void rescheduleIfNotEmpty(boolean hasBacklog) {
         if (hasBacklog || newest.get() != null) {
-            schedule();
+            wakeWorker();
         }
     }
 

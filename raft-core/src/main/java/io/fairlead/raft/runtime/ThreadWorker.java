@@ -52,14 +52,14 @@ final class ThreadWorker implements Worker, Runnable {
     public Timer schedule(long delayNanos, Runnable task) {
         TimedTask timed = new TimedTask(System.nanoTime() + Math.max(0, delayNanos), task);
         if (isCurrent()) {
-            add(timed);
+            addTimer(timed);
         } else {
-            execute(() -> add(timed));
+            execute(() -> addTimer(timed));
         }
         return timed;
     }
 
-    private void add(TimedTask timed) {
+    private void addTimer(TimedTask timed) {
         timed.number = timerCount++;
         timers.add(timed);
     }
@@ -99,7 +99,7 @@ final class ThreadWorker implements Worker, Runnable {
             Runnable task;
             int count = 0;
             while (!closed && count++ < TASKS_BETWEEN_TIMERS && (task = queue.poll()) != null) {
-                run(task);
+                runAndLogFailure(task);
             }
             long delayNanos = runDueTimers();
             if (!queue.isEmpty()) {
@@ -130,14 +130,14 @@ final class ThreadWorker implements Worker, Runnable {
         while ((next = timers.peek()) != null && (next.cancelled || next.dueNanos - now <= 0)) {
             timers.poll();
             if (!next.cancelled && !closed) {
-                run(next.task);
+                runAndLogFailure(next.task);
             }
         }
         return next == null ? Long.MAX_VALUE : Math.max(0, next.dueNanos - System.nanoTime());
     }
 
     @SuppressWarnings("CatchingUnchecked") // A failing task must not end the worker's thread.
-    private void run(Runnable task) {
+    private void runAndLogFailure(Runnable task) {
         try {
             task.run();
         } catch (Throwable e) {

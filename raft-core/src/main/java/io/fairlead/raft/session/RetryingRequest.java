@@ -52,7 +52,7 @@ abstract class RetryingRequest<R, T> extends GuardedFuture<T> implements Proposa
             return;
         }
         inFlight = true;
-        group.send(encodeRequest(), this);
+        group.proposeSessionRequest(encodeRequest(), this);
     }
 
     @Override
@@ -71,7 +71,7 @@ abstract class RetryingRequest<R, T> extends GuardedFuture<T> implements Proposa
         }
         if (failure instanceof GroupStoppedException) {
             completeExceptionally(
-                    possibleEffect() == failure.effect()
+                    effectOfEarlierAttempts() == failure.effect()
                             ? failure
                             : new GroupStoppedException(
                                     "the group has stopped on this member; the command may already have taken effect",
@@ -92,7 +92,7 @@ abstract class RetryingRequest<R, T> extends GuardedFuture<T> implements Proposa
     }
 
     /** Returns {@code UNKNOWN} if an earlier attempt may have been applied, and {@code NONE} otherwise. */
-    final Effect possibleEffect() {
+    final Effect effectOfEarlierAttempts() {
         return inDoubt ? Effect.UNKNOWN : Effect.NONE;
     }
 

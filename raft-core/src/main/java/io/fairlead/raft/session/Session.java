@@ -273,7 +273,7 @@ public final class Session<R> {
         detached = true;
         closedOrDetached = true;
         group.unregisterSession(this);
-        group.execute(() -> {
+        group.runOnSessionWorker(() -> {
             for (int i = 0; i < maxUnanswered; i++) {
                 SessionCommand command = commands.get(i);
                 if (command != null) {
@@ -300,7 +300,7 @@ public final class Session<R> {
                 && !closedOrDetached
                 && nowNanos - lastResponseNanos >= timeoutNanos / KEEP_ALIVES_PER_TIMEOUT) {
             keepAliveInFlight = true;
-            group.send(
+            group.proposeSessionRequest(
                     new SessionRequest.KeepAlive(id, firstUnanswered()).encode(),
                     new SessionGroup.ResponseCallback<>(answer -> {
                         keepAliveInFlight = false;
@@ -359,7 +359,7 @@ public final class Session<R> {
                         0,
                         Session.this + " has reached its limit of commands in flight" + " (max-unanswered)"));
             } else if (answer instanceof Answer.Expired) {
-                completeExceptionally(sessionEndedException(possibleEffect()));
+                completeExceptionally(sessionEndedException(effectOfEarlierAttempts()));
             } else {
                 completeExceptionally(new OutcomeUnknownException("command " + sequence + " of " + Session.this
                         + " was already completed or abandoned, and its" + " result is no longer stored"));

@@ -174,11 +174,11 @@ public final class SessionGroup<R> implements RaftGroup<R> {
         return clock.nanoTime();
     }
 
-    void send(ByteBuffer request, ProposalCallback<Answer<R>> callback) {
+    void proposeSessionRequest(ByteBuffer request, ProposalCallback<Answer<R>> callback) {
         group.propose(group.newProposal(request), callback);
     }
 
-    void execute(Runnable task) {
+    void runOnSessionWorker(Runnable task) {
         worker.execute(task);
     }
 
@@ -239,7 +239,7 @@ public final class SessionGroup<R> implements RaftGroup<R> {
                 && sessions.getAsInt() > 0
                 && !clockUpdateInFlight) {
             clockUpdateInFlight = true;
-            send(
+            proposeSessionRequest(
                     new SessionRequest.Clock(status.term(), leaderClock.takeReading()).encode(),
                     new ResponseCallback<>(answer -> worker.execute(() -> clockUpdateInFlight = false)));
         }

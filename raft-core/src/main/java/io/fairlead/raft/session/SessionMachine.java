@@ -76,10 +76,10 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
     public void applyAll(List<Command> commands, Results<Answer<R>> results) {
         Batch batch = new Batch();
         for (Command command : commands) {
-            batch.add(command);
+            batch.deduplicateAndQueue(command);
         }
         try {
-            batch.execute();
+            batch.applyQueuedCommands();
         } catch (RuntimeException | Error e) {
             batch.markFailedCommand(commands);
             throw e;
@@ -96,12 +96,12 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
         private long lastIndex;
         private int completedCount;
 
-        void add(Command command) {
+        void deduplicateAndQueue(Command command) {
             long index = command.index();
             lastIndex = index;
             SessionRequest request = SessionRequest.decode(command.payload());
             if (request instanceof SessionRequest.Execute execute) {
-                answers.add(table.execute(
+                answers.add(table.executeAtMostOnce(
                         execute,
                         index,
                         answer -> queueForExecution(
@@ -121,13 +121,13 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
             executedResults.add(answer);
         }
 
-        void execute() {
+        void applyQueuedCommands() {
             Results<R> results = (position, result) -> {
                 executedResults.get(position).complete(result);
                 completedCount = position + 1;
             };
             if (persistentMachine != null) {
-                persistentMachine.applyAll(executed, lastIndex, results, rows::writeTo);
+                persistentMachine.applyAll(executed, lastIndex, results, rows::writeChangedRows);
             } else if (!executed.isEmpty()) {
                 stateMachine.applyAll(executed, results);
             }
@@ -158,11 +158,11 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
 
     private Answer<R> applySessionOperation(SessionRequest request, Command command) {
         if (request instanceof SessionRequest.Open open) {
-            return table.open(open, command.index());
+            return table.openSession(open, command.index());
         } else if (request instanceof SessionRequest.KeepAlive alive) {
             return table.keepAlive(alive, command.index());
         } else if (request instanceof SessionRequest.Close close) {
-            return table.close(close);
+            return table.closeSession(close);
         } else if (request instanceof SessionRequest.Clock clock) {
             return table.applyClockReading(clock, command.term());
         }
@@ -191,29 +191,29 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
 
     @Override
     public Snapshot snapshot() {
-        return addSessionTable(stateMachine.snapshot());
+        return addSessionTableToSnapshot(stateMachine.snapshot());
     }
 
     @Override
     public Snapshot snapshotAt(long lastIncludedIndex) {
-        return addSessionTable(stateMachine.snapshotAt(lastIncludedIndex));
+        return addSessionTableToSnapshot(stateMachine.snapshotAt(lastIncludedIndex));
     }
 
     /**
      * Adds a copy of the session table to a snapshot, unless the state machine stores the table itself. Without it, a
      * member that restored the snapshot would treat retries differently from the other members (dissertation §6.3).
      */
-    private Snapshot addSessionTable(Snapshot frozen) {
+    private Snapshot addSessionTableToSnapshot(Snapshot frozen) {
         if (persistentMachine != null) {
             return frozen;
         }
         SessionTable<R> frozenTable = new SessionTable<>(new SessionTableListener<>() {});
         frozenTable
-                .time()
+                .logTime()
                 .reset(
-                        table.time().term(),
-                        table.time().readingNanos(),
-                        table.time().nowNanos());
+                        table.logTime().term(),
+                        table.logTime().readingNanos(),
+                        table.logTime().nowNanos());
         table.sessionsInLruOrder().forEach(session -> frozenTable.add(session.copy()));
 
         return new Snapshot() {

@@ -63,33 +63,33 @@ sealed interface SessionRequest {
     /** Encodes this request as the payload of a log entry. */
     default ByteBuffer encode() {
         if (this instanceof Execute execute) {
-            return allocateWithTag(2, 24 + execute.command.remaining())
+            return allocateTaggedBuffer(2, 24 + execute.command.remaining())
                     .putLong(execute.session)
                     .putLong(execute.sequence)
                     .putLong(execute.firstUnanswered)
                     .put(execute.command.duplicate())
                     .flip();
         } else if (this instanceof Plain plain) {
-            return allocateWithTag(0, plain.command.remaining())
+            return allocateTaggedBuffer(0, plain.command.remaining())
                     .put(plain.command.duplicate())
                     .flip();
         } else if (this instanceof Open open) {
             ByteBuffer out = open.sessionId == 0
-                    ? allocateWithTag(1, 16)
-                    : allocateWithTag(6, 24).putLong(open.sessionId);
+                    ? allocateTaggedBuffer(1, 16)
+                    : allocateTaggedBuffer(6, 24).putLong(open.sessionId);
             return out.putLong(open.timeoutNanos)
                     .putInt(open.maxResults)
                     .putInt(open.maxSessions)
                     .flip();
         } else if (this instanceof KeepAlive alive) {
-            return allocateWithTag(3, 16)
+            return allocateTaggedBuffer(3, 16)
                     .putLong(alive.session)
                     .putLong(alive.firstUnanswered)
                     .flip();
         } else if (this instanceof Close close) {
-            return allocateWithTag(4, 8).putLong(close.session).flip();
+            return allocateTaggedBuffer(4, 8).putLong(close.session).flip();
         } else if (this instanceof Clock clock) {
-            return allocateWithTag(5, 16)
+            return allocateTaggedBuffer(5, 16)
                     .putLong(clock.term)
                     .putLong(clock.readingNanos)
                     .flip();
@@ -97,7 +97,7 @@ sealed interface SessionRequest {
         throw new AssertionError(this);
     }
 
-    private static ByteBuffer allocateWithTag(int tag, int bytes) {
+    private static ByteBuffer allocateTaggedBuffer(int tag, int bytes) {
         return ByteBuffer.allocate(1 + bytes).put((byte) (TAG_PREFIX | tag));
     }
 

@@ -60,7 +60,7 @@ final class SessionRowStore<R> implements SessionTableListener<R> {
      * Writes the rows that have changed since the previous call. The batch's commands must have been executed, so that
      * their results are known.
      */
-    void writeTo(Rows rows) {
+    void writeChangedRows(Rows rows) {
         changed.forEach((key, row) -> {
             if (row == null) {
                 rows.remove(key.session(), key.sequence());
@@ -92,7 +92,7 @@ final class SessionRowStore<R> implements SessionTableListener<R> {
         });
         byte[] time = records.remove(0L);
         if (time != null) {
-            format.readTime(table.time(), SessionTableCodec.asDataInput(time));
+            format.readTime(table.logTime(), SessionTableCodec.asDataInput(time));
         }
         List<SessionRecord<R>> sessions = new ArrayList<>();
         for (Map.Entry<Long, byte[]> row : records.entrySet()) {

@@ -30,7 +30,7 @@ final class SessionTable<R> {
      * entry, because members with different local settings would evict different sessions and diverge (dissertation
      * §6.3).
      */
-    Answer<R> open(SessionRequest.Open open, long index) {
+    Answer<R> openSession(SessionRequest.Open open, long index) {
         while (!sessions.isEmpty() && sessions.size() >= open.maxSessions()) {
             removeSession(leastRecentlyUsed());
         }
@@ -53,9 +53,9 @@ final class SessionTable<R> {
      * is rejected if its session is unknown or its result was discarded, because it may have been executed before. For
      * the same reason, a full cache rejects new commands instead of evicting results.
      *
-     * @param execute called to execute the command and set its result, unless it is a duplicate or is rejected
+     * @param executor called to execute the command and set its result, unless it is a duplicate or is rejected
      */
-    Supplier<Answer<R>> execute(SessionRequest.Execute request, long index, CommandExecutor<R> execute) {
+    Supplier<Answer<R>> executeAtMostOnce(SessionRequest.Execute request, long index, CommandExecutor<R> executor) {
         SessionRecord<R> session = renewSession(request.session(), index, request.firstUnanswered());
         if (session == null) {
             return Answer.Expired::new;
@@ -73,7 +73,7 @@ final class SessionTable<R> {
         CachedResult<R> answer = new CachedResult<>(request.sequence());
         session.cacheResult(answer);
         listener.onResultCached(session, answer);
-        execute.execute(answer);
+        executor.execute(answer);
         return answer;
     }
 
@@ -101,7 +101,7 @@ final class SessionTable<R> {
     }
 
     /** Removes a session at its client's request. Closing an unknown session succeeds too. */
-    Answer<R> close(SessionRequest.Close request) {
+    Answer<R> closeSession(SessionRequest.Close request) {
         SessionRecord<R> session = sessions.get(request.session());
         if (session != null) {
             removeSession(session);
@@ -141,7 +141,7 @@ final class SessionTable<R> {
         return sessions.size();
     }
 
-    LogTime time() {
+    LogTime logTime() {
         return time;
     }
 

@@ -42,7 +42,7 @@ final class SessionTableCodec<R> {
 
     /** Writes the whole session table, which must not change during the call. */
     void writeTable(SessionTable<R> table, DataOutput out) throws IOException {
-        writeTime(table.time(), out);
+        writeTime(table.logTime(), out);
         out.writeInt(table.size());
         for (SessionRecord<R> session : table.sessionsInLruOrder()) {
             out.writeLong(session.id());
@@ -59,7 +59,7 @@ final class SessionTableCodec<R> {
 
     /** Reads a serialized session table into {@code table}, which must be empty. */
     void readTable(SessionTable<R> table, DataInput in) throws IOException {
-        readTime(table.time(), in);
+        readTime(table.logTime(), in);
         for (int sessions = in.readInt(); sessions > 0; sessions--) {
             SessionRecord<R> session = readSession(in.readLong(), in);
             for (int answers = in.readInt(); answers > 0; answers--) {

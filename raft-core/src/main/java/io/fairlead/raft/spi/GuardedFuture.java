@@ -52,23 +52,23 @@ public class GuardedFuture<T> extends CompletableFuture<T> {
 
     @Override
     public final T join() {
-        checkThread();
+        checkThreadMayBlock();
         return super.join();
     }
 
     @Override
     public final T get() throws InterruptedException, ExecutionException {
-        checkThread();
+        checkThreadMayBlock();
         return super.get();
     }
 
     @Override
     public final T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
-        checkThread();
+        checkThreadMayBlock();
         return super.get(timeout, unit);
     }
 
-    private void checkThread() {
+    private void checkThreadMayBlock() {
         if (!isDone() && (source == null || !source.isDone())) {
             guard.run();
         }

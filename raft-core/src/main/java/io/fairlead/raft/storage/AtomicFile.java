@@ -65,7 +65,9 @@ public final class AtomicFile {
                 throw new CorruptFileException(path + " is corrupt: it has " + size + " bytes");
             }
             ByteBuffer content = DiskFiles.readFully(file, ByteBuffer.allocate((int) size), 0);
-            if (content.remaining() != size || content.getInt() != magic || content.getInt() != crc(content)) {
+            if (content.remaining() != size
+                    || content.getInt() != magic
+                    || content.getInt() != computeChecksum(content)) {
                 throw new CorruptFileException(path + " is corrupt: its checksum does not match");
             }
             return Optional.of(content.slice());
@@ -79,7 +81,10 @@ public final class AtomicFile {
                     + " read as corrupt");
         }
         ByteBuffer content = ByteBuffer.allocate(HEADER_BYTES + body.remaining());
-        content.putInt(magic).putInt(crc(body)).put(body.duplicate()).flip();
+        content.putInt(magic)
+                .putInt(computeChecksum(body))
+                .put(body.duplicate())
+                .flip();
         disk.createDirectories(directory);
         String tempPath = path + ".tmp";
         disk.delete(tempPath);
@@ -100,7 +105,7 @@ public final class AtomicFile {
         }
     }
 
-    private static int crc(ByteBuffer body) {
+    private static int computeChecksum(ByteBuffer body) {
         CRC32C crc = new CRC32C();
         crc.update(body.duplicate());
         return (int) crc.getValue();

@@ -39,7 +39,7 @@ record Batch(Header header, Write write) {
      * @param bodyCrc the checksum of the body
      */
     record Header(long number, long syncedBatch, int flags, int bodyBytes, int bodyCrc) {
-        int bytes() {
+        int totalBytes() {
             return HEADER_BYTES + bodyBytes;
         }
 
@@ -56,7 +56,7 @@ record Batch(Header header, Write write) {
         }
 
         boolean hasEntries() {
-            return bytes() > entriesOffset();
+            return totalBytes() > entriesOffset();
         }
 
         /** Returns the offset of the first entry from the start of the batch. */
@@ -68,7 +68,7 @@ record Batch(Header header, Write write) {
         }
     }
 
-    private static int flags(Write write, boolean closing) {
+    private static int computeFlags(Write write, boolean closing) {
         return (write.reset() == null ? 0 : RESET)
                 | (write.truncateFrom() == 0 ? 0 : TRUNCATE)
                 | (write.hardState() == null ? 0 : HARD_STATE)
@@ -76,7 +76,7 @@ record Batch(Header header, Write write) {
     }
 
     static int encodedLength(Write write) {
-        int length = new Header(0, 0, flags(write, false), 0, 0).entriesOffset();
+        int length = new Header(0, 0, computeFlags(write, false), 0, 0).entriesOffset();
         List<Entry> entries = write.entries();
         for (int i = 0; i < entries.size(); i++) {
             length = Math.addExact(length, entries.get(i).encodedLength());
@@ -112,16 +112,16 @@ record Batch(Header header, Write write) {
         Header header = new Header(
                 number,
                 synced,
-                flags(write, closing),
+                computeFlags(write, closing),
                 target.limit() - HEADER_BYTES,
-                crc(target, HEADER_BYTES, target.limit()));
+                computeChecksum(target, HEADER_BYTES, target.limit()));
         target.putInt(0, MAGIC)
                 .putInt(4, header.bodyBytes)
                 .putLong(8, number)
                 .putLong(16, synced)
                 .putInt(24, header.flags)
                 .putInt(BODY_CRC, header.bodyCrc);
-        target.putInt(HEADER_CRC, crc(target, 0, HEADER_CRC) ^ salt ^ (int) position);
+        target.putInt(HEADER_CRC, computeChecksum(target, 0, HEADER_CRC) ^ salt ^ (int) position);
         return header;
     }
 
@@ -132,7 +132,7 @@ record Batch(Header header, Write write) {
     static @Nullable Header decodeHeader(ByteBuffer bytes, int offset, int salt, long position) {
         if (bytes.getInt(offset) != MAGIC
                 || bytes.getInt(offset + HEADER_CRC)
-                        != (crc(bytes, offset, offset + HEADER_CRC) ^ salt ^ (int) position)) {
+                        != (computeChecksum(bytes, offset, offset + HEADER_CRC) ^ salt ^ (int) position)) {
             return null;
         }
         return new Header(
@@ -150,12 +150,12 @@ record Batch(Header header, Write write) {
      * @throws IllegalArgumentException if the batch is malformed although its checksum matches
      */
     static @Nullable Batch decode(Header header, ByteBuffer bytes, int offset) {
-        int end = offset + header.bytes();
-        if (header.entriesOffset() > header.bytes()) {
+        int end = offset + header.totalBytes();
+        if (header.entriesOffset() > header.totalBytes()) {
             throw new IllegalArgumentException(
-                    "corrupt Raft log: a batch of " + header.bytes() + " bytes is too short for its flags");
+                    "corrupt Raft log: a batch of " + header.totalBytes() + " bytes is too short for its flags");
         }
-        if (crc(bytes, offset + HEADER_BYTES, end) != header.bodyCrc) {
+        if (computeChecksum(bytes, offset + HEADER_BYTES, end) != header.bodyCrc) {
             return null;
         }
         int flags = header.flags;
@@ -184,7 +184,7 @@ record Batch(Header header, Write write) {
         return new Batch(header, new Write(reset, truncateFrom, entries, hardState));
     }
 
-    private static int crc(ByteBuffer bytes, int from, int to) {
+    private static int computeChecksum(ByteBuffer bytes, int from, int to) {
         CRC32C crc = new CRC32C();
         crc.update(bytes.duplicate().limit(to).position(from));
         return (int) crc.getValue();

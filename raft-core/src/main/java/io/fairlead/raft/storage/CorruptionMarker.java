@@ -46,7 +46,7 @@ record CorruptionMarker(Damage damage, HardState hardState) {
         if (bytes.remaining() < FIXED_BYTES
                 || bytes.getLong() != MAGIC
                 || bytes.getInt() != VERSION
-                || bytes.getInt() != crc(bytes)) {
+                || bytes.getInt() != computeChecksum(bytes)) {
             throw new IOException(path + ", which records the lost part of the log, is itself corrupt. Remove this"
                     + " member"
                     + " from the cluster, and add it again with an empty data directory");
@@ -82,7 +82,7 @@ record CorruptionMarker(Damage damage, HardState hardState) {
                 .put(file)
                 .putShort((short) description.length)
                 .put(description);
-        bytes.putInt(CRC, crc(bytes.flip().duplicate().position(CRC + 4)));
+        bytes.putInt(CRC, computeChecksum(bytes.flip().duplicate().position(CRC + 4)));
         String tempPath = directory + "/" + NAME + ".new";
         disk.delete(tempPath);
         try (DiskFile target = disk.open(tempPath, true)) {
@@ -115,7 +115,7 @@ record CorruptionMarker(Damage damage, HardState hardState) {
         return new String(text, StandardCharsets.UTF_8);
     }
 
-    private static int crc(ByteBuffer rest) {
+    private static int computeChecksum(ByteBuffer rest) {
         CRC32C crc = new CRC32C();
         crc.update(rest.duplicate());
         return (int) crc.getValue();

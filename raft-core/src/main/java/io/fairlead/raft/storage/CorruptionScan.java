@@ -36,13 +36,13 @@ final class CorruptionScan {
                 recordBatch(header, scanner);
                 end = scanner.position();
             }
-        } while (scanner.seekHeader());
+        } while (scanner.seekNextBatchHeader());
         unreadableTail = !closed && scanner.hasNonZeroBytesFrom(end);
     }
 
     private void recordBatch(Batch.Header header, SegmentScanner scanner) throws IOException {
         if (header.number() <= lastBatch) {
-            scanner.skip(header);
+            scanner.skipBatch(header);
             return;
         }
         hardStateLost |= header.number() != lastBatch + 1;
@@ -50,11 +50,11 @@ final class CorruptionScan {
         lastBatch = header.number();
         syncedBatch = Math.max(syncedBatch, header.syncedBatch());
         closed = header.isCloseMarker();
-        Batch readable = scanner.next();
+        Batch readable = scanner.readNextBatch();
         if (readable == null) {
             hardStateLost |= header.hasHardState();
             entriesLost |= header.hasEntries();
-            scanner.skip(header);
+            scanner.skipBatch(header);
         } else {
             recordWrite(readable.write());
         }
@@ -97,12 +97,12 @@ final class CorruptionScan {
     }
 
     /** Returns the number of the last batch that is known to have been durable. */
-    long syncedBatch() {
+    long lastSyncedBatchNumber() {
         return syncedBatch;
     }
 
     /** Returns the highest batch number that the scan found. */
-    long lastBatch() {
+    long lastBatchNumber() {
         return lastBatch;
     }
 

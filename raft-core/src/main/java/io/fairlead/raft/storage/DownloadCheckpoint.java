@@ -39,7 +39,7 @@ final class DownloadCheckpoint {
      * checkpoint that does not match is deleted. Otherwise newly downloaded bytes could match it, and be trusted
      * although they were never synced.
      */
-    long verify(long limit) throws IOException {
+    long recoverValidPrefixLength(long limit) throws IOException {
         Optional<ByteBuffer> body = readCheckpoint();
         if (body.isEmpty()) {
             return 0;
@@ -47,7 +47,9 @@ final class DownloadCheckpoint {
         long size = Math.min(file.size(), limit);
         durableBytes = body.get().getLong();
         int sum = body.get().getInt();
-        if (durableBytes > size || checksumPrefix(durableBytes) < durableBytes || (int) crc.getValue() != sum) {
+        if (durableBytes > size
+                || addFilePrefixToChecksum(durableBytes) < durableBytes
+                || (int) crc.getValue() != sum) {
             durableBytes = 0;
             crc.reset();
             checkpointFile.delete();
@@ -63,7 +65,7 @@ final class DownloadCheckpoint {
         }
     }
 
-    private long checksumPrefix(long length) throws IOException {
+    private long addFilePrefixToChecksum(long length) throws IOException {
         ByteBuffer chunk = ByteBuffer.allocate(SnapshotDirectory.BUFFER_BYTES);
         for (long at = 0; at < length; at += chunk.limit()) {
             chunk.clear().limit((int) Math.min(chunk.capacity(), length - at));

@@ -52,12 +52,12 @@ public final class LogInspector {
     /**
      * The contents of a segment header.
      *
-     * @param readOwner a description of the member that owns the log
+     * @param owner a description of the member that owns the log
      * @param firstBatch the number of the first batch
      * @param prev the last entry before this segment
      * @param hardState the hard state when this segment was created
      */
-    public record HeaderInfo(long sequence, String readOwner, long firstBatch, EntryId prev, HardState hardState) {}
+    public record HeaderInfo(long sequence, String owner, long firstBatch, EntryId prev, HardState hardState) {}
 
     /**
      * The contents of a segment footer.
@@ -92,7 +92,7 @@ public final class LogInspector {
             EntryId beforeFirst,
             EntryId last,
             HardState hardState,
-            int segments,
+            int listSegments,
             long batches,
             boolean closed,
             List<String> corruptFooters,
@@ -105,26 +105,26 @@ public final class LogInspector {
     }
 
     /** Lists the segment files, oldest first. Reads only their headers and footers. */
-    public List<SegmentInfo> segments() throws IOException {
+    public List<SegmentInfo> listSegments() throws IOException {
         List<SegmentInfo> found = new ArrayList<>();
-        for (String name : segmentNames()) {
-            if (disk.exists(path(name))) { // A concurrent compaction may have deleted the file.
-                try (DiskFile file = disk.open(path(name), false)) {
-                    found.add(describe(name, file));
+        for (String name : listSegmentFileNames()) {
+            if (disk.exists(resolvePath(name))) { // A concurrent compaction may have deleted the file.
+                try (DiskFile file = disk.open(resolvePath(name), false)) {
+                    found.add(readSegmentInfo(name, file));
                 }
             }
         }
         return found;
     }
 
-    private SegmentInfo describe(String name, DiskFile file) throws IOException {
+    private SegmentInfo readSegmentInfo(String name, DiskFile file) throws IOException {
         SegmentHeader header = LogRecovery.readHeader(file, name);
         if (header == null) {
-            return new SegmentInfo(path(name), file.size(), null, null);
+            return new SegmentInfo(resolvePath(name), file.size(), null, null);
         }
-        SegmentFooter.Summary footer = SegmentFooter.read(file, header.salt());
+        SegmentFooter.Summary footer = SegmentFooter.read(file, header.checksumSalt());
         return new SegmentInfo(
-                path(name),
+                resolvePath(name),
                 file.size(),
                 new HeaderInfo(
                         header.sequence(),
@@ -142,22 +142,22 @@ public final class LogInspector {
      *
      * @return the file offset after the last visited batch
      */
-    public long visit(SegmentInfo segment, BatchVisitor visitor) throws IOException {
+    public long visitBatches(SegmentInfo segment, BatchVisitor visitor) throws IOException {
         String name = segment.path().substring(directory.length() + 1);
         try (DiskFile file = disk.open(segment.path(), false)) {
             SegmentHeader header = LogRecovery.readHeader(file, name);
             if (header == null) {
                 return 0;
             }
-            SegmentScanner scanner = new SegmentScanner(file, header.salt());
+            SegmentScanner scanner = new SegmentScanner(file, header.checksumSalt());
             long offset = scanner.position();
             boolean proceed = true;
-            for (Batch batch = scanner.next(); batch != null && proceed; batch = scanner.next()) {
+            for (Batch batch = scanner.readNextBatch(); batch != null && proceed; batch = scanner.readNextBatch()) {
                 Batch.Header batchHeader = batch.header();
                 proceed = visitor.visit(new BatchInfo(
                         segment.path(),
                         offset,
-                        batchHeader.bytes(),
+                        batchHeader.totalBytes(),
                         batchHeader.number(),
                         batchHeader.syncedBatch(),
                         batchHeader.isCloseMarker(),
@@ -180,7 +180,7 @@ public final class LogInspector {
     /** Returns the state that a member would recover from this log, without filling the cache of recent entries. */
     public Recovered readRecoveredState() throws IOException {
         LogRecovery recovery = new LogRecovery(disk, directory, readOwner(), 0);
-        Recovered found = recovery.run();
+        Recovered found = recovery.recoverLog();
         for (Segment segment : recovery.segments()) {
             segment.close();
         }
@@ -197,12 +197,12 @@ public final class LogInspector {
 
     private VerificationResult verifyOnce() throws IOException {
         LogRecovery recovery = new LogRecovery(disk, directory, readOwner(), 0);
-        Recovered found = recovery.run();
+        Recovered found = recovery.recoverLog();
         List<String> broken = new ArrayList<>();
         List<Segment> segments = recovery.segments();
         try {
             for (Segment sealed : segments.subList(0, Math.max(0, segments.size() - 1))) {
-                if (SegmentFooter.read(sealed.file, sealed.salt()) == null) {
+                if (SegmentFooter.read(sealed.file, sealed.checksumSalt()) == null) {
                     broken.add(sealed.path);
                 }
             }
@@ -216,16 +216,16 @@ public final class LogInspector {
                 found.last(),
                 found.hardState(),
                 segments.size(),
-                recovery.lastBatch(),
-                recovery.isClosed(),
+                recovery.lastBatchNumber(),
+                recovery.wasClosedCleanly(),
                 broken,
                 found.damage());
     }
 
     /** Returns the log's owner according to the oldest readable segment header. */
     private SegmentHeader.Owner readOwner() throws IOException {
-        for (String name : segmentNames()) {
-            try (DiskFile file = disk.open(path(name), false)) {
+        for (String name : listSegmentFileNames()) {
+            try (DiskFile file = disk.open(resolvePath(name), false)) {
                 SegmentHeader header = LogRecovery.readHeader(file, name);
                 if (header != null) {
                     return header.owner();
@@ -235,13 +235,13 @@ public final class LogInspector {
         return new SegmentHeader.Owner(0, 0, 0, 0);
     }
 
-    private List<String> segmentNames() throws IOException {
+    private List<String> listSegmentFileNames() throws IOException {
         return disk.list(directory).stream()
                 .filter(name -> name.endsWith(Segment.SUFFIX))
                 .toList();
     }
 
-    private String path(String name) {
+    private String resolvePath(String name) {
         return directory + "/" + name;
     }
 }

@@ -59,7 +59,7 @@ final class LogRecovery {
     }
 
     /** Returns the log's state after replaying all readable batches. */
-    LogState state() {
+    LogState recoveredLogState() {
         return state;
     }
 
@@ -69,7 +69,7 @@ final class LogRecovery {
     }
 
     /** Returns the number of the last readable batch. */
-    long lastBatch() {
+    long lastBatchNumber() {
         return lastBatch;
     }
 
@@ -79,12 +79,12 @@ final class LogRecovery {
     }
 
     /** Returns whether the log ends with the marker of a clean shutdown. */
-    boolean isClosed() {
+    boolean wasClosedCleanly() {
         return closed;
     }
 
     /** Returns a segment sequence number that is higher than that of every existing file. */
-    long nextSequence() {
+    long nextSegmentSequence() {
         return nextSequence;
     }
 
@@ -93,10 +93,10 @@ final class LogRecovery {
         return unusableFiles;
     }
 
-    Recovered run() throws IOException {
+    Recovered recoverLog() throws IOException {
         boolean succeeded = false;
         try {
-            Recovered found = read();
+            Recovered found = replayAllSegments();
             succeeded = true;
             return found;
         } finally {
@@ -108,7 +108,7 @@ final class LogRecovery {
         }
     }
 
-    private Recovered read() throws IOException {
+    private Recovered replayAllSegments() throws IOException {
         names = disk.list(directory).stream()
                 .filter(name -> name.contains(Segment.SUFFIX))
                 .toList();
@@ -117,34 +117,34 @@ final class LogRecovery {
         }
         names = names.stream().filter(name -> name.endsWith(Segment.SUFFIX)).toList();
         for (int i = 0; i < names.size() && corruption == null; i++) {
-            readSegment(i);
+            replaySegment(i);
         }
         if (corruption == null && truncatedBeforeStart) {
             recordCorruption(
                     names.size() - 1, endOffset, true, "a truncation refers to an entry before the log's start");
         }
         long committed = state.hardState().commitIndex();
-        if (corruption == null && committed > state.last().index()) {
+        if (corruption == null && committed > state.lastEntryId().index()) {
             corruption = describeMissingTail(committed);
         }
         CorruptionMarker marker = CorruptionMarker.read(disk, directory);
         if (marker != null) {
-            corruption = corruption == null ? marker.damage() : merge(marker.damage(), corruption);
+            corruption = corruption == null ? marker.damage() : mergeCorruptionReports(marker.damage(), corruption);
             state.restoreHardState(newerHardState(marker.hardState(), state.hardState()));
         }
-        EntryId last = state.last();
+        EntryId last = state.lastEntryId();
         return new Recovered(
                 state.hardState(),
-                state.beforeFirst(),
+                state.entryIdBeforeLogStart(),
                 last,
-                state.terms(),
+                state.firstEntryIdOfEachTerm(),
                 state.configurations(),
                 readRecentEntries(),
                 corruption == null ? last.index() : Math.max(last.index(), corruption.lastIndex()),
                 corruption);
     }
 
-    private static Damage merge(Damage earlier, Damage now) {
+    private static Damage mergeCorruptionReports(Damage earlier, Damage now) {
         return new Damage(
                 now.file(),
                 now.offset(),
@@ -164,9 +164,9 @@ final class LogRecovery {
         return isLater ? first : second;
     }
 
-    private void readSegment(int segmentNumber) throws IOException {
+    private void replaySegment(int segmentNumber) throws IOException {
         String name = names.get(segmentNumber);
-        String path = path(segmentNumber);
+        String path = segmentPath(segmentNumber);
         DiskFile file = disk.open(path, false);
         SegmentHeader header = null;
         try {
@@ -189,9 +189,9 @@ final class LogRecovery {
         }
         if (segmentNumber == 0 || (truncatedBeforeStart && header.firstBatch() == lastBatch + 1)) {
             state.startAtSegment(header);
-            segments.forEach(each -> each.truncateFrom(0));
+            segments.forEach(each -> each.truncateIndexFrom(0));
             truncatedBeforeStart = false;
-        } else if (header.firstBatch() != lastBatch + 1 || !header.prev().equals(state.last())) {
+        } else if (header.firstBatch() != lastBatch + 1 || !header.prev().equals(state.lastEntryId())) {
             file.close();
             recordCorruption(
                     segmentNumber - 1,
@@ -205,10 +205,10 @@ final class LogRecovery {
         state.restoreHardState(header.hardState());
         Segment segment = new Segment(path, header, file);
         segments.add(segment);
-        SegmentScanner scanner = new SegmentScanner(file, segment.salt());
-        readBatches(segmentNumber, segment, scanner);
+        SegmentScanner scanner = new SegmentScanner(file, segment.checksumSalt());
+        replayBatches(segmentNumber, segment, scanner);
         if (corruption == null) {
-            checkSegmentEnd(segmentNumber, segment, scanner);
+            detectCorruptionAtSegmentEnd(segmentNumber, segment, scanner);
         }
     }
 
@@ -221,21 +221,21 @@ final class LogRecovery {
         return header != null && header.sequence() == Segment.parseSequence(name) ? header : null;
     }
 
-    private void readBatches(int segmentNumber, Segment segment, SegmentScanner scanner) throws IOException {
+    private void replayBatches(int segmentNumber, Segment segment, SegmentScanner scanner) throws IOException {
         endOffset = scanner.position();
         closed = false;
-        for (Batch batch = scanner.next(); batch != null; batch = scanner.next()) {
+        for (Batch batch = scanner.readNextBatch(); batch != null; batch = scanner.readNextBatch()) {
             Write write = batch.write();
             truncatedBeforeStart = write.reset() == null
                     && (truncatedBeforeStart
                             || (write.truncateFrom() != 0
                                     && write.truncateFrom()
-                                            <= state.beforeFirst().index()));
+                                            <= state.entryIdBeforeLogStart().index()));
             if (truncatedBeforeStart) {
                 write = new Write(null, 0, List.of(), write.hardState());
             }
             String error = batch.header().number() == lastBatch + 1
-                    ? state.validate(write)
+                    ? state.validateWrite(write)
                     : "batch " + batch.header().number() + " follows batch " + lastBatch;
             if (!error.isEmpty()) {
                 recordCorruption(segmentNumber, endOffset, true, error);
@@ -246,42 +246,44 @@ final class LogRecovery {
                 return;
             }
             lastBatch++;
-            state.apply(write);
-            updateIndexes(write, segment, endOffset + batch.header().entriesOffset(), scanner.position(), segments);
+            state.applyWrite(write);
+            updateSegmentIndexes(
+                    write, segment, endOffset + batch.header().entriesOffset(), scanner.position(), segments);
             endOffset = scanner.position();
         }
     }
 
     /** Updates the segments' indexes with the reset, truncation and entries of a write. */
-    static void updateIndexes(Write write, Segment segment, long offset, long batchEnd, List<Segment> all) {
+    static void updateSegmentIndexes(Write write, Segment segment, long offset, long batchEnd, List<Segment> all) {
         if (write.reset() != null || write.truncateFrom() != 0) {
             long from = write.reset() != null ? 0 : write.truncateFrom();
             for (int i = 0; i < all.size(); i++) {
-                all.get(i).truncateFrom(from);
+                all.get(i).truncateIndexFrom(from);
             }
         }
         if (write.truncateFrom() != 0) {
             segment.recordTruncation(write.truncateFrom());
         }
-        segment.add(write.entries(), Math.toIntExact(offset), Math.toIntExact(batchEnd));
+        segment.addEntriesToIndex(write.entries(), Math.toIntExact(offset), Math.toIntExact(batchEnd));
     }
 
-    private void checkSegmentEnd(int segmentNumber, Segment segment, SegmentScanner scanner) throws IOException {
+    private void detectCorruptionAtSegmentEnd(int segmentNumber, Segment segment, SegmentScanner scanner)
+            throws IOException {
         if (segmentNumber < names.size() - 1) {
-            if (SegmentFooter.read(segment.file, segment.salt()) == null) {
+            if (SegmentFooter.read(segment.file, segment.checksumSalt()) == null) {
                 LOG.warn(
                         "log segment has a corrupt footer, which is harmless because all batches were read:"
                                 + " segment={}",
                         segment.path);
             }
-        } else if (scanner.size() < segment.header.fileBytes()) {
+        } else if (scanner.fileSize() < segment.header.fileBytes()) {
             recordCorruption(
                     segmentNumber,
-                    scanner.size(),
+                    scanner.fileSize(),
                     true,
-                    "it was cut to " + scanner.size() + " of " + segment.header.fileBytes() + " bytes");
+                    "it was cut to " + scanner.fileSize() + " of " + segment.header.fileBytes() + " bytes");
         } else if (!closed) {
-            checkForTornWrite(segmentNumber, segment, scanner);
+            classifyTailAsTornOrCorrupt(segmentNumber, segment, scanner);
         }
     }
 
@@ -289,13 +291,14 @@ final class LogRecovery {
      * Distinguishes a torn write from corruption at the end of the log. If a later batch records that the unreadable
      * data was synced, that data may have been acknowledged, and dropping it could lose committed entries.
      */
-    private void checkForTornWrite(int segmentNumber, Segment segment, SegmentScanner scanner) throws IOException {
-        CorruptionScan scan = new CorruptionScan(lastBatch, state.last(), state.hardState());
+    private void classifyTailAsTornOrCorrupt(int segmentNumber, Segment segment, SegmentScanner scanner)
+            throws IOException {
+        CorruptionScan scan = new CorruptionScan(lastBatch, state.lastEntryId(), state.hardState());
         boolean torn = scanner.peekHeader() != null;
         scan.scanSegment(scanner);
-        if (scan.syncedBatch() > lastBatch) {
+        if (scan.lastSyncedBatchNumber() > lastBatch) {
             recordCorruption(segmentNumber, endOffset, true, "it cannot be read from there on");
-        } else if (torn || scan.lastBatch() > lastBatch) {
+        } else if (torn || scan.lastBatchNumber() > lastBatch) {
             LOG.info(
                     "truncated a torn write at the end of the log, which was never acknowledged: segment={} offset={}",
                     segment.path,
@@ -313,8 +316,8 @@ final class LogRecovery {
      * missing.
      */
     private Damage describeMissingTail(long committed) {
-        String path = names.isEmpty() ? directory : path(names.size() - 1);
-        long first = state.last().index() + 1;
+        String path = names.isEmpty() ? directory : segmentPath(names.size() - 1);
+        long first = state.lastEntryId().index() + 1;
         return new Damage(
                 path,
                 endOffset,
@@ -331,12 +334,12 @@ final class LogRecovery {
      * lost.
      */
     private void recordCorruption(int segmentNumber, long offset, boolean keepsFile, String reason) throws IOException {
-        CorruptionScan scan = new CorruptionScan(lastBatch, state.last(), state.hardState());
+        CorruptionScan scan = new CorruptionScan(lastBatch, state.lastEntryId(), state.hardState());
         for (int i = segmentNumber; i < names.size(); i++) {
             scanAfterCorruption(scan, i, i == segmentNumber ? offset : 0);
         }
-        String path = path(segmentNumber);
-        long first = state.last().index() + 1;
+        String path = segmentPath(segmentNumber);
+        long first = state.lastEntryId().index() + 1;
         long lost = scan.lastIndex();
         // Keep the newest readable term and vote. With older ones, the member could vote twice in one term.
         state.restoreHardState(newerHardState(scan.hardState(), state.hardState()));
@@ -355,14 +358,14 @@ final class LogRecovery {
 
     private void scanAfterCorruption(CorruptionScan scan, int segmentNumber, long from) throws IOException {
         String name = names.get(segmentNumber);
-        try (DiskFile file = disk.open(path(segmentNumber), false)) {
+        try (DiskFile file = disk.open(segmentPath(segmentNumber), false)) {
             SegmentHeader header = readHeader(file, name);
             if (header == null) {
                 scan.recordUnreadableFile();
             } else if (from == 0) {
                 scan.recordSegmentHeader(header);
             }
-            int salt = SegmentHeader.salt(Segment.parseSequence(name), owner);
+            int salt = SegmentHeader.checksumSalt(Segment.parseSequence(name), owner);
             scan.scanSegment(new SegmentScanner(file, salt, Math.max(from, SegmentHeader.BYTES)));
             if (header != null && file.size() < header.fileBytes()) {
                 scan.recordUnreadableFile();
@@ -379,17 +382,17 @@ final class LogRecovery {
         long bytes = 0;
         while (begin > 0 && bytes < cacheBytes) {
             begin--;
-            bytes += segments.get(begin).index().isEmpty()
+            bytes += segments.get(begin).sparseIndex().isEmpty()
                     ? 0
-                    : segments.get(begin).bytes();
+                    : segments.get(begin).fileSizeBytes();
         }
         ArrayDeque<Entry> tail = new ArrayDeque<>();
         long tailBytes = 0;
         for (Segment segment : segments.subList(begin, segments.size())) {
-            SegmentIndex index = segment.index();
+            SegmentIndex index = segment.sparseIndex();
             for (long next = index.firstIndex(); next <= index.lastIndex(); ) {
                 List<Entry> entries = new ArrayList<>();
-                segment.read(next, Long.MAX_VALUE, READ_BYTES, entries);
+                segment.readEntries(next, Long.MAX_VALUE, READ_BYTES, entries);
                 for (Entry entry : entries) {
                     tail.addLast(entry);
                     tailBytes += entry.encodedLength();
@@ -403,7 +406,7 @@ final class LogRecovery {
         return List.copyOf(tail);
     }
 
-    private String path(int segmentNumber) {
+    private String segmentPath(int segmentNumber) {
         return directory + "/" + names.get(segmentNumber);
     }
 }

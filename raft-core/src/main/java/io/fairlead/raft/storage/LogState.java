@@ -34,7 +34,7 @@ final class LogState {
      * Returns the reason why the write is invalid for this log, or an empty string if it is valid. A gap in the indexes
      * or a decreasing term would break the Log Matching property (Raft paper, §5.3).
      */
-    String validate(Write write) {
+    String validateWrite(Write write) {
         EntryId reset = write.reset();
         EntryId prev = reset == null ? last : reset;
         if (write.truncateFrom() != 0) {
@@ -57,7 +57,7 @@ final class LogState {
         return "";
     }
 
-    void apply(Write write) {
+    void applyWrite(Write write) {
         EntryId reset = write.reset();
         if (reset != null) {
             terms.clear();
@@ -70,7 +70,8 @@ final class LogState {
         }
         List<Entry> entries = write.entries();
         for (int i = 0; i < entries.size(); i++) {
-            append(entries.get(i), i == 0 ? last.term() : entries.get(i - 1).term());
+            recordTermAndConfiguration(
+                    entries.get(i), i == 0 ? last.term() : entries.get(i - 1).term());
         }
         if (!entries.isEmpty()) {
             last = entries.get(entries.size() - 1).id();
@@ -81,7 +82,7 @@ final class LogState {
         }
     }
 
-    private void append(Entry entry, long termBefore) {
+    private void recordTermAndConfiguration(Entry entry, long termBefore) {
         if (entry.term() != termBefore || terms.isEmpty()) {
             terms.add(entry.id());
         }
@@ -116,15 +117,15 @@ final class LogState {
         return hardState;
     }
 
-    EntryId beforeFirst() {
+    EntryId entryIdBeforeLogStart() {
         return beforeFirst;
     }
 
-    EntryId last() {
+    EntryId lastEntryId() {
         return last;
     }
 
-    List<EntryId> terms() {
+    List<EntryId> firstEntryIdOfEachTerm() {
         return List.copyOf(terms);
     }
 

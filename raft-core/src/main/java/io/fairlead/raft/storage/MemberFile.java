@@ -61,12 +61,12 @@ public record MemberFile(
             throw new IOException("the data directory belongs to " + found + ", not to member "
                     + Long.toHexString(memberId) + " of cluster " + Long.toHexString(clusterId)
                     + ": use another directory, or the settings that it was created with"
-                    + found.mismatchAdvice(clusterId));
+                    + found.adviceForClusterIdMismatch(clusterId));
         }
         return found;
     }
 
-    private String mismatchAdvice(long expectedClusterId) {
+    private String adviceForClusterIdMismatch(long expectedClusterId) {
         if (origin.clusterId != clusterId) {
             return ". It was recovered from a disaster: the cluster is " + Long.toHexString(clusterId) + " now";
         }
@@ -84,7 +84,7 @@ public record MemberFile(
     public static Optional<MemberFile> read(Disk disk) throws IOException {
         Optional<ByteBuffer> body;
         try {
-            body = file(disk).read();
+            body = atomicMemberFile(disk).read();
         } catch (AtomicFile.CorruptFileException e) {
             throw new IOException(
                     "the file '" + NAME + "' of the data directory is corrupt: restore it from a backup, or"
@@ -135,7 +135,7 @@ public record MemberFile(
     }
 
     private static boolean hasStrictFormat(Disk disk) throws IOException {
-        return file(disk)
+        return atomicMemberFile(disk)
                 .read()
                 .filter(body -> body.remaining() == BYTES && body.getInt() == STRICT_VERSION)
                 .isPresent();
@@ -150,10 +150,10 @@ public record MemberFile(
                 .putLong(origin.clusterId)
                 .putLong(origin.incarnation)
                 .put((byte) (recoveryPending ? 1 : 0));
-        file(disk).write(bytes.flip());
+        atomicMemberFile(disk).write(bytes.flip());
     }
 
-    private static AtomicFile file(Disk disk) {
+    private static AtomicFile atomicMemberFile(Disk disk) {
         return new AtomicFile(disk, "", NAME, MAGIC);
     }
 

@@ -30,7 +30,7 @@ final class Segment implements AutoCloseable {
         this.path = path;
         this.header = header;
         this.file = file;
-        this.salt = header.salt();
+        this.salt = header.checksumSalt();
         this.bytes = header.fileBytes();
     }
 
@@ -57,11 +57,11 @@ final class Segment implements AutoCloseable {
         }
     }
 
-    int salt() {
+    int checksumSalt() {
         return salt;
     }
 
-    SegmentIndex index() {
+    SegmentIndex sparseIndex() {
         return index;
     }
 
@@ -70,7 +70,7 @@ final class Segment implements AutoCloseable {
     }
 
     /** Returns the size of the file, including preallocated space. */
-    long bytes() {
+    long fileSizeBytes() {
         return bytes;
     }
 
@@ -95,33 +95,33 @@ final class Segment implements AutoCloseable {
      * Adds the entries of a batch to the index. The first entry starts at {@code offset}, and the batch ends at
      * {@code batchEnd}.
      */
-    void add(List<Entry> entries, int offset, int batchEnd) {
+    void addEntriesToIndex(List<Entry> entries, int offset, int batchEnd) {
         index = index.withEntries(entries, offset, batchEnd);
         usedBytes = batchEnd;
         bytes = Math.max(bytes, batchEnd);
     }
 
     /** Removes the entries at or after {@code from} from the index. The file is unchanged. */
-    void truncateFrom(long from) {
+    void truncateIndexFrom(long from) {
         index = index.truncatedFrom(from);
     }
 
     /** Writes the footer at the end of the file, after the last batch. */
     void seal(long lastBatch, EntryId last, long end) throws IOException {
         SegmentFooter footer = new SegmentFooter(lastBatch, last, end, index);
-        long position = Math.max(bytes - footer.bytes(), end);
+        long position = Math.max(bytes - footer.encodedLength(), end);
         file.write(footer.encode(salt), position);
-        bytes = position + footer.bytes();
+        bytes = position + footer.encodedLength();
     }
 
     /** Adds the entries in {@code [from, to)} to {@code target}, stopping after about {@code maxBytes}. */
-    void read(long from, long to, int maxBytes, List<Entry> target) throws IOException {
+    void readEntries(long from, long to, int maxBytes, List<Entry> target) throws IOException {
         SegmentIndex sparseIndex = index;
         long end = Math.min(to, sparseIndex.lastIndex() + 1);
         if (sparseIndex.isEmpty() || from < sparseIndex.firstIndex() || from >= end) {
             return;
         }
-        new EntryCursor(sparseIndex, from, end, maxBytes).readInto(target);
+        new EntryCursor(sparseIndex, from, end, maxBytes).readEntriesInto(target);
     }
 
     /**
@@ -144,21 +144,21 @@ final class Segment implements AutoCloseable {
             this.nextRequested = from;
             this.end = end;
             this.maxBytes = maxBytes;
-            seekToMark(sparseIndex.findMarkAtOrBefore(from));
+            seekToSparseIndexMark(sparseIndex.findMarkAtOrBefore(from));
         }
 
-        private void seekToMark(int newMark) {
+        private void seekToSparseIndexMark(int newMark) {
             mark = newMark;
-            position = sparseIndex.offsetAt(newMark);
-            batchEnd = sparseIndex.batchEndAt(newMark);
-            next = sparseIndex.indexAt(newMark);
+            position = sparseIndex.fileOffsetAtMark(newMark);
+            batchEnd = sparseIndex.batchEndOffsetAtMark(newMark);
+            next = sparseIndex.logIndexAtMark(newMark);
         }
 
-        void readInto(List<Entry> target) throws IOException {
+        void readEntriesInto(List<Entry> target) throws IOException {
             int bytesRead = 0;
             while (nextRequested < end && (bytesRead == 0 || bytesRead < maxBytes)) {
-                if (mark + 1 < sparseIndex.markCount() && sparseIndex.indexAt(mark + 1) == next) {
-                    seekToMark(mark + 1);
+                if (mark + 1 < sparseIndex.markCount() && sparseIndex.logIndexAtMark(mark + 1) == next) {
+                    seekToSparseIndexMark(mark + 1);
                 }
                 if (position == batchEnd) {
                     readBatchHeader();
@@ -188,7 +188,7 @@ final class Segment implements AutoCloseable {
             if (batch == null) {
                 throw corruptionError(null);
             }
-            batchEnd = position + batch.bytes();
+            batchEnd = position + batch.totalBytes();
             position += batch.entriesOffset();
         }
 
@@ -236,7 +236,7 @@ final class Segment implements AutoCloseable {
         /** Returns an upper bound for the file offset at which the requested entries end. */
         private long readAheadLimit() {
             int beyond = sparseIndex.findMarkAtOrBefore(end - 1) + 1;
-            return beyond < sparseIndex.markCount() ? sparseIndex.offsetAt(beyond) : bytes;
+            return beyond < sparseIndex.markCount() ? sparseIndex.fileOffsetAtMark(beyond) : bytes;
         }
 
         private IOException corruptionError(@org.jspecify.annotations.Nullable Throwable cause) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Creates, preallocates and recycles segment files. A file is renamed to a segment name only after its header and space
  * are durable. Otherwise recovery could not distinguish a half-created file from a corrupt segment.
  *
- * <p><b>Threads:</b> only the log writer calls {@link #create} and {@link #copy}; any thread may call the other
+ * <p><b>Threads:</b> only the log writer calls {@link #createSegment} and {@link #replaceWithSyncedCopy}; any thread may call the other
  * methods. One thread at a time claims the spare file.
  */
 final class SegmentFiles implements AutoCloseable {
@@ -49,10 +49,10 @@ final class SegmentFiles implements AutoCloseable {
      *
      * @param minBytes the minimum size of the file
      */
-    Segment create(SegmentHeader header, long minBytes) throws IOException {
+    Segment createSegment(SegmentHeader header, long minBytes) throws IOException {
         Spare ready = spare.get();
         if (ready == null || ready.file == null || ready.bytes < minBytes || !spare.compareAndSet(ready, BUSY)) {
-            return createNew(header, Math.max(minBytes, smallSegmentBytes()));
+            return createSegmentInNewFile(header, Math.max(minBytes, smallSegmentBytes()));
         }
         try {
             return publishSegment(SPARE, ready.file, header.withFileBytes(ready.bytes));
@@ -64,7 +64,7 @@ final class SegmentFiles implements AutoCloseable {
         }
     }
 
-    private Segment createNew(SegmentHeader header, long bytes) throws IOException {
+    private Segment createSegmentInNewFile(SegmentHeader header, long bytes) throws IOException {
         String tempName = Segment.fileName(header.sequence()) + TEMP_SUFFIX;
         DiskFile file = recreateFile(tempName);
         try {
@@ -81,18 +81,19 @@ final class SegmentFiles implements AutoCloseable {
      * hold data that is not on disk, and syncing the same file again does not write it. Without the copy, a restarted
      * member could acknowledge entries that a power loss would erase.
      */
-    Segment copy(Segment segment, long end) throws IOException {
+    Segment replaceWithSyncedCopy(Segment segment, long end) throws IOException {
         String tempName = Segment.fileName(segment.header.sequence()) + TEMP_SUFFIX;
         DiskFile file = recreateFile(tempName);
         try {
-            return copyTo(tempName, file, segment, end);
+            return copyAndPublishSegment(tempName, file, segment, end);
         } catch (IOException | RuntimeException e) {
             file.close();
             throw e;
         }
     }
 
-    private Segment copyTo(String tempName, DiskFile file, Segment segment, long end) throws IOException {
+    private Segment copyAndPublishSegment(String tempName, DiskFile file, Segment segment, long end)
+            throws IOException {
         ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, end));
         for (long at = SegmentHeader.BYTES; at < end; at += chunk.limit()) {
             chunk.clear().limit((int) Math.min(chunk.capacity(), end - at));
@@ -111,7 +112,7 @@ final class SegmentFiles implements AutoCloseable {
     }
 
     private Segment publishSegment(String from, DiskFile file, SegmentHeader header) throws IOException {
-        Segment segment = new Segment(path(Segment.fileName(header.sequence())), header, file);
+        Segment segment = new Segment(resolvePath(Segment.fileName(header.sequence())), header, file);
         writeHeaderAndRename(from, file, header);
         return segment;
     }
@@ -127,13 +128,13 @@ final class SegmentFiles implements AutoCloseable {
         file.write(header.encode(), 0);
         file.sync();
         // The rename needs a directory sync, or a power loss could drop the segment and its acknowledged entries.
-        disk.rename(path(from), path(Segment.fileName(header.sequence())));
+        disk.rename(resolvePath(from), resolvePath(Segment.fileName(header.sequence())));
         disk.syncDirectory(directory);
     }
 
     private DiskFile recreateFile(String name) throws IOException {
-        disk.delete(path(name));
-        return disk.open(path(name), true);
+        disk.delete(resolvePath(name));
+        return disk.open(resolvePath(name), true);
     }
 
     private static void writeZeros(DiskFile file, long from, long to) throws IOException {
@@ -179,7 +180,7 @@ final class SegmentFiles implements AutoCloseable {
             return file;
         } catch (IOException | RuntimeException e) {
             file.close();
-            disk.delete(path(name));
+            disk.delete(resolvePath(name));
             throw e;
         }
     }
@@ -190,7 +191,7 @@ final class SegmentFiles implements AutoCloseable {
      */
     void recycleOrDelete(Segment segment) throws IOException {
         segment.close();
-        if (segment.bytes() < segmentBytes
+        if (segment.fileSizeBytes() < segmentBytes
                 || !disk.exists(segment.path) // A failed attempt may have renamed the file already.
                 || !spare.compareAndSet(null, BUSY)) {
             disk.delete(segment.path);
@@ -199,11 +200,11 @@ final class SegmentFiles implements AutoCloseable {
         }
         Spare prepared = null;
         try {
-            disk.rename(segment.path, path(SPARE));
+            disk.rename(segment.path, resolvePath(SPARE));
             // Make the rename durable before reusing the file. Otherwise a crash could bring back the old segment name
             // with new contents, which would look like corruption.
             disk.syncDirectory(directory);
-            prepared = new Spare(disk.open(path(SPARE), false), segment.bytes());
+            prepared = new Spare(disk.open(resolvePath(SPARE), false), segment.fileSizeBytes());
         } finally {
             spare.set(prepared);
         }
@@ -220,7 +221,7 @@ final class SegmentFiles implements AutoCloseable {
             if (name.equals(SPARE)
                     || name.endsWith(TEMP_SUFFIX)
                     || (isIntact && name.endsWith(CorruptionMarker.QUARANTINE_SUFFIX))) {
-                disk.delete(path(name));
+                disk.delete(resolvePath(name));
                 found = true;
             }
         }
@@ -229,7 +230,7 @@ final class SegmentFiles implements AutoCloseable {
         }
     }
 
-    private String path(String name) {
+    private String resolvePath(String name) {
         return directory + "/" + name;
     }
 

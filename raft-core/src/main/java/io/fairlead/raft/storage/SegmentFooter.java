@@ -21,14 +21,16 @@ record SegmentFooter(long lastBatch, EntryId last, long end, SegmentIndex index)
     static final int TRAILER_BYTES = 64;
     private static final int MARK_BYTES = 16;
 
-    int bytes() {
+    int encodedLength() {
         return index.markCount() * MARK_BYTES + TRAILER_BYTES;
     }
 
     ByteBuffer encode(int salt) {
-        ByteBuffer bytes = ByteBuffer.allocate(bytes());
+        ByteBuffer bytes = ByteBuffer.allocate(encodedLength());
         for (int i = 0; i < index.markCount(); i++) {
-            bytes.putLong(index.indexAt(i)).putInt(index.offsetAt(i)).putInt(index.batchEndAt(i));
+            bytes.putLong(index.logIndexAtMark(i))
+                    .putInt(index.fileOffsetAtMark(i))
+                    .putInt(index.batchEndOffsetAtMark(i));
         }
         bytes.putLong(MAGIC)
                 .putLong(lastBatch)
@@ -38,7 +40,7 @@ record SegmentFooter(long lastBatch, EntryId last, long end, SegmentIndex index)
                 .putLong(index.lastIndex())
                 .putLong(end)
                 .putInt(index.markCount());
-        return bytes.putInt(crc(bytes) ^ salt).flip();
+        return bytes.putInt(computeChecksum(bytes) ^ salt).flip();
     }
 
     /** Reads the footer at the end of a file. Returns null if there is no valid footer for this segment. */
@@ -56,7 +58,7 @@ record SegmentFooter(long lastBatch, EntryId last, long end, SegmentIndex index)
         ByteBuffer whole = DiskFiles.readFully(file, ByteBuffer.allocate((int) bytes), size - bytes);
         int crcAt = (int) bytes - 4;
         if (whole.remaining() < bytes
-                || whole.getInt(crcAt) != (crc(whole.duplicate().position(crcAt)) ^ salt)) {
+                || whole.getInt(crcAt) != (computeChecksum(whole.duplicate().position(crcAt)) ^ salt)) {
             return null;
         }
         trailer.position(8);
@@ -73,7 +75,7 @@ record SegmentFooter(long lastBatch, EntryId last, long end, SegmentIndex index)
     record Summary(long lastBatch, EntryId last, long firstIndex, long lastIndex, long end, int marks) {}
 
     /** Returns the checksum of the bytes before the buffer's position. */
-    private static int crc(ByteBuffer bytes) {
+    private static int computeChecksum(ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
         crc.update(bytes.duplicate().flip());
         return (int) crc.getValue();

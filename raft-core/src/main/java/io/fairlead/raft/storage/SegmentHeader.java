@@ -41,19 +41,19 @@ record SegmentHeader(long sequence, Owner owner, long firstBatch, EntryId prev, 
      * Returns the salt that binds batch checksums to one segment: the checksum of the segment's sequence number and
      * owner.
      */
-    static int salt(long sequence, Owner owner) {
+    static int checksumSalt(long sequence, Owner owner) {
         ByteBuffer identity = ByteBuffer.allocate(IDENTITY_END - IDENTITY);
-        putIdentity(identity, sequence, owner);
+        writeSequenceAndOwner(identity, sequence, owner);
         CRC32C crc = new CRC32C();
         crc.update(identity.flip());
         return (int) crc.getValue();
     }
 
-    int salt() {
-        return salt(sequence, owner);
+    int checksumSalt() {
+        return checksumSalt(sequence, owner);
     }
 
-    private static void putIdentity(ByteBuffer target, long sequence, Owner owner) {
+    private static void writeSequenceAndOwner(ByteBuffer target, long sequence, Owner owner) {
         target.putLong(sequence)
                 .putLong(owner.cluster)
                 .putLong(owner.group)
@@ -68,7 +68,7 @@ record SegmentHeader(long sequence, Owner owner, long firstBatch, EntryId prev, 
     ByteBuffer encode() {
         ByteBuffer bytes =
                 ByteBuffer.allocate(BYTES).putLong(MAGIC).putInt(VERSION).putInt(0);
-        putIdentity(bytes, sequence, owner);
+        writeSequenceAndOwner(bytes, sequence, owner);
         bytes.putLong(firstBatch)
                 .putLong(prev.term())
                 .putLong(prev.index())
@@ -76,7 +76,7 @@ record SegmentHeader(long sequence, Owner owner, long firstBatch, EntryId prev, 
                 .putLong(hardState.votedFor())
                 .putLong(hardState.commitIndex())
                 .putLong(fileBytes);
-        return bytes.putInt(CRC, crc(bytes)).clear();
+        return bytes.putInt(CRC, computeChecksum(bytes)).clear();
     }
 
     /**
@@ -89,7 +89,7 @@ record SegmentHeader(long sequence, Owner owner, long firstBatch, EntryId prev, 
             return null;
         }
         int version = bytes.getInt(8);
-        boolean intact = bytes.getInt(CRC) == crc(bytes);
+        boolean intact = bytes.getInt(CRC) == computeChecksum(bytes);
         // Format 1 had a shorter header, so its checksum cannot be verified here.
         if (version == FIRST_VERSION || (intact && version != VERSION)) {
             throw new IOException("a log segment has format " + version + ", this version reads format " + VERSION
@@ -108,7 +108,7 @@ record SegmentHeader(long sequence, Owner owner, long firstBatch, EntryId prev, 
                 bytes.getLong());
     }
 
-    private static int crc(ByteBuffer bytes) {
+    private static int computeChecksum(ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
         crc.update(bytes.duplicate().position(0).limit(CRC));
         crc.update(bytes.duplicate().limit(BYTES).position(IDENTITY));

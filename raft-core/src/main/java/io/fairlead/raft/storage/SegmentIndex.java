@@ -132,17 +132,17 @@ final class SegmentIndex {
     }
 
     /** Returns the log index of the entry in the given slot of the sparse index. */
-    long indexAt(int mark) {
+    long logIndexAtMark(int mark) {
         return indexes[mark];
     }
 
     /** Returns the file offset of the entry in the given slot of the sparse index. */
-    int offsetAt(int mark) {
+    int fileOffsetAtMark(int mark) {
         return offsets[mark];
     }
 
     /** Returns the end offset of the batch that contains the entry in the given slot of the sparse index. */
-    int batchEndAt(int mark) {
+    int batchEndOffsetAtMark(int mark) {
         return batchEnds[mark];
     }
 }

@@ -37,7 +37,7 @@ final class SegmentScanner {
         return position;
     }
 
-    long size() {
+    long fileSize() {
         return size;
     }
 
@@ -45,11 +45,11 @@ final class SegmentScanner {
      * Reads the batch at {@link #position} and advances past it. Returns null if there is no intact batch. The entries
      * are valid until the next call.
      */
-    @Nullable Batch next() throws IOException {
+    @Nullable Batch readNextBatch() throws IOException {
         Batch.Header header = peekHeader();
         Batch batch = header == null ? null : readBatch(header);
         if (batch != null) {
-            position += batch.header().bytes();
+            position += batch.header().totalBytes();
         }
         return batch;
     }
@@ -59,28 +59,28 @@ final class SegmentScanner {
         if (!fillBuffer(Batch.HEADER_BYTES)) {
             return null;
         }
-        Batch.Header header = Batch.decodeHeader(window, offsetInWindow(), salt, position);
-        return header != null && header.bodyBytes() >= 0 && header.bytes() <= size - position ? header : null;
+        Batch.Header header = Batch.decodeHeader(window, offsetInReadBuffer(), salt, position);
+        return header != null && header.bodyBytes() >= 0 && header.totalBytes() <= size - position ? header : null;
     }
 
     private @Nullable Batch readBatch(Batch.Header header) throws IOException {
         try {
-            return fillBuffer(header.bytes()) ? Batch.decode(header, window, offsetInWindow()) : null;
+            return fillBuffer(header.totalBytes()) ? Batch.decode(header, window, offsetInReadBuffer()) : null;
         } catch (IllegalArgumentException e) {
             return null; // The checksum matches, but the batch is malformed.
         }
     }
 
     /** Skips a batch without reading its body. */
-    void skip(Batch.Header header) {
-        position += header.bytes();
+    void skipBatch(Batch.Header header) {
+        position += header.totalBytes();
     }
 
     /** Advances by at least one byte to the next valid batch header. Returns false if there is none. */
-    boolean seekHeader() throws IOException {
+    boolean seekNextBatchHeader() throws IOException {
         position++;
         while (fillBuffer(Batch.HEADER_BYTES)) {
-            int at = offsetInWindow();
+            int at = offsetInReadBuffer();
             int end = window.limit() - Batch.HEADER_BYTES;
             while (at <= end && window.getInt(at) != Batch.MAGIC) {
                 boolean zeros = at + Long.BYTES <= window.limit() && window.getLong(at) == 0;
@@ -105,7 +105,7 @@ final class SegmentScanner {
         boolean found = false;
         while (position < size && !found) {
             fillBuffer((int) Math.min(WINDOW_BYTES, size - position));
-            int at = offsetInWindow();
+            int at = offsetInReadBuffer();
             while (at + Long.BYTES <= window.limit() && window.getLong(at) == 0) {
                 at += Long.BYTES;
             }
@@ -118,7 +118,7 @@ final class SegmentScanner {
         return found;
     }
 
-    private int offsetInWindow() {
+    private int offsetInReadBuffer() {
         return (int) (position - windowStart);
     }
 

@@ -68,7 +68,7 @@ public final class SegmentedLog implements LogStore {
         SegmentHeader.Owner owner = new SegmentHeader.Owner(
                 settings.clusterId(), settings.groupId(), settings.memberId(), settings.incarnation());
         LogRecovery recovery = new LogRecovery(disk, directory, owner, settings.cacheBytes());
-        Recovered recovered = recovery.run();
+        Recovered recovered = recovery.recoverLog();
         SegmentedLog log = new SegmentedLog(disk, directory, settings, owner, recovery, recovered);
         boolean usable = false;
         try {
@@ -96,14 +96,14 @@ public final class SegmentedLog implements LogStore {
         this.directory = directory;
         this.owner = owner;
         this.files = new SegmentFiles(disk, directory, settings.segmentBytes());
-        this.state = recovery.state();
+        this.state = recovery.recoveredLogState();
         this.recovered = recovered;
         this.unusableFiles = recovery.unusableFiles();
         this.segments = new AtomicReference<>(List.copyOf(recovery.segments()));
         this.beforeFirst = new AtomicReference<>(recovered.beforeFirst());
         this.position = recovery.endOffset();
-        this.lastBatch = recovery.lastBatch();
-        this.nextSequence = recovery.nextSequence();
+        this.lastBatch = recovery.lastBatchNumber();
+        this.nextSequence = recovery.nextSegmentSequence();
         this.failed = true; // Reject writes until the recovered entries are durable.
     }
 
@@ -116,7 +116,7 @@ public final class SegmentedLog implements LogStore {
         if (found.isEmpty()) {
             beginSegment(0);
         } else {
-            Segment newest = files.copy(found.get(found.size() - 1), position);
+            Segment newest = files.replaceWithSyncedCopy(found.get(found.size() - 1), position);
             List<Segment> all = new ArrayList<>(found);
             all.set(all.size() - 1, newest);
             segments.set(List.copyOf(all));
@@ -176,7 +176,7 @@ public final class SegmentedLog implements LogStore {
         if (failed) {
             throw new IOException("the log in " + directory + " failed before and accepts no more writes");
         }
-        String error = state.validate(write);
+        String error = state.validateWrite(write);
         if (!error.isEmpty()) {
             throw new IllegalArgumentException(error);
         }
@@ -185,26 +185,26 @@ public final class SegmentedLog implements LogStore {
         if (!fitsInSegment(length)) {
             rollSegment(length);
         }
-        write(write, length, false);
+        writeBatch(write, length, false);
         failed = false;
     }
 
     private boolean fitsInSegment(int length) {
-        int footer = (currentSegment().index().markCount() + 2) * 16 + SegmentFooter.TRAILER_BYTES;
+        int footer = (currentSegment().sparseIndex().markCount() + 2) * 16 + SegmentFooter.TRAILER_BYTES;
         return position + length + footer <= currentSegment().header.fileBytes();
     }
 
-    private void write(Write write, int length, boolean closing) throws IOException {
-        int padding = padding(length);
+    private void writeBatch(Write write, int length, boolean closing) throws IOException {
+        int padding = paddingToBlockBoundary(length);
         if (buffer.capacity() < length + padding) {
             buffer = ByteBuffer.allocateDirect(Math.max(length + padding, buffer.capacity() * 2));
         }
         Batch.Header header = Batch.encode(
-                write, closing, lastBatch + 1, syncedBatch, currentSegment().salt(), position, buffer);
+                write, closing, lastBatch + 1, syncedBatch, currentSegment().checksumSalt(), position, buffer);
         buffer.limit(length + padding).put(length, ZEROS, 0, padding);
         currentSegment().file.write(buffer, position);
         lastBatch++;
-        applyToMetadata(write, position + header.entriesOffset(), position + length);
+        applyWriteToMetadata(write, position + header.entriesOffset(), position + length);
         position += length;
         if (buffer.capacity() > MAX_RETAINED_BUFFER_BYTES) {
             buffer = ByteBuffer.allocateDirect(INITIAL_BUFFER_BYTES);
@@ -215,15 +215,15 @@ public final class SegmentedLog implements LogStore {
      * Returns the number of zeros that pad a batch to a block boundary; the next batch overwrites them. Without
      * padding, the file system would have to read an uncached block before writing part of it.
      */
-    private int padding(int length) {
+    private int paddingToBlockBoundary(int length) {
         long end = position + length;
         long blockEnd = (end + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
         boolean beginsBlock = blockEnd - BLOCK_BYTES >= position;
         return beginsBlock && blockEnd <= currentSegment().header.fileBytes() ? (int) (blockEnd - end) : 0;
     }
 
-    private void applyToMetadata(Write write, long offset, long end) {
-        state.apply(write);
+    private void applyWriteToMetadata(Write write, long offset, long end) {
+        state.applyWrite(write);
         EntryId reset = write.reset();
         if (reset != null) {
             syncedIndex = Math.min(syncedIndex, reset.index());
@@ -233,7 +233,7 @@ public final class SegmentedLog implements LogStore {
         if (write.truncateFrom() != 0) {
             syncedIndex = Math.min(syncedIndex, write.truncateFrom() - 1);
         }
-        LogRecovery.updateIndexes(write, currentSegment(), offset, end, segments());
+        LogRecovery.updateSegmentIndexes(write, currentSegment(), offset, end, segments());
     }
 
     private void advanceLogStart(EntryId id) {
@@ -245,7 +245,7 @@ public final class SegmentedLog implements LogStore {
      * and lose the end of the old one, leaving a gap in the log.
      */
     private void rollSegment(int length) throws IOException {
-        currentSegment().seal(lastBatch, state.last(), position);
+        currentSegment().seal(lastBatch, state.lastEntryId(), position);
         currentSegment().file.sync();
         markSynced();
         beginSegment(length);
@@ -253,10 +253,10 @@ public final class SegmentedLog implements LogStore {
 
     private void beginSegment(int length) throws IOException {
         SegmentHeader header =
-                new SegmentHeader(nextSequence++, owner, lastBatch + 1, state.last(), state.hardState(), 0);
+                new SegmentHeader(nextSequence++, owner, lastBatch + 1, state.lastEntryId(), state.hardState(), 0);
         int marks = length / SegmentIndex.MARK_EVERY_BYTES + 2;
-        Segment segment =
-                files.create(header, (long) SegmentHeader.BYTES + length + marks * 16L + SegmentFooter.TRAILER_BYTES);
+        Segment segment = files.createSegment(
+                header, (long) SegmentHeader.BYTES + length + marks * 16L + SegmentFooter.TRAILER_BYTES);
         segments.updateAndGet(before -> {
             List<Segment> more = new ArrayList<>(before);
             more.add(segment);
@@ -268,7 +268,7 @@ public final class SegmentedLog implements LogStore {
 
     private void markSynced() {
         syncedBatch = lastBatch;
-        syncedIndex = state.last().index();
+        syncedIndex = state.lastEntryId().index();
     }
 
     @Override
@@ -299,10 +299,10 @@ public final class SegmentedLog implements LogStore {
         List<Entry> entries = new ArrayList<>();
         long end = Math.min(to, syncedIndex + 1);
         for (Segment segment : segments()) {
-            SegmentIndex index = segment.index();
+            SegmentIndex index = segment.sparseIndex();
             if (!index.isEmpty() && index.firstIndex() <= from && from <= index.lastIndex()) {
                 try {
-                    segment.read(from, end, maxBytes, entries);
+                    segment.readEntries(from, end, maxBytes, entries);
                 } catch (IOException e) {
                     if (segments().contains(segment)) {
                         throw e;
@@ -374,7 +374,7 @@ public final class SegmentedLog implements LogStore {
                     currentSegment().file.sync();
                     markSynced();
                 }
-                write(new Write(null, 0, List.of(), null), Batch.HEADER_BYTES, true);
+                writeBatch(new Write(null, 0, List.of(), null), Batch.HEADER_BYTES, true);
                 currentSegment().file.sync();
             }
         } finally {

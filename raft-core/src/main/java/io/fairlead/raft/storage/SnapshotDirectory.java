@@ -63,18 +63,18 @@ public final class SnapshotDirectory implements SnapshotStore {
         // snapshot that a power loss then removes.
         disk.syncDirectory(directory);
         SnapshotDirectory snapshots = new SnapshotDirectory(disk, directory);
-        snapshots.deleteIf(name -> name.endsWith(TAKING));
-        snapshots.newest = snapshots.readMetas().stream()
+        snapshots.deleteMatchingFiles(name -> name.endsWith(TAKING));
+        snapshots.newest = snapshots.readAllSnapshotMetadata().stream()
                 .max(Comparator.comparingLong(meta -> meta.lastIncluded().index()))
                 .orElse(null);
         return snapshots;
     }
 
-    private List<SnapshotMeta> readMetas() throws IOException {
+    private List<SnapshotMeta> readAllSnapshotMetadata() throws IOException {
         java.util.ArrayList<SnapshotMeta> metas = new java.util.ArrayList<>();
         for (String name : disk.list(directory)) {
             if (name.endsWith(META)) {
-                SnapshotMeta meta = readMeta(directory + "/" + name);
+                SnapshotMeta meta = readAndVerifyMetadata(directory + "/" + name);
                 if (meta != null) {
                     metas.add(meta);
                 }
@@ -83,7 +83,7 @@ public final class SnapshotDirectory implements SnapshotStore {
         return metas;
     }
 
-    private @Nullable SnapshotMeta readMeta(String path) throws IOException {
+    private @Nullable SnapshotMeta readAndVerifyMetadata(String path) throws IOException {
         try (DiskFile file = disk.open(path, false)) {
             ByteBuffer bytes = DiskFiles.readFully(file, ByteBuffer.allocate(Math.toIntExact(file.size())), 0);
             SnapshotMeta meta = SnapshotMetaFormat.decode(bytes);
@@ -99,13 +99,14 @@ public final class SnapshotDirectory implements SnapshotStore {
      * one that can be restored.
      */
     private boolean hasIntactData(SnapshotMeta meta) throws IOException {
-        String path = path(meta.id(), DATA);
+        String path = snapshotFilePath(meta.id(), DATA);
         if (!disk.exists(path)) {
             LOG.warn("ignoring a snapshot whose data file is missing: snapshot={}", path);
             return false;
         }
         try (DiskFile file = disk.open(path, false)) {
-            boolean intact = file.size() == meta.sizeBytes() && checksum(file, meta.sizeBytes()) == meta.crc32c();
+            boolean intact =
+                    file.size() == meta.sizeBytes() && computeFileChecksum(file, meta.sizeBytes()) == meta.crc32c();
             if (!intact) {
                 LOG.warn(
                         "ignoring a corrupt snapshot with a wrong size or checksum: snapshot={} bytes={}",
@@ -123,7 +124,7 @@ public final class SnapshotDirectory implements SnapshotStore {
 
     @Override
     public Draft create(SnapshotMeta draft) throws IOException {
-        String path = path(draft.id(), TAKING);
+        String path = snapshotFilePath(draft.id(), TAKING);
         disk.delete(path);
         return new LocalDraft(new SnapshotFileWriter(draft, disk.open(path, true), 0, TAKING));
     }
@@ -131,12 +132,14 @@ public final class SnapshotDirectory implements SnapshotStore {
     @Override
     public Incoming receive(SnapshotMeta meta) throws IOException {
         // Delete partial downloads of other snapshots, which the leader no longer offers.
-        deleteIf(name -> name.endsWith(PART) && !name.startsWith(name(meta.id())));
-        DiskFile file = disk.open(path(meta.id(), PART), true);
-        DownloadCheckpoint checkpoint = new DownloadCheckpoint(disk, directory, name(meta.id()) + CHECKPOINT, file);
+        deleteMatchingFiles(name -> name.endsWith(PART) && !name.startsWith(baseFileName(meta.id())));
+        DiskFile file = disk.open(snapshotFilePath(meta.id(), PART), true);
+        DownloadCheckpoint checkpoint =
+                new DownloadCheckpoint(disk, directory, baseFileName(meta.id()) + CHECKPOINT, file);
         try {
             return new SnapshotDownload(
-                    new SnapshotFileWriter(meta, file, checkpoint.verify(meta.sizeBytes()), PART), checkpoint);
+                    new SnapshotFileWriter(meta, file, checkpoint.recoverValidPrefixLength(meta.sizeBytes()), PART),
+                    checkpoint);
         } catch (IOException e) {
             file.close();
             throw e;
@@ -207,7 +210,7 @@ public final class SnapshotDirectory implements SnapshotStore {
             this.meta = meta;
             this.file = file;
             this.writtenBytes = writtenBytes;
-            this.path = path(meta.id(), suffix);
+            this.path = snapshotFilePath(meta.id(), suffix);
         }
 
         @Override
@@ -265,13 +268,13 @@ public final class SnapshotDirectory implements SnapshotStore {
                     meta.configuration(),
                     meta.configurationIndex(),
                     writtenBytes,
-                    checksum(file, writtenBytes));
-            publishAs(finalMeta, file::sync);
+                    computeFileChecksum(file, writtenBytes));
+            publishWithMetadata(finalMeta, file::sync);
             return finalMeta;
         }
 
         void publishDownloadedSnapshot(SyncAction syncAction) throws IOException {
-            if (writtenBytes != meta.sizeBytes() || checksum(file, writtenBytes) != meta.crc32c()) {
+            if (writtenBytes != meta.sizeBytes() || computeFileChecksum(file, writtenBytes) != meta.crc32c()) {
                 long arrived = writtenBytes;
                 writtenBytes = 0;
                 disk.delete(path);
@@ -282,21 +285,21 @@ public final class SnapshotDirectory implements SnapshotStore {
             if (file.size() > writtenBytes) {
                 file.truncate(writtenBytes); // Remove trailing bytes from an earlier download.
             }
-            publishAs(meta, syncAction);
+            publishWithMetadata(meta, syncAction);
         }
 
-        private void publishAs(SnapshotMeta finalMeta, SyncAction syncAction) throws IOException {
+        private void publishWithMetadata(SnapshotMeta finalMeta, SyncAction syncAction) throws IOException {
             // The data, the metadata and both renames must be durable before the snapshot is visible. The log is then
             // compacted, so losing the snapshot would lose committed entries (Raft paper, §7).
             syncAction.run();
-            disk.rename(path, path(finalMeta.id(), DATA));
+            disk.rename(path, snapshotFilePath(finalMeta.id(), DATA));
             published = true;
-            String draft = path(finalMeta.id(), META + TAKING);
+            String draft = snapshotFilePath(finalMeta.id(), META + TAKING);
             try (DiskFile metaFile = disk.open(draft, true)) {
                 metaFile.write(SnapshotMetaFormat.encode(finalMeta), 0);
                 metaFile.sync();
             }
-            disk.rename(draft, path(finalMeta.id(), META));
+            disk.rename(draft, snapshotFilePath(finalMeta.id(), META));
             disk.syncDirectory(directory);
             SnapshotMeta known = newest;
             if (known == null
@@ -320,7 +323,7 @@ public final class SnapshotDirectory implements SnapshotStore {
         }
     }
 
-    private static int checksum(DiskFile file, long size) throws IOException {
+    private static int computeFileChecksum(DiskFile file, long size) throws IOException {
         CRC32C crc = new CRC32C();
         ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, size));
         for (long at = 0; at < size; at += BUFFER_BYTES) {
@@ -332,7 +335,7 @@ public final class SnapshotDirectory implements SnapshotStore {
 
     @Override
     public InputStream open(SnapshotMeta meta) throws IOException {
-        DiskFile file = disk.open(path(meta.id(), DATA), false);
+        DiskFile file = disk.open(snapshotFilePath(meta.id(), DATA), false);
         return new InputStream() {
             private final CRC32C crc = new CRC32C();
             private long at;
@@ -351,7 +354,8 @@ public final class SnapshotDirectory implements SnapshotStore {
                 int wanted = (int) Math.min(length, meta.sizeBytes() - at);
                 if (wanted == 0) {
                     if ((int) crc.getValue() != meta.crc32c()) {
-                        throw new IOException("snapshot " + path(meta.id(), DATA) + " is corrupt: wrong checksum");
+                        throw new IOException(
+                                "snapshot " + snapshotFilePath(meta.id(), DATA) + " is corrupt: wrong checksum");
                     }
                     return -1;
                 }
@@ -359,7 +363,7 @@ public final class SnapshotDirectory implements SnapshotStore {
                                 file, ByteBuffer.wrap(target, offset, wanted).slice(), at)
                         .limit();
                 if (count == 0) {
-                    throw new EOFException("snapshot " + path(meta.id(), DATA) + " ends at " + at + " of "
+                    throw new EOFException("snapshot " + snapshotFilePath(meta.id(), DATA) + " ends at " + at + " of "
                             + meta.sizeBytes() + " bytes");
                 }
                 crc.update(target, offset, count);
@@ -376,7 +380,7 @@ public final class SnapshotDirectory implements SnapshotStore {
 
     @Override
     public boolean read(long snapshotId, long offset, ByteBuffer target) throws IOException {
-        String path = path(snapshotId, DATA);
+        String path = snapshotFilePath(snapshotId, DATA);
         if (!disk.exists(path)) {
             return false;
         }
@@ -395,13 +399,13 @@ public final class SnapshotDirectory implements SnapshotStore {
 
     @Override
     public void deleteObsolete(@Nullable SnapshotMeta keep) throws IOException {
-        deleteIf(name -> keep == null
+        deleteMatchingFiles(name -> keep == null
                 ? name.endsWith(PART)
-                : !name.startsWith(name(keep.id())) && !name.endsWith(PART) && !name.endsWith(TAKING));
+                : !name.startsWith(baseFileName(keep.id())) && !name.endsWith(PART) && !name.endsWith(TAKING));
         disk.syncDirectory(directory);
     }
 
-    private void deleteIf(Predicate<String> filter) throws IOException {
+    private void deleteMatchingFiles(Predicate<String> filter) throws IOException {
         for (String name : disk.list(directory)) {
             if (filter.test(name)) {
                 disk.delete(directory + "/" + name);
@@ -409,11 +413,11 @@ public final class SnapshotDirectory implements SnapshotStore {
         }
     }
 
-    private String path(long id, String suffix) {
-        return directory + "/" + name(id) + suffix;
+    private String snapshotFilePath(long id, String suffix) {
+        return directory + "/" + baseFileName(id) + suffix;
     }
 
-    private static String name(long id) {
+    private static String baseFileName(long id) {
         return HexFormat.of().toHexDigits(id);
     }
 

@@ -27,7 +27,7 @@ final class SnapshotMetaFormat {
                 .putLong(meta.sizeBytes())
                 .putInt(meta.crc32c())
                 .put(configuration);
-        return bytes.putInt(crc(bytes)).flip();
+        return bytes.putInt(computeChecksum(bytes)).flip();
     }
 
     /**
@@ -37,7 +37,9 @@ final class SnapshotMetaFormat {
      */
     static SnapshotMeta decode(ByteBuffer bytes) {
         int length = bytes.limit();
-        if (length < FIXED_BYTES + 4 || bytes.getLong(0) != MAGIC || bytes.getInt(length - 4) != crc(bytes)) {
+        if (length < FIXED_BYTES + 4
+                || bytes.getLong(0) != MAGIC
+                || bytes.getInt(length - 4) != computeChecksum(bytes)) {
             throw new IllegalArgumentException("the snapshot metadata file is corrupt or is not a metadata file");
         }
         return new SnapshotMeta(
@@ -49,7 +51,7 @@ final class SnapshotMetaFormat {
                 bytes.getInt(48));
     }
 
-    private static int crc(ByteBuffer bytes) {
+    private static int computeChecksum(ByteBuffer bytes) {
         int length = bytes.capacity() < bytes.limit() ? bytes.capacity() : bytes.limit();
         CRC32C crc = new CRC32C();
         crc.update(bytes.duplicate().clear().limit(length - 4));

@@ -1,6 +1,6 @@
 package io.fairlead.raft.core;
 
-import static io.fairlead.raft.core.Fixtures.requestVote;
+import static io.fairlead.raft.core.Fixtures.deliverVoteRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -30,30 +30,30 @@ class ClusterBootstrapTest {
     @Test
     void bootstrap_waits_until_all_voters_are_running() {
         cluster.node(3).crash();
-        cluster.run(5 * SECOND);
+        cluster.runFor(5 * SECOND);
 
         assertThat(cluster.node(1).server.repairState()).isEqualTo(Standing.UNPROVEN);
         assertThat(cluster.node(1).server.leader()).isZero();
-        assertThat(cluster.node(1).awaited).containsExactly(3L);
-        assertThat(cluster.node(1).server.explain(cluster.now))
+        assertThat(cluster.node(1).missingBootstrapVoters).containsExactly(3L);
+        assertThat(cluster.node(1).server.describeDiagnostics(cluster.now))
                 .contains("bootstrapping the cluster requires all voters to be running at the same time: waiting for"
                         + " members [3]");
 
         cluster.node(3).start();
         cluster.awaitLeader();
-        cluster.run(SECOND);
+        cluster.runFor(SECOND);
         assertThat(cluster.nodes.values()).allMatch(node -> node.standing == Standing.WHOLE);
     }
 
     @Test
     void two_members_with_empty_logs_cannot_bootstrap_an_existing_cluster_again() {
         while (cluster.node(3).standing != Standing.WHOLE) {
-            cluster.run(CoreCluster.MILLIS / 2);
+            cluster.runFor(CoreCluster.MILLIS / 2);
         }
         cluster.isolate(3);
         CoreCluster.Node leader = cluster.awaitLeader();
         leader.propose(42);
-        cluster.run(SECOND);
+        cluster.runFor(SECOND);
         CoreCluster.Node other = cluster.node(3 - leader.id);
         assertThat(leader.state).isEqualTo(other.state).containsExactly(42L);
         assertThat(cluster.node(3).server.lastIndex()).isZero();
@@ -62,19 +62,19 @@ class ClusterBootstrapTest {
         other.wipeDisk();
         leader.crash();
         other.start();
-        cluster.heal();
-        cluster.run(10 * SECOND);
+        cluster.healNetwork();
+        cluster.runFor(10 * SECOND);
         assertThat(cluster.node(3).server.leader()).isZero();
         assertThat(other.server.leader()).isZero();
 
         leader.start();
         cluster.awaitLeader();
-        cluster.run(SECOND);
+        cluster.runFor(SECOND);
         assertThat(cluster.nodes.values())
                 .allMatch(node -> node.standing == Standing.WHOLE && node.state.equals(List.of(42L)));
     }
 
-    private CoreCluster.Node addMember(long id, long... voters) {
+    private CoreCluster.Node addMemberWithVoterList(long id, long... voters) {
         List<Member> members = new ArrayList<>();
         for (long voter : voters) {
             members.add(Member.of(voter, "n" + voter));
@@ -88,17 +88,17 @@ class ClusterBootstrapTest {
     @Test
     void member_with_a_different_voter_list_cannot_join_the_bootstrap() {
         cluster.node(3).crash();
-        CoreCluster.Node other = addMember(4, 1, 2, 4);
+        CoreCluster.Node other = addMemberWithVoterList(4, 1, 2, 4);
         other.start();
-        cluster.run(5 * SECOND);
+        cluster.runFor(5 * SECOND);
 
         assertThat(other.standing).isEqualTo(Standing.UNPROVEN);
-        assertThat(other.server.explain(cluster.now))
+        assertThat(other.server.describeDiagnostics(cluster.now))
                 .anyMatch(line -> line.startsWith("member 1 was started with the voters [1, 2, 3]"));
 
         cluster.node(3).start();
         cluster.awaitLeader();
-        cluster.run(5 * SECOND);
+        cluster.runFor(5 * SECOND);
         assertThat(cluster.node(3).standing).isEqualTo(Standing.WHOLE);
         assertThat(other.standing).isEqualTo(Standing.UNPROVEN);
     }
@@ -110,9 +110,9 @@ class ClusterBootstrapTest {
         cluster.awaitLeader();
         cluster.node(3).crash();
         assertThat(cluster.node(3).standing).isEqualTo(Standing.UNPROVEN);
-        CoreCluster.Node restarted = addMember(3, 3, 4, 5);
+        CoreCluster.Node restarted = addMemberWithVoterList(3, 3, 4, 5);
         restarted.start();
-        cluster.run(5 * SECOND);
+        cluster.runFor(5 * SECOND);
 
         assertThat(restarted.standing).isEqualTo(Standing.WHOLE);
         assertThat(restarted.server.configuration().voters()).containsExactly(1L, 2L, 3L);
@@ -122,9 +122,9 @@ class ClusterBootstrapTest {
     @Test
     void unknown_candidate_with_an_empty_log_is_rejected() {
         ScriptedCluster scripted = ScriptedCluster.of("1:\n2:\n3:\n4 outside:");
-        assertThat(requestVote(scripted, new RequestPreVote(4, 1, 1, EntryId.ZERO)))
+        assertThat(deliverVoteRequest(scripted, new RequestPreVote(4, 1, 1, EntryId.ZERO)))
                 .isEqualTo(Refusal.REMOVED);
-        assertThat(requestVote(scripted, new RequestVote(4, 1, 1, EntryId.ZERO, false)))
+        assertThat(deliverVoteRequest(scripted, new RequestVote(4, 1, 1, EntryId.ZERO, false)))
                 .isEqualTo(Refusal.REMOVED);
     }
 
@@ -133,7 +133,7 @@ class ClusterBootstrapTest {
     private final List<RaftMessage> sent = new ArrayList<>();
     private final List<PersistBatch> written = new ArrayList<>();
     private final List<String> differences = new ArrayList<>();
-    private final List<String> awaited = new ArrayList<>();
+    private final List<String> reportedMissingVoters = new ArrayList<>();
     private final RaftServer server = new RaftServer(
             new ServerSettings(
                     1, CoreCluster.TIMEOUT, CoreCluster.TIMEOUT / 3, 4096, 16, 1 << 20, 1 << 24, 1 << 20, 2048),
@@ -163,8 +163,8 @@ class ClusterBootstrapTest {
                 }
 
                 @Override
-                public void onBootstrapWaiting(SortedSet<Long> silent) {
-                    awaited.add(silent.toString());
+                public void onBootstrapWaiting(SortedSet<Long> missingVoters) {
+                    reportedMissingVoters.add(missingVoters.toString());
                 }
 
                 @Override
@@ -224,13 +224,14 @@ class ClusterBootstrapTest {
         server.flush(0);
 
         assertThat(written).isEmpty();
-        assertThat(server.explain(0)).anyMatch(line -> line.startsWith("this member is in repair mode (UNPROVEN)"));
+        assertThat(server.describeDiagnostics(0))
+                .anyMatch(line -> line.startsWith("this member is in repair mode (UNPROVEN)"));
     }
 
     private long flushAndGetProbeId() {
         server.flush(0);
-        RollCall call = (RollCall) sent.get(sent.size() - 1);
-        return call.call();
+        RollCall probe = (RollCall) sent.get(sent.size() - 1);
+        return probe.call();
     }
 
     @Test
@@ -288,9 +289,9 @@ class ClusterBootstrapTest {
     void missing_bootstrap_voters_are_reported_after_two_timeouts_and_on_change() {
         long call = flushAndGetProbeId();
         server.flush(CoreCluster.TIMEOUT);
-        assertThat(awaited).isEmpty();
+        assertThat(reportedMissingVoters).isEmpty();
         server.flush(2 * CoreCluster.TIMEOUT);
-        assertThat(awaited).containsExactly("[2, 3]");
+        assertThat(reportedMissingVoters).containsExactly("[2, 3]");
         server.flush(3 * CoreCluster.TIMEOUT);
         server.onMessage(new RollCallReply(2, 1, call, 22, 0, true), 3 * CoreCluster.TIMEOUT);
         server.flush(4 * CoreCluster.TIMEOUT);
@@ -298,14 +299,14 @@ class ClusterBootstrapTest {
                 new RollCallReply(3, 1, call, 33, 0, true, ClusterDiagram.parseMembers("3 4 5")),
                 4 * CoreCluster.TIMEOUT);
         server.flush(5 * CoreCluster.TIMEOUT);
-        assertThat(awaited).containsExactly("[2, 3]", "[3]");
+        assertThat(reportedMissingVoters).containsExactly("[2, 3]", "[3]");
     }
 
     @Test
     void missing_bootstrap_voters_are_not_reported_if_the_cluster_exists() {
         server.onMessage(new RollCallReply(2, 1, flushAndGetProbeId(), 22, 1, false), 0);
         server.flush(3 * CoreCluster.TIMEOUT);
-        assertThat(awaited).isEmpty();
+        assertThat(reportedMissingVoters).isEmpty();
     }
 
     @Test
@@ -331,6 +332,7 @@ class ClusterBootstrapTest {
                 EntryId.ZERO, ClusterDiagram.parseMembers("1 2").with(Configuration.Sessions.NONE));
         scripted.restart(1).restart(2).runFor(5 * ScriptedCluster.TIMEOUT);
         assertThat(scripted.leader()).isZero();
-        assertThat(scripted.core(1).explain(scripted.now())).anyMatch(line -> line.startsWith("member 2 was opened"));
+        assertThat(scripted.raftServer(1).describeDiagnostics(scripted.now()))
+                .anyMatch(line -> line.startsWith("member 2 was opened"));
     }
 }

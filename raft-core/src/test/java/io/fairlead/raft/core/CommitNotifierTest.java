@@ -18,7 +18,8 @@ class CommitNotifierTest {
     }
 
     private long commitLagOf(long follower) {
-        return cluster.core(1).commitIndex() - cluster.core(follower).commitIndex();
+        return cluster.raftServer(1).commitIndex()
+                - cluster.raftServer(follower).commitIndex();
     }
 
     @Test
@@ -44,7 +45,7 @@ class CommitNotifierTest {
 
         assertThat(commitLagOf(2)).isZero();
         assertThat(commitLagOf(3)).isZero();
-        assertThat(cluster.core(1).nextDeadlineNanos()).isGreaterThan(cluster.now() + 2 * ScriptedCluster.MILLIS);
+        assertThat(cluster.raftServer(1).nextDeadlineNanos()).isGreaterThan(cluster.now() + 2 * ScriptedCluster.MILLIS);
     }
 
     @Test
@@ -69,9 +70,11 @@ class CommitNotifierTest {
             leased.propose(1).runUntilIdle();
         }
 
-        leased.read(2, 7).runUntilIdle();
+        leased.startRead(2, 7).runUntilIdle();
 
-        assertThat(leased.member(2).reads).containsEntry(7L, leased.core(2).commitIndex());
-        assertThat(leased.core(3).commitIndex()).isLessThan(leased.core(2).commitIndex());
+        assertThat(leased.member(2).reads)
+                .containsEntry(7L, leased.raftServer(2).commitIndex());
+        assertThat(leased.raftServer(3).commitIndex())
+                .isLessThan(leased.raftServer(2).commitIndex());
     }
 }

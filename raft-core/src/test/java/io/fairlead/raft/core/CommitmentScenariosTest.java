@@ -36,7 +36,8 @@ class CommitmentScenariosTest {
                     expected = index;
                 }
             }
-            assertThat(Quorum.majorityValue(ClusterDiagram.parseMembers(words.toString()), id -> match[(int) id]))
+            assertThat(Quorum.highestValueReachedByQuorum(
+                            ClusterDiagram.parseMembers(words.toString()), id -> match[(int) id]))
                     .as(Arrays.toString(match))
                     .isEqualTo(expected);
         }
@@ -98,7 +99,7 @@ class CommitmentScenariosTest {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3).propose(1).runUntilIdle();
         cluster.deliver(new Heartbeat(1, 2, 1, 0, 0, 1));
         cluster.deliver(new AppendEntries(1, 2, 1, new EntryId(1, 1), 0, 0, 1, List.of()));
-        assertThat(cluster.core(2).commitIndex()).isEqualTo(2);
+        assertThat(cluster.raftServer(2).commitIndex()).isEqualTo(2);
     }
 
     @Test
@@ -109,7 +110,7 @@ class CommitmentScenariosTest {
                 .propose(1)
                 .clearSentMessages();
         cluster.runFor(3 * ScriptedCluster.HEARTBEAT);
-        assertThat(cluster.core(1).commitIndex()).isEqualTo(3);
+        assertThat(cluster.raftServer(1).commitIndex()).isEqualTo(3);
         assertThat(cluster.sentMessages(Heartbeat.class, 3)).isNotEmpty().allMatch(beat -> beat.commitIndex() <= 1);
     }
 
@@ -117,7 +118,7 @@ class CommitmentScenariosTest {
     @Test
     void heartbeat_with_a_commit_index_beyond_the_log_stops_the_member() {
         ScriptedCluster cluster = ScriptedCluster.of("1 term=1: 1\n2:\n3:");
-        assertThatThrownBy(() -> cluster.core(1).onMessage(new Heartbeat(2, 1, 1, 5, 0, 1), cluster.now()))
+        assertThatThrownBy(() -> cluster.raftServer(1).onMessage(new Heartbeat(2, 1, 1, 5, 0, 1), cluster.now()))
                 .hasMessageContaining("acknowledged entries were lost");
     }
 
@@ -174,7 +175,7 @@ class CommitmentScenariosTest {
                 ScriptedCluster.withLeader(3).clearSentMessages().propose(2);
         var message = cluster.sent.get(0);
         cluster.deliver(message).deliver(message).runUntilIdle();
-        assertThat(cluster.core(1).lastIndex()).isEqualTo(2);
+        assertThat(cluster.raftServer(1).lastIndex()).isEqualTo(2);
     }
 
     @Test
@@ -182,9 +183,9 @@ class CommitmentScenariosTest {
         ScriptedCluster cluster = ScriptedCluster.of(3)
                 .holdMessages(m -> m instanceof AppendEntriesReply || m instanceof HeartbeatReply)
                 .elect(1);
-        assertThat(cluster.member(1).progressOf(2).maySend()).isFalse();
-        cluster.acknowledge(2, 1, 1);
-        assertThat(cluster.member(1).progressOf(2).maySend()).isTrue();
-        assertThat(cluster.member(1).progressOf(3).maySend()).isFalse();
+        assertThat(cluster.member(1).progressOf(2).canSendAppend()).isFalse();
+        cluster.deliverAppendAck(2, 1, 1);
+        assertThat(cluster.member(1).progressOf(2).canSendAppend()).isTrue();
+        assertThat(cluster.member(1).progressOf(3).canSendAppend()).isFalse();
     }
 }

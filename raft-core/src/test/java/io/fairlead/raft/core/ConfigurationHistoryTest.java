@@ -23,16 +23,18 @@ class ConfigurationHistoryTest {
         assertThat(history.activeAt(3)).isEqualTo(configurationAt(0, "1 2 3"));
         assertThat(history.activeAt(4)).isEqualTo(configurationAt(4, "1 2"));
         assertThat(history.activeAt(6)).isEqualTo(configurationAt(4, "1 2"));
-        assertThat(history.activeAt(7)).isEqualTo(history.active()).isEqualTo(configurationAt(7, "1 2 learners 4"));
+        assertThat(history.activeAt(7))
+                .isEqualTo(history.activeConfiguration())
+                .isEqualTo(configurationAt(7, "1 2 learners 4"));
     }
 
     @Test
     void truncation_rolls_back_configurations() {
         assertThat(history.truncateFrom(8)).as("no configuration is truncated").isFalse();
         assertThat(history.truncateFrom(7)).isTrue();
-        assertThat(history.active()).isEqualTo(configurationAt(4, "1 2"));
+        assertThat(history.activeConfiguration()).isEqualTo(configurationAt(4, "1 2"));
         assertThat(history.truncateFrom(1)).isTrue();
-        assertThat(history.active()).isEqualTo(configurationAt(0, "1 2 3"));
+        assertThat(history.activeConfiguration()).isEqualTo(configurationAt(0, "1 2 3"));
     }
 
     @Test
@@ -45,7 +47,7 @@ class ConfigurationHistoryTest {
                 .as("compacted configurations are discarded")
                 .isFalse();
         history.compactTo(9);
-        assertThat(history.active()).isEqualTo(configurationAt(7, "1 2 learners 4"));
+        assertThat(history.activeConfiguration()).isEqualTo(configurationAt(7, "1 2 learners 4"));
     }
 
     @Test
@@ -61,7 +63,7 @@ class ConfigurationHistoryTest {
         history.append(new EntryId(3, 31), parseMembers("5 6 7"));
         assertThat(history.truncateFrom(31)).isTrue();
         assertThat(history.truncateFrom(21)).isFalse();
-        assertThat(history.active().configuration()).isEqualTo(parseMembers("5 6"));
+        assertThat(history.activeConfiguration().configuration()).isEqualTo(parseMembers("5 6"));
         assertThat(history.wasVoter(1, 40)).isFalse();
     }
 

@@ -53,7 +53,7 @@ class ConfigurationStepsTest {
         SplitMix random = new SplitMix(5);
         Configuration current = parseMembers("1 2 3");
         for (int round = 0; round < 2000; round++) {
-            Configuration target = randomMembers(random);
+            Configuration target = randomConfiguration(random);
             Configuration learners = ConfigurationSteps.withNewVotersAsLearners(current, target);
             assertThat(learners.voters()).isEqualTo(current.voters());
             Configuration first = encodeAndDecode(ConfigurationSteps.nextConfiguration(learners, target));
@@ -71,7 +71,7 @@ class ConfigurationStepsTest {
         return Configuration.decode(ByteBuffer.wrap(configuration.encode()));
     }
 
-    private static Configuration randomMembers(SplitMix random) {
+    private static Configuration randomConfiguration(SplitMix random) {
         StringBuilder voters = new StringBuilder();
         StringBuilder learners = new StringBuilder();
         for (int id = 1; id <= 7; id++) {
@@ -108,23 +108,23 @@ class ConfigurationStepsTest {
             SortedSet<Long> in = randomIds(random);
             SortedSet<Long> out = random.nextBelow(2) == 0 ? new TreeSet<>() : randomIds(random);
             long granted = random.next();
-            long answered = random.next() | granted;
+            long responded = random.next() | granted;
             Configuration configuration = jointConfiguration(in, out);
-            Quorum.Outcome expected =
-                    combineOutcomes(expectedOutcome(in, granted, answered), expectedOutcome(out, granted, answered));
-            assertThat(countVotes(configuration, granted, answered)).isEqualTo(expected);
+            Quorum.Outcome expected = combineOutcomes(
+                    expectedElectionOutcome(in, granted, responded), expectedElectionOutcome(out, granted, responded));
+            assertThat(countVotes(configuration, granted, responded)).isEqualTo(expected);
             if (!out.isEmpty()) {
-                assertThat(countVotes(jointConfiguration(out, in), granted, answered))
+                assertThat(countVotes(jointConfiguration(out, in), granted, responded))
                         .isEqualTo(expected);
             }
         }
     }
 
-    private static Quorum.Outcome countVotes(Configuration configuration, long granted, long answered) {
+    private static Quorum.Outcome countVotes(Configuration configuration, long granted, long responded) {
         return Quorum.countVotes(
                 configuration,
                 id -> (granted >>> id & 1) == 1,
-                id -> (answered >>> id & 1) == 1 && (granted >>> id & 1) == 0);
+                id -> (responded >>> id & 1) == 1 && (granted >>> id & 1) == 0);
     }
 
     private static SortedSet<Long> randomIds(SplitMix random) {
@@ -147,9 +147,9 @@ class ConfigurationStepsTest {
         return new Configuration(members, in, out, new TreeSet<>(), new TreeSet<>(), true, false);
     }
 
-    private static Quorum.Outcome expectedOutcome(SortedSet<Long> voters, long granted, long answered) {
+    private static Quorum.Outcome expectedElectionOutcome(SortedSet<Long> voters, long granted, long responded) {
         long yes = voters.stream().filter(id -> (granted >>> id & 1) == 1).count();
-        long open = voters.stream().filter(id -> (answered >>> id & 1) == 0).count();
+        long open = voters.stream().filter(id -> (responded >>> id & 1) == 0).count();
         if (voters.isEmpty() || yes > voters.size() / 2) {
             return Quorum.Outcome.WON;
         }

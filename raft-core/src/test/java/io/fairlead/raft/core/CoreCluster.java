@@ -86,11 +86,11 @@ final class CoreCluster {
         isolated.add(id);
     }
 
-    void heal() {
+    void healNetwork() {
         isolated.clear();
     }
 
-    void run(long nanos) {
+    void runFor(long nanos) {
         long end = now + nanos;
         while (true) {
             Event event = events.peek();
@@ -112,19 +112,19 @@ final class CoreCluster {
                     return node;
                 }
             }
-            run(10 * MILLIS);
+            runFor(10 * MILLIS);
         }
         throw new AssertionError("no leader after 4 s:\n" + this);
     }
 
     /** Ends all faults, restarts crashed members, and returns the leader once the cluster is stable. */
     Node endFaultsAndAwaitLeader() {
-        heal();
+        healNetwork();
         lossPercent = 0;
         duplicatePercent = 0;
         maxDelayNanos = MILLIS;
         nodes.values().stream().filter(node -> !node.up).forEach(Node::start);
-        run(4 * TIMEOUT); // Long enough for any pending leadership transfer to end.
+        runFor(4 * TIMEOUT); // Long enough for any pending leadership transfer to end.
         return awaitLeader();
     }
 
@@ -219,11 +219,11 @@ final class CoreCluster {
         @Nullable EntryId lostUpTo;
 
         /** Whether the state machine is durable, and so survives a crash. */
-        boolean keepsState;
+        boolean hasDurableStateMachine;
 
         private final List<PersistBatch> history = new ArrayList<>();
 
-        SortedSet<Long> awaited = new TreeSet<>();
+        SortedSet<Long> missingBootstrapVoters = new TreeSet<>();
         final List<PersistBatch> pendingWrites = new ArrayList<>();
         final Map<Long, Long> reads = new LinkedHashMap<>();
         final Map<Long, Refusal> rejectedReads = new LinkedHashMap<>();
@@ -248,13 +248,13 @@ final class CoreCluster {
             pendingInstall = null;
             // The member crashed after it stored the snapshot, but before it reset the log.
             if (snapshot != null && !logContains(snapshot.lastIncluded())) {
-                restartLog(snapshot.lastIncluded());
+                resetLogToSnapshot(snapshot.lastIncluded());
                 if (hardState.term() < lastTerm()) {
                     hardState = new HardState(lastTerm(), 0, hardState.commitIndex());
                 }
             }
             long snapshotIndex = snapshot == null ? 0 : snapshot.lastIncluded().index();
-            if (!keepsState || appliedIndex < snapshotIndex) {
+            if (!hasDurableStateMachine || appliedIndex < snapshotIndex) {
                 state = new ArrayList<>(snapshotState);
                 appliedIndex = snapshotIndex;
             }
@@ -297,7 +297,7 @@ final class CoreCluster {
         void crash() {
             int survive = pendingWrites.isEmpty() ? 0 : (int) random.nextBelow(pendingWrites.size() + 1);
             for (int i = 0; i < survive; i++) {
-                write(pendingWrites.get(i));
+                writeBatchToDisk(pendingWrites.get(i));
             }
             up = false;
             processRun++;
@@ -313,14 +313,14 @@ final class CoreCluster {
             history.clear();
             beforeFirst = EntryId.ZERO;
             hardState = HardState.INITIAL;
-            left.forEach(this::write);
+            left.forEach(this::writeBatchToDisk);
             Entry before = log.get(compactedTo.index());
             boolean compactionHolds = before != null && before.id().equals(compactedTo);
             if (compactionHolds) {
                 log.headMap(compactedTo.index(), true).clear();
                 beforeFirst = compactedTo;
             } else {
-                restartLog(compactedTo);
+                resetLogToSnapshot(compactedTo);
             }
             if (!votesToo) {
                 hardState = newest;
@@ -354,8 +354,8 @@ final class CoreCluster {
                     || (existing != null && existing.id().equals(id));
         }
 
-        private void restartLog(EntryId lastIncluded) {
-            write(new PersistBatch(0, lastIncluded, 0, List.of(), null, false, true, List.of()));
+        private void resetLogToSnapshot(EntryId lastIncluded) {
+            writeBatchToDisk(new PersistBatch(0, lastIncluded, 0, List.of(), null, false, true, List.of()));
         }
 
         private long lastTerm() {
@@ -395,8 +395,8 @@ final class CoreCluster {
                     now));
         }
 
-        void read(long readId) {
-            runStep(() -> server.readIndex(readId, now));
+        void startRead(long readId) {
+            runStep(() -> server.requestReadIndex(readId, now));
         }
 
         void takeSnapshot() {
@@ -443,7 +443,7 @@ final class CoreCluster {
                 if (processRun == scheduledRun && pendingWrites.contains(batch)) {
                     while (true) {
                         PersistBatch first = pendingWrites.remove(0);
-                        write(first);
+                        writeBatchToDisk(first);
                         if (first.endsRepair()) {
                             standing = Standing.WHOLE;
                         }
@@ -457,7 +457,7 @@ final class CoreCluster {
             });
         }
 
-        private void write(PersistBatch batch) {
+        private void writeBatchToDisk(PersistBatch batch) {
             history.add(batch);
             EntryId reset = batch.reset();
             if (reset != null) {
@@ -504,7 +504,7 @@ final class CoreCluster {
                 if (processRun == scheduledRun) {
                     for (Entry entry : toApply) {
                         if (entry.index() == appliedIndex + 1) {
-                            applyOne(entry);
+                            applyEntry(entry);
                         }
                     }
                     runStep(() -> server.onApplied(Math.max(to, appliedIndex), now));
@@ -519,7 +519,7 @@ final class CoreCluster {
             return lastApplyAt - now;
         }
 
-        private void applyOne(Entry entry) {
+        private void applyEntry(Entry entry) {
             appliedIndex = entry.index();
             if (entry.kind() == EntryKind.COMMAND) {
                 long value = entry.payload().getLong();
@@ -610,8 +610,8 @@ final class CoreCluster {
         }
 
         @Override
-        public void onBootstrapWaiting(SortedSet<Long> silent) {
-            awaited = silent;
+        public void onBootstrapWaiting(SortedSet<Long> missingVoters) {
+            missingBootstrapVoters = missingVoters;
         }
 
         @Override
@@ -633,7 +633,7 @@ final class CoreCluster {
             return id + (up ? " up   " : " down ") + server.role() + " term=" + server.term() + " leader="
                     + server.leader() + " log=" + server.firstIndex() + ".." + server.lastIndex() + " durable="
                     + server.durableIndex() + " commit=" + server.commitIndex() + " applied=" + appliedIndex
-                    + (leadership == null ? "" : " " + leadership.peers())
+                    + (leadership == null ? "" : " " + leadership.peerProgress())
                     + (roles.isEmpty() ? "" : " | " + roles.get(roles.size() - 1));
         }
     }

@@ -39,7 +39,7 @@ class CoreSimulationTest {
                     }
                 }
                 case 1 -> cluster.isolate(node.id);
-                case 2 -> cluster.heal();
+                case 2 -> cluster.healNetwork();
                 case 3 -> {
                     if (node.up) {
                         node.takeSnapshot();
@@ -52,7 +52,7 @@ class CoreSimulationTest {
                 }
                 default -> {
                     if (node.up) {
-                        node.read(++readId);
+                        node.startRead(++readId);
                     }
                 }
             }
@@ -64,14 +64,14 @@ class CoreSimulationTest {
                     any.propose(++value);
                 }
             }
-            cluster.run(choice.nextBelow(200) * CoreCluster.MILLIS);
+            cluster.runFor(choice.nextBelow(200) * CoreCluster.MILLIS);
         }
 
         CoreCluster.Node leader = cluster.endFaultsAndAwaitLeader();
         long last = ++value;
         leader.propose(last);
-        leader.read(++readId);
-        cluster.run(3_000 * CoreCluster.MILLIS);
+        leader.startRead(++readId);
+        cluster.runFor(3_000 * CoreCluster.MILLIS);
 
         for (CoreCluster.Node node : nodes) {
             assertThat(node.state).as(() -> "seed " + seed + "\n" + cluster).contains(last);

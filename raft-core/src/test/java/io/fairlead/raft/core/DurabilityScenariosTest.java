@@ -1,7 +1,7 @@
 package io.fairlead.raft.core;
 
 import static io.fairlead.raft.core.Fixtures.appendRequest;
-import static io.fairlead.raft.core.Fixtures.requestVote;
+import static io.fairlead.raft.core.Fixtures.deliverVoteRequest;
 import static io.fairlead.raft.core.Fixtures.voteRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -48,14 +48,14 @@ class DurabilityScenariosTest {
                 appendRequest(3, EntryId.ZERO, 0, 1, 1).entries()));
         assertThat(cluster.formatLog(1)).isEqualTo("1 1");
 
-        cluster.member(1).sync();
-        assertThat(cluster.core(1).durableIndex())
+        cluster.member(1).completeNextDiskWrite();
+        assertThat(cluster.raftServer(1).durableIndex())
                 .as("the first write was overwritten since")
                 .isZero();
-        cluster.member(1).sync();
-        assertThat(cluster.core(1).durableIndex()).isZero();
-        cluster.member(1).sync();
-        assertThat(cluster.core(1).durableIndex()).isEqualTo(2);
+        cluster.member(1).completeNextDiskWrite();
+        assertThat(cluster.raftServer(1).durableIndex()).isZero();
+        cluster.member(1).completeNextDiskWrite();
+        assertThat(cluster.raftServer(1).durableIndex()).isEqualTo(2);
     }
 
     @Test
@@ -93,22 +93,23 @@ class DurabilityScenariosTest {
     void vote_is_persisted_even_if_the_term_is_unchanged() {
         ScriptedCluster cluster = ScriptedCluster.of(3);
         cluster.deliver(new HeartbeatReply(2, 3, 5, 0, 0, 0)).runUntilIdle();
-        assertThat(cluster.core(3).term()).isEqualTo(5);
-        assertThat(requestVote(cluster, voteRequest(1, 3, 5, 0, 0))).isEqualTo(Refusal.NONE);
-        assertThat(requestVote(cluster.restart(3), voteRequest(2, 3, 5, 0, 0))).isEqualTo(Refusal.ALREADY_VOTED);
+        assertThat(cluster.raftServer(3).term()).isEqualTo(5);
+        assertThat(deliverVoteRequest(cluster, voteRequest(1, 3, 5, 0, 0))).isEqualTo(Refusal.NONE);
+        assertThat(deliverVoteRequest(cluster.restart(3), voteRequest(2, 3, 5, 0, 0)))
+                .isEqualTo(Refusal.ALREADY_VOTED);
     }
 
     @Test
-    void earlier_disk_write_does_not_make_the_candidates_vote_durable() {
+    void completing_an_earlier_disk_write_does_not_make_the_candidates_vote_durable() {
         ScriptedCluster cluster = ScriptedCluster.of("1 term=1:\n2:\n3:");
         cluster.member(1).diskPaused = true;
         cluster.deliver(appendRequest(1, EntryId.ZERO, 0, 1)).deliver(new TimeoutNow(2, 1, 1));
         assertThat(cluster.role(1)).isEqualTo("CANDIDATE");
 
-        cluster.member(1).sync();
+        cluster.member(1).completeNextDiskWrite();
         cluster.deliver(new RequestVoteReply(3, 1, 2, Refusal.NONE, 0));
         assertThat(cluster.role(1)).isEqualTo("CANDIDATE");
-        cluster.member(1).sync();
+        cluster.member(1).completeNextDiskWrite();
         assertThat(cluster.role(1)).isEqualTo("LEADER");
     }
 
@@ -172,14 +173,14 @@ class DurabilityScenariosTest {
         assertThat(deliverAndCollectResponses(
                         cluster, appendRequestFrom(2, 1, EntryId.ZERO, 0, 1), new Heartbeat(3, 1, 2, 0, 0, 1)))
                 .isEmpty();
-        assertThat(cluster.core(1).leader()).isEqualTo(3);
+        assertThat(cluster.raftServer(1).leader()).isEqualTo(3);
     }
 
     @Test
     void durable_index_is_correct_when_an_old_write_completes_after_a_snapshot() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
-        cluster.member(1).compact(3);
+        cluster.member(1).snapshotAndCompactLog(3);
         cluster.member(3).diskPaused = true;
         cluster.deliver(new AppendEntries(
                 1,
@@ -193,8 +194,9 @@ class DurabilityScenariosTest {
         cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
         cluster.member(3).diskPaused = false;
         cluster.runUntilIdle();
-        assertThat(cluster.core(3).durableIndex()).isEqualTo(cluster.core(3).lastIndex());
-        assertThat(cluster.core(3).durableIndex()).isEqualTo(3);
+        assertThat(cluster.raftServer(3).durableIndex())
+                .isEqualTo(cluster.raftServer(3).lastIndex());
+        assertThat(cluster.raftServer(3).durableIndex()).isEqualTo(3);
     }
 
     @Test
@@ -214,7 +216,7 @@ class DurabilityScenariosTest {
     @Test
     void second_vote_in_a_term_stops_the_member() {
         PersistentState state =
-                ScriptedCluster.of("1 term=2 vote=2: 1\n2: 1\n3: 1").core(1).persistent;
+                ScriptedCluster.of("1 term=2 vote=2: 1\n2: 1\n3: 1").raftServer(1).persistent;
 
         assertThatThrownBy(() -> state.vote(2, 3, new EntryId(1, 1))).isInstanceOf(InvariantViolation.class);
     }

@@ -1,6 +1,6 @@
 package io.fairlead.raft.core;
 
-import static io.fairlead.raft.core.Fixtures.requestVote;
+import static io.fairlead.raft.core.Fixtures.deliverVoteRequest;
 import static io.fairlead.raft.core.Fixtures.voteRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,7 +31,7 @@ class ElectionScenariosTest {
         cluster.expireTimer(1);
 
         assertThat(cluster.role(1)).isEqualTo("PRE_CANDIDATE");
-        assertThat(cluster.core(1).term()).isEqualTo(3);
+        assertThat(cluster.raftServer(1).term()).isEqualTo(3);
         assertThat(cluster.sentMessages(RequestPreVote.class))
                 .containsExactly(
                         new RequestPreVote(1, 2, 4, new EntryId(3, 3)), new RequestPreVote(1, 3, 4, new EntryId(3, 3)));
@@ -54,7 +54,7 @@ class ElectionScenariosTest {
         cluster.expireTimer(1).runUntilIdle();
 
         assertThat(cluster.role(1)).isEqualTo(role);
-        assertThat(cluster.core(1).term()).isEqualTo(role.equals("LEADER") ? 1 : 0);
+        assertThat(cluster.raftServer(1).term()).isEqualTo(role.equals("LEADER") ? 1 : 0);
         assertThat(cluster.member(1).roles.contains("CANDIDATE in term 1: won the pre-vote"))
                 .isEqualTo(role.equals("LEADER"));
     }
@@ -81,8 +81,8 @@ class ElectionScenariosTest {
         cluster.deliver(new RequestVoteReply(3, 1, 1, Refusal.ALREADY_VOTED, 0));
 
         assertThat(cluster.role(1)).isEqualTo("FOLLOWER");
-        assertThat(cluster.core(1).term()).isEqualTo(1);
-        assertThat(cluster.core(1).leader()).isZero();
+        assertThat(cluster.raftServer(1).term()).isEqualTo(1);
+        assertThat(cluster.raftServer(1).leader()).isZero();
     }
 
     @Test
@@ -123,8 +123,8 @@ class ElectionScenariosTest {
         cluster.runUntilIdle();
         assertThat(cluster.sentMessages(RequestVoteReply.class)).hasSize(1);
         cluster.restart(3);
-        assertThat(requestVote(cluster, voteRequest(2, 3, 1, 5, 5))).isEqualTo(Refusal.ALREADY_VOTED);
-        assertThat(requestVote(cluster, voteRequest(1, 3, 1, 0, 0))).isEqualTo(Refusal.NONE);
+        assertThat(deliverVoteRequest(cluster, voteRequest(2, 3, 1, 5, 5))).isEqualTo(Refusal.ALREADY_VOTED);
+        assertThat(deliverVoteRequest(cluster, voteRequest(1, 3, 1, 0, 0))).isEqualTo(Refusal.NONE);
     }
 
     @Test
@@ -139,7 +139,7 @@ class ElectionScenariosTest {
         cluster.runUntilIdle();
 
         assertThat(cluster.role(1)).isEqualTo("FOLLOWER");
-        assertThat(cluster.core(1).leader()).isEqualTo(3);
+        assertThat(cluster.raftServer(1).leader()).isEqualTo(3);
     }
 
     @Test
@@ -161,12 +161,12 @@ class ElectionScenariosTest {
         ScriptedCluster cluster = ScriptedCluster.of(5)
                 .holdMessages(m -> m instanceof RequestPreVoteReply && m.from() > 3)
                 .elect(1);
-        long term = cluster.core(1).term();
+        long term = cluster.raftServer(1).term();
 
         cluster.healNetwork().runUntilIdle();
 
         assertThat(cluster.role(1)).isEqualTo("LEADER");
-        assertThat(cluster.core(1).term()).isEqualTo(term);
+        assertThat(cluster.raftServer(1).term()).isEqualTo(term);
     }
 
     @Test
@@ -203,11 +203,11 @@ class ElectionScenariosTest {
     void timed_out_candidate_returns_to_pre_vote_without_raising_its_term() {
         ScriptedCluster cluster = ScriptedCluster.of(3).dropMessages(RequestVoteReply.class::isInstance);
         cluster.expireTimer(1).runUntilIdle();
-        assertThat(cluster.core(1).term()).isEqualTo(1);
+        assertThat(cluster.raftServer(1).term()).isEqualTo(1);
 
         cluster.isolate(1).expireTimer(1).runUntilIdle().expireTimer(1).runUntilIdle();
         assertThat(cluster.role(1)).isEqualTo("PRE_CANDIDATE");
-        assertThat(cluster.core(1).term()).isEqualTo(1);
+        assertThat(cluster.raftServer(1).term()).isEqualTo(1);
     }
 
     @Test
@@ -216,7 +216,7 @@ class ElectionScenariosTest {
         for (long id : new long[] {1, 2, 3, 1}) {
             cluster.elect(id);
             for (long other = 1; other <= 3; other++) {
-                assertThat(cluster.core(other).leader()).isEqualTo(id);
+                assertThat(cluster.raftServer(other).leader()).isEqualTo(id);
             }
         }
     }
@@ -231,7 +231,7 @@ class ElectionScenariosTest {
                 5 term=2 vote=3:
                 """);
         cluster.expireTimer(1).runUntilIdle(); // Member 1 learns of term 2 from the rejections.
-        assertThat(cluster.core(1).term()).isEqualTo(2);
+        assertThat(cluster.raftServer(1).term()).isEqualTo(2);
         cluster.elect(1).runFor(ScriptedCluster.HEARTBEAT);
 
         for (long id = 1; id <= 5; id++) {
@@ -243,12 +243,12 @@ class ElectionScenariosTest {
     void reconnected_member_does_not_disrupt_the_leader() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).isolate(3).propose(1).runFor(5 * ScriptedCluster.TIMEOUT);
-        long term = cluster.core(1).term();
+        long term = cluster.raftServer(1).term();
 
         cluster.healNetwork().expireTimer(3).runFor(2 * ScriptedCluster.TIMEOUT);
 
         assertThat(cluster.role(1)).isEqualTo("LEADER");
-        assertThat(cluster.core(3).term()).isEqualTo(term);
+        assertThat(cluster.raftServer(3).term()).isEqualTo(term);
         assertThat(cluster.formatLog(3)).isEqualTo(cluster.formatLog(1));
     }
 
@@ -261,8 +261,8 @@ class ElectionScenariosTest {
                 """).crash(1);
         cluster.holdMessages(RequestVote.class::isInstance);
         cluster.expireTimer(2).expireTimer(3).runUntilIdle();
-        assertThat(cluster.core(2).term()).isEqualTo(2);
-        assertThat(cluster.core(3).term()).isEqualTo(2);
+        assertThat(cluster.raftServer(2).term()).isEqualTo(2);
+        assertThat(cluster.raftServer(3).term()).isEqualTo(2);
         assertThat(cluster.leader()).isZero();
 
         cluster.healNetwork().runFor(6 * ScriptedCluster.TIMEOUT);
@@ -282,35 +282,35 @@ class ElectionScenariosTest {
                 2 term=2: 1 2
                 3 term=2: 1 2
                 """);
-        assertThat(requestVote(cluster, voteRequest(1, 2, 4, lastTerm, lastIndex)))
+        assertThat(deliverVoteRequest(cluster, voteRequest(1, 2, 4, lastTerm, lastIndex)))
                 .isEqualTo(expected);
         RequestPreVote preVote = new RequestPreVote(1, 3, 4, new EntryId(lastTerm, lastIndex));
-        assertThat(requestVote(cluster, preVote)).as("pre-vote result").isEqualTo(expected);
-        assertThat(cluster.core(3).term())
+        assertThat(deliverVoteRequest(cluster, preVote)).as("pre-vote result").isEqualTo(expected);
+        assertThat(cluster.raftServer(3).term())
                 .as("a pre-vote does not change the term")
                 .isEqualTo(2);
-        assertThat(cluster.core(3).votedFor()).isZero();
+        assertThat(cluster.raftServer(3).votedFor()).isZero();
     }
 
     @Test
     void member_votes_for_only_one_candidate_per_term() {
         ScriptedCluster cluster = ScriptedCluster.of(3);
-        assertThat(requestVote(cluster, voteRequest(1, 3, 1, 0, 0))).isEqualTo(Refusal.NONE);
-        assertThat(requestVote(cluster, voteRequest(2, 3, 1, 0, 0))).isEqualTo(Refusal.ALREADY_VOTED);
-        assertThat(requestVote(cluster, voteRequest(1, 3, 1, 0, 0))).isEqualTo(Refusal.NONE);
-        assertThat(requestVote(cluster, voteRequest(2, 3, 2, 0, 0))).isEqualTo(Refusal.NONE);
+        assertThat(deliverVoteRequest(cluster, voteRequest(1, 3, 1, 0, 0))).isEqualTo(Refusal.NONE);
+        assertThat(deliverVoteRequest(cluster, voteRequest(2, 3, 1, 0, 0))).isEqualTo(Refusal.ALREADY_VOTED);
+        assertThat(deliverVoteRequest(cluster, voteRequest(1, 3, 1, 0, 0))).isEqualTo(Refusal.NONE);
+        assertThat(deliverVoteRequest(cluster, voteRequest(2, 3, 2, 0, 0))).isEqualTo(Refusal.NONE);
     }
 
     @Test
     void follower_rejects_vote_requests_for_the_term_of_its_leader() {
         ScriptedCluster cluster = ScriptedCluster.of(5).holdMessages(m -> m instanceof RequestVote && m.to() == 5);
         cluster.elect(1).runFor(ScriptedCluster.HEARTBEAT);
-        assertThat(cluster.core(5).votedFor()).isZero();
-        assertThat(cluster.core(5).leader()).isEqualTo(1);
+        assertThat(cluster.raftServer(5).votedFor()).isZero();
+        assertThat(cluster.raftServer(5).leader()).isEqualTo(1);
 
         cluster.advanceClock(3 * ScriptedCluster.TIMEOUT);
-        assertThat(requestVote(cluster, voteRequest(4, 5, 1, 1, 1))).isEqualTo(Refusal.LEADER_ALIVE);
-        assertThat(cluster.core(5).votedFor()).isZero();
+        assertThat(deliverVoteRequest(cluster, voteRequest(4, 5, 1, 1, 1))).isEqualTo(Refusal.LEADER_ALIVE);
+        assertThat(cluster.raftServer(5).votedFor()).isZero();
     }
 
     @Test
@@ -320,7 +320,7 @@ class ElectionScenariosTest {
                 .runUntilIdle()
                 .deliver(new TimeoutNow(2, 1, 1))
                 .runUntilIdle();
-        assertThat(cluster.core(1).term()).isEqualTo(2);
+        assertThat(cluster.raftServer(1).term()).isEqualTo(2);
 
         cluster.deliver(new RequestVoteReply(3, 1, 1, Refusal.NONE, 0));
         assertThat(cluster.role(1)).isEqualTo("CANDIDATE");
@@ -336,7 +336,7 @@ class ElectionScenariosTest {
 
         cluster.deliver(new RequestVoteReply(3, 1, 7, Refusal.STALE_TERM, 0));
         assertThat(cluster.role(1)).isEqualTo("FOLLOWER");
-        assertThat(cluster.core(1).term()).isEqualTo(7);
+        assertThat(cluster.raftServer(1).term()).isEqualTo(7);
     }
 
     @Test
@@ -354,18 +354,18 @@ class ElectionScenariosTest {
     @Test
     void pre_vote_for_the_current_term_is_granted_only_to_the_candidate_voted_for() {
         ScriptedCluster cluster = ScriptedCluster.of(3);
-        assertThat(requestVote(cluster, voteRequest(1, 3, 1, 0, 0))).isEqualTo(Refusal.NONE);
-        assertThat(requestVote(cluster, new RequestPreVote(2, 3, 1, EntryId.ZERO)))
+        assertThat(deliverVoteRequest(cluster, voteRequest(1, 3, 1, 0, 0))).isEqualTo(Refusal.NONE);
+        assertThat(deliverVoteRequest(cluster, new RequestPreVote(2, 3, 1, EntryId.ZERO)))
                 .isEqualTo(Refusal.STALE_TERM);
-        assertThat(requestVote(cluster, new RequestPreVote(1, 3, 1, EntryId.ZERO)))
+        assertThat(deliverVoteRequest(cluster, new RequestPreVote(1, 3, 1, EntryId.ZERO)))
                 .isEqualTo(Refusal.NONE);
     }
 
     @Test
     void pre_vote_for_an_earlier_term_is_rejected_even_for_the_candidate_voted_for() {
         ScriptedCluster cluster = ScriptedCluster.of(3);
-        assertThat(requestVote(cluster, voteRequest(1, 3, 5, 0, 0))).isEqualTo(Refusal.NONE);
-        assertThat(requestVote(cluster, new RequestPreVote(1, 3, 4, EntryId.ZERO)))
+        assertThat(deliverVoteRequest(cluster, voteRequest(1, 3, 5, 0, 0))).isEqualTo(Refusal.NONE);
+        assertThat(deliverVoteRequest(cluster, new RequestPreVote(1, 3, 4, EntryId.ZERO)))
                 .isEqualTo(Refusal.STALE_TERM);
     }
 
@@ -375,7 +375,7 @@ class ElectionScenariosTest {
         ScriptedCluster cluster =
                 ScriptedCluster.of("1 term=4:\n2 term=4:\n3 term=4:").isolate(1);
         cluster.deliver(new TimeoutNow(2, 1, 4)).runUntilIdle();
-        assertThat(cluster.core(1).term()).isEqualTo(5);
+        assertThat(cluster.raftServer(1).term()).isEqualTo(5);
 
         cluster.deliver(new RequestVoteReply(2, 1, 4, Refusal.LEADER_ALIVE, 3));
         cluster.deliver(new RequestVoteReply(3, 1, 4, Refusal.LEADER_ALIVE, 3));
@@ -394,16 +394,17 @@ class ElectionScenariosTest {
             cluster.deliver(new TimeoutNow(1, 3, 0)).runUntilIdle();
         }
         assertThat(cluster.role(3)).isEqualTo(role);
-        long term = cluster.core(3).term();
+        long term = cluster.raftServer(3).term();
 
-        assertThat(requestVote(cluster, new RequestPreVote(1, 3, term + 1, new EntryId(9, 9))))
+        assertThat(deliverVoteRequest(cluster, new RequestPreVote(1, 3, term + 1, new EntryId(9, 9))))
                 .isEqualTo(Refusal.NONE);
         assertThat(cluster.role(3)).isEqualTo(role);
-        assertThat(cluster.core(3).term()).isEqualTo(term);
+        assertThat(cluster.raftServer(3).term()).isEqualTo(term);
 
-        assertThat(requestVote(cluster, voteRequest(1, 3, term + 1, 9, 9))).isEqualTo(Refusal.NONE);
-        assertThat(cluster.core(3).term()).isEqualTo(term + 1);
-        assertThat(cluster.core(3).votedFor()).isEqualTo(1);
+        assertThat(deliverVoteRequest(cluster, voteRequest(1, 3, term + 1, 9, 9)))
+                .isEqualTo(Refusal.NONE);
+        assertThat(cluster.raftServer(3).term()).isEqualTo(term + 1);
+        assertThat(cluster.raftServer(3).votedFor()).isEqualTo(1);
     }
 
     @Test
@@ -412,12 +413,12 @@ class ElectionScenariosTest {
                 1 term=5: 5
                 2 term=3: 3
                 """);
-        assertThat(requestVote(cluster, new RequestPreVote(2, 1, 4, new EntryId(3, 1))))
+        assertThat(deliverVoteRequest(cluster, new RequestPreVote(2, 1, 4, new EntryId(3, 1))))
                 .isEqualTo(Refusal.STALE_TERM);
-        assertThat(cluster.core(2).term())
+        assertThat(cluster.raftServer(2).term())
                 .as("the requester adopts the higher term")
                 .isEqualTo(5);
-        assertThat(requestVote(cluster, voteRequest(2, 1, 4, 3, 1))).isEqualTo(Refusal.STALE_TERM);
+        assertThat(deliverVoteRequest(cluster, voteRequest(2, 1, 4, 3, 1))).isEqualTo(Refusal.STALE_TERM);
     }
 
     @Test
@@ -444,7 +445,7 @@ class ElectionScenariosTest {
         cluster.runFor(10 * ScriptedCluster.TIMEOUT);
 
         assertThat(cluster.leader()).isEqualTo(2);
-        assertThat(cluster.core(2).term()).isGreaterThanOrEqualTo(8);
+        assertThat(cluster.raftServer(2).term()).isGreaterThanOrEqualTo(8);
     }
 
     @ParameterizedTest
@@ -456,14 +457,14 @@ class ElectionScenariosTest {
 
         assertThat(cluster.role(3)).isIn("LEARNER", "FOLLOWER");
         assertThat(cluster.sent).noneMatch(m -> m.from() == 3);
-        assertThat(cluster.core(3).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(cluster.raftServer(3).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
     void leader_ignores_a_timeout_now_message() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3);
         cluster.deliver(new TimeoutNow(2, 1, 1)).runUntilIdle();
-        assertThat(cluster.core(1).term()).isEqualTo(1);
+        assertThat(cluster.raftServer(1).term()).isEqualTo(1);
         assertThat(cluster.role(1)).isEqualTo("LEADER");
     }
 
@@ -471,7 +472,7 @@ class ElectionScenariosTest {
     @Test
     void member_does_not_campaign_while_receiving_a_snapshot() {
         ScriptedCluster cluster = ScriptedCluster.of(3).crash(3).elect(1);
-        cluster.member(1).compact(1);
+        cluster.member(1).snapshotAndCompactLog(1);
         cluster.restart(3);
         cluster.member(3).snapshotsPaused = true;
         cluster.runFor(2 * ScriptedCluster.HEARTBEAT);
@@ -485,16 +486,16 @@ class ElectionScenariosTest {
     @Test
     void unknown_candidate_with_log_entries_can_get_votes() {
         ScriptedCluster cluster = ScriptedCluster.of("1: 1\n2: 1\n3: 1\n4 outside: 1");
-        assertThat(requestVote(cluster, new RequestPreVote(4, 2, 2, new EntryId(1, 2))))
+        assertThat(deliverVoteRequest(cluster, new RequestPreVote(4, 2, 2, new EntryId(1, 2))))
                 .isEqualTo(Refusal.NONE);
-        assertThat(requestVote(cluster, voteRequest(4, 2, 2, 1, 2))).isEqualTo(Refusal.NONE);
+        assertThat(deliverVoteRequest(cluster, voteRequest(4, 2, 2, 1, 2))).isEqualTo(Refusal.NONE);
     }
 
     @Test
     void member_without_a_configuration_votes_and_follows_a_leader() {
         ScriptedCluster cluster = ScriptedCluster.of("1:\n2:\n3 outside:");
-        assertThat(requestVote(cluster, voteRequest(1, 3, 1, 0, 0))).isEqualTo(Refusal.NONE);
+        assertThat(deliverVoteRequest(cluster, voteRequest(1, 3, 1, 0, 0))).isEqualTo(Refusal.NONE);
         cluster.deliver(new Heartbeat(2, 3, 2, 0, 0, 1)).runUntilIdle();
-        assertThat(cluster.core(3).leader()).isEqualTo(2);
+        assertThat(cluster.raftServer(3).leader()).isEqualTo(2);
     }
 }

@@ -29,7 +29,7 @@ class EntriesFromDiskTest {
         return List.copyOf(cluster.member(1).disk.subMap(from, true, to, true).values());
     }
 
-    private void startDiskReadAt(long next) {
+    private void markDiskReadPendingAt(long next) {
         progress.becomeProbe();
         progress.onEntriesLost(next - 1);
         progress.diskReadPending = true;
@@ -37,7 +37,7 @@ class EntriesFromDiskTest {
 
     @Test
     void entries_read_from_disk_are_sent_if_the_follower_still_needs_them() {
-        startDiskReadAt(2);
+        markDiskReadPendingAt(2);
         completeDiskRead(2, entriesOnDisk(2, 3));
         assertThat(cluster.sentMessages(AppendEntries.class, 3))
                 .singleElement()
@@ -49,7 +49,7 @@ class EntriesFromDiskTest {
         completeDiskRead(2, entriesOnDisk(2, 3));
         assertThat(cluster.sentMessages(AppendEntries.class, 3)).isEmpty();
 
-        startDiskReadAt(3);
+        markDiskReadPendingAt(3);
         completeDiskRead(2, entriesOnDisk(2, 3));
         assertThat(cluster.sentMessages(AppendEntries.class, 3))
                 .allSatisfy(message -> assertThat(message.prev().index()).isEqualTo(2));
@@ -80,15 +80,15 @@ class EntriesFromDiskTest {
     @Test
     void entries_read_from_disk_are_not_sent_if_the_preceding_entry_was_compacted() {
         List<Entry> read = entriesOnDisk(2, 4);
-        startDiskReadAt(2);
-        cluster.member(1).compact(3);
+        markDiskReadPendingAt(2);
+        cluster.member(1).snapshotAndCompactLog(3);
         completeDiskRead(2, read);
         assertThat(cluster.sentMessages(AppendEntries.class, 3)).isEmpty();
     }
 
     @Test
     void entries_read_from_disk_are_not_sent_during_a_snapshot_or_to_an_unknown_peer() {
-        startDiskReadAt(2);
+        markDiskReadPendingAt(2);
         progress.becomeSnapshot(4, cluster.now());
         completeDiskRead(2, entriesOnDisk(2, 3));
         assertThat(cluster.sentMessages(AppendEntries.class, 3)).isEmpty();
@@ -104,17 +104,17 @@ class EntriesFromDiskTest {
         progress.diskReadPending = true;
         completeDiskRead(progress.nextIndex(), List.of());
         assertThat(progress.state()).isEqualTo(Progress.State.PROBE);
-        assertThat(progress.maySend()).isFalse();
+        assertThat(progress.canSendAppend()).isFalse();
     }
 
     /** A single empty read may only mean that the log was compacted at that time. */
     @Test
     void second_empty_disk_read_makes_the_leader_send_a_snapshot() {
         cluster.healNetwork();
-        startDiskReadAt(2);
+        markDiskReadPendingAt(2);
         completeDiskRead(2, List.of());
         assertThat(progress.unreadableIndex).isZero();
-        assertThat(progress.maySend()).as("before the follower responds").isFalse();
+        assertThat(progress.canSendAppend()).as("before the follower responds").isFalse();
 
         progress.diskReadPending = true;
         completeDiskRead(2, List.of());

@@ -25,7 +25,7 @@ final class Fixtures {
     }
 
     /** Delivers a vote or pre-vote request. Returns the reason for its rejection, or {@code NONE} if it is granted. */
-    static Refusal requestVote(ScriptedCluster cluster, RaftMessage request) {
+    static Refusal deliverVoteRequest(ScriptedCluster cluster, RaftMessage request) {
         cluster.clearSentMessages().deliver(request).runUntilIdle();
         RaftMessage reply = cluster.sent.get(0);
         return reply instanceof RequestVoteReply real ? real.refusal() : ((RequestPreVoteReply) reply).refusal();
@@ -51,7 +51,8 @@ final class Fixtures {
     }
 
     /** Returns a function that sets the limits for message size, in-flight data and uncommitted bytes. */
-    static UnaryOperator<ServerSettings> withLimits(int appendBytes, int messages, long bytes, long uncommitted) {
+    static UnaryOperator<ServerSettings> withFlowControlLimits(
+            int appendBytes, int messages, long bytes, long uncommitted) {
         return s -> new ServerSettings(
                 s.memberId(),
                 s.electionTimeoutNanos(),

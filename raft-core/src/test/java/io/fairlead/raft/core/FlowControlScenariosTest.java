@@ -1,6 +1,6 @@
 package io.fairlead.raft.core;
 
-import static io.fairlead.raft.core.Fixtures.withLimits;
+import static io.fairlead.raft.core.Fixtures.withFlowControlLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.message.AppendEntries;
@@ -47,7 +47,7 @@ class FlowControlScenariosTest {
 
     @Test
     void in_flight_byte_limit_is_exceeded_by_at_most_one_message() {
-        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:", withLimits(500, 100, 1000, 1 << 20))
+        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:", withFlowControlLimits(500, 100, 1000, 1 << 20))
                 .elect(1)
                 .runFor(ScriptedCluster.HEARTBEAT);
         cluster.dropMessages(AppendEntriesReply.class::isInstance).clearSentMessages();
@@ -59,7 +59,7 @@ class FlowControlScenariosTest {
 
     @Test
     void entries_are_batched_while_the_in_flight_window_is_full() {
-        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:", withLimits(1 << 16, 4, 1 << 20, 1 << 20))
+        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:", withFlowControlLimits(1 << 16, 4, 1 << 20, 1 << 20))
                 .elect(1)
                 .runFor(ScriptedCluster.HEARTBEAT);
         cluster.holdMessages(AppendEntriesReply.class::isInstance).clearSentMessages();
@@ -77,17 +77,18 @@ class FlowControlScenariosTest {
     void lagging_follower_is_served_from_disk_and_the_others_from_the_cache() {
         ScriptedCluster cluster = ScriptedCluster.of(
                         "1:\n2:\n3:",
-                        s -> withLogCache(withLimits(1000, 4, 1 << 20, 1 << 20).apply(s), 4000))
+                        s -> withLogCache(
+                                withFlowControlLimits(1000, 4, 1 << 20, 1 << 20).apply(s), 4000))
                 .elect(1)
                 .runFor(ScriptedCluster.HEARTBEAT);
         cluster.cutLink(1, 3);
         for (int i = 0; i < 200; i++) {
             cluster.propose(1, 100).runUntilIdle();
         }
-        assertThat(cachedEntryCount(cluster.core(1))).isBetween(20L, 40L);
+        assertThat(cachedEntryCount(cluster.raftServer(1))).isBetween(20L, 40L);
 
         cluster.healNetwork().runFor(ScriptedCluster.HEARTBEAT);
-        assertThat(cachedEntryCount(cluster.core(1)))
+        assertThat(cachedEntryCount(cluster.raftServer(1)))
                 .as("cached entries after all followers caught up")
                 .isLessThan(20L);
         assertThat(cluster.formatLog(3)).isEqualTo(cluster.formatLog(1));
@@ -99,7 +100,8 @@ class FlowControlScenariosTest {
     void leader_falls_back_to_a_snapshot_if_entries_stay_unreadable() {
         ScriptedCluster cluster = ScriptedCluster.of(
                         "1:\n2:\n3:",
-                        s -> withLogCache(withLimits(1000, 4, 1 << 20, 1 << 20).apply(s), 4000))
+                        s -> withLogCache(
+                                withFlowControlLimits(1000, 4, 1 << 20, 1 << 20).apply(s), 4000))
                 .elect(1)
                 .runFor(ScriptedCluster.HEARTBEAT);
         cluster.cutLink(1, 3);
@@ -115,12 +117,13 @@ class FlowControlScenariosTest {
                 .as("the snapshot must include the unreadable entries")
                 .isNotEmpty()
                 .allMatch(offer -> offer.snapshot().lastIncluded().index() >= 60);
-        assertThat(cluster.core(3).commitIndex()).isEqualTo(cluster.core(1).lastIndex());
+        assertThat(cluster.raftServer(3).commitIndex())
+                .isEqualTo(cluster.raftServer(1).lastIndex());
     }
 
     private static SnapshotMeta snapshotAt(ScriptedCluster cluster, long index) {
         return new SnapshotMeta(
-                100, cluster.core(1).entryId(index), cluster.core(1).configuration(), 1, 0, 0);
+                100, cluster.raftServer(1).entryId(index), cluster.raftServer(1).configuration(), 1, 0, 0);
     }
 
     @Test
@@ -128,21 +131,23 @@ class FlowControlScenariosTest {
         ScriptedCluster cluster = ScriptedCluster.of(
                         "1:\n2:\n3:",
                         s -> withLogCache(
-                                withLimits(1 << 20, 4, 1 << 20, 1 << 20).apply(s), 32 * 1000))
+                                withFlowControlLimits(1 << 20, 4, 1 << 20, 1 << 20)
+                                        .apply(s),
+                                32 * 1000))
                 .elect(1)
                 .runFor(ScriptedCluster.HEARTBEAT);
         for (int i = 0; i < 100; i++) {
             cluster.propose(1, 100).runUntilIdle();
         }
-        assertThat(cachedEntryCount(cluster.core(1))).isLessThan(10);
-        assertThat(cachedEntryCount(cluster.core(2))).isLessThan(10);
+        assertThat(cachedEntryCount(cluster.raftServer(1))).isLessThan(10);
+        assertThat(cachedEntryCount(cluster.raftServer(2))).isLessThan(10);
 
         cluster.holdMessages(m -> m instanceof AppendEntriesReply && m.from() == 3);
         for (int i = 0; i < 100; i++) {
             cluster.propose(1, 100).runUntilIdle();
         }
-        assertThat(cachedEntryCount(cluster.core(1))).isGreaterThan(90);
-        assertThat(cachedEntryCount(cluster.core(2))).isLessThan(10);
+        assertThat(cachedEntryCount(cluster.raftServer(1))).isGreaterThan(90);
+        assertThat(cachedEntryCount(cluster.raftServer(2))).isLessThan(10);
     }
 
     private static long cachedEntryCount(RaftServer core) {
@@ -164,7 +169,7 @@ class FlowControlScenariosTest {
 
     @Test
     void follower_catches_up_after_all_in_flight_appends_are_lost() {
-        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:", withLimits(1 << 16, 4, 1 << 20, 1 << 20))
+        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:", withFlowControlLimits(1 << 16, 4, 1 << 20, 1 << 20))
                 .elect(1)
                 .runFor(ScriptedCluster.HEARTBEAT);
         cluster.dropMessages(AppendEntries.class::isInstance);
@@ -190,7 +195,7 @@ class FlowControlScenariosTest {
         for (int i = 0; i < 100; i++) {
             cluster.propose(1).runUntilIdle();
         }
-        assertThat(cluster.core(1).commitIndex()).isEqualTo(101);
+        assertThat(cluster.raftServer(1).commitIndex()).isEqualTo(101);
         cluster.clearSentMessages().runFor(2 * ScriptedCluster.HEARTBEAT);
         assertThat(cluster.sentMessages(Heartbeat.class, 3)).hasSizeGreaterThanOrEqualTo(2);
     }
@@ -265,7 +270,7 @@ class FlowControlScenariosTest {
     /** A single entry may exceed the limit if no other entry is uncommitted. */
     @Test
     void uncommitted_bytes_are_limited_and_released_on_commit() {
-        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:\n3:", withLimits(4096, 64, 1 << 20, 1000))
+        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:\n3:", withFlowControlLimits(4096, 64, 1 << 20, 1000))
                 .elect(1)
                 .runFor(ScriptedCluster.HEARTBEAT);
         for (int round = 0; round < 50; round++) {
@@ -285,23 +290,24 @@ class FlowControlScenariosTest {
         }
         cluster.propose(1, 5000).runUntilIdle();
         assertThat(cluster.member(1).rejectedProposals).isEmpty();
-        assertThat(cluster.core(1).commitIndex()).isEqualTo(cluster.core(1).lastIndex());
+        assertThat(cluster.raftServer(1).commitIndex())
+                .isEqualTo(cluster.raftServer(1).lastIndex());
     }
 
     @Test
     void commit_releases_exactly_the_payload_bytes_and_empty_proposals_bypass_the_limit() {
-        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:\n3:", withLimits(4096, 64, 1 << 20, 1000))
+        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:\n3:", withFlowControlLimits(4096, 64, 1 << 20, 1000))
                 .elect(1)
                 .runFor(ScriptedCluster.HEARTBEAT);
         cluster.dropMessages(AppendEntriesReply.class::isInstance)
                 .propose(1, 100)
                 .propose(1, 200)
                 .propose(1, 5000);
-        assertThat(cluster.member(1).rejectedProposals).containsOnlyKeys(cluster.lastSequence());
-        cluster.runUntilIdle().acknowledge(2, 1, 2);
-        assertThat(leadership(cluster).uncommittedBytes()).isEqualTo(200);
-        cluster.acknowledge(2, 1, 3);
-        assertThat(leadership(cluster).uncommittedBytes()).isZero();
+        assertThat(cluster.member(1).rejectedProposals).containsOnlyKeys(cluster.lastProposalSequence());
+        cluster.runUntilIdle().deliverAppendAck(2, 1, 2);
+        assertThat(leaderStateOfMember1(cluster).uncommittedBytes()).isEqualTo(200);
+        cluster.deliverAppendAck(2, 1, 3);
+        assertThat(leaderStateOfMember1(cluster).uncommittedBytes()).isZero();
 
         cluster.member(1).rejectedProposals.clear();
         cluster.propose(1, 5000).propose(1, 0);
@@ -310,8 +316,8 @@ class FlowControlScenariosTest {
         assertThat(cluster.member(1).rejectedProposals).containsValue(Refusal.OVERLOADED);
     }
 
-    private static Leadership leadership(ScriptedCluster cluster) {
-        return Objects.requireNonNull(cluster.core(1).leadership());
+    private static Leadership leaderStateOfMember1(ScriptedCluster cluster) {
+        return Objects.requireNonNull(cluster.raftServer(1).leadership());
     }
 
     @Test
@@ -319,39 +325,39 @@ class FlowControlScenariosTest {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3)
                 .dropMessages(AppendEntriesReply.class::isInstance)
                 .clearSentMessages();
-        cluster.propose(1).propose(1).propose(1).acknowledge(2, 1, 2);
+        cluster.propose(1).propose(1).propose(1).deliverAppendAck(2, 1, 2);
         assertThat(cluster.member(1).progressOf(2).nextIndex()).isEqualTo(5);
         assertThat(cluster.sentMessages(AppendEntries.class, 2)).hasSize(3);
     }
 
     @Test
     void acknowledgment_beyond_the_leaders_log_is_ignored() {
-        ScriptedCluster cluster = ScriptedCluster.withLeader(3).acknowledge(2, 1, 99);
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).deliverAppendAck(2, 1, 99);
         assertThat(cluster.member(1).progressOf(2).matchIndex()).isEqualTo(1);
-        assertThat(cluster.core(1).followers(cluster.now())).allMatch(each -> each.matchIndex() == 1);
+        assertThat(cluster.raftServer(1).followerStatuses(cluster.now())).allMatch(each -> each.matchIndex() == 1);
     }
 
     @Test
     void follower_gets_a_snapshot_if_lost_appends_were_compacted() {
-        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:\n3:", withLimits(4096, 4, 1 << 20, 1 << 20))
+        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:\n3:", withFlowControlLimits(4096, 4, 1 << 20, 1 << 20))
                 .elect(1)
                 .runFor(ScriptedCluster.HEARTBEAT);
         cluster.cutLink(1, 3);
         for (int i = 0; i < 20; i++) {
             cluster.propose(1).runUntilIdle();
         }
-        cluster.member(1).compact(15);
+        cluster.member(1).snapshotAndCompactLog(15);
         cluster.healNetwork().clearSentMessages().runFor(2 * ScriptedCluster.HEARTBEAT);
 
         assertThat(cluster.sentMessages(InstallSnapshot.class, 3)).hasSize(1);
         assertThat(cluster.sentMessages(AppendEntries.class, 3))
                 .allMatch(m -> m.prev().term() > 0);
-        assertThat(cluster.core(3).commitIndex()).isEqualTo(21);
+        assertThat(cluster.raftServer(3).commitIndex()).isEqualTo(21);
     }
 
     @Test
     void new_leader_starts_with_zero_uncommitted_bytes() {
-        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:\n3:", withLimits(4096, 64, 1 << 20, 1000))
+        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:\n3:", withFlowControlLimits(4096, 64, 1 << 20, 1000))
                 .elect(1)
                 .runFor(ScriptedCluster.HEARTBEAT);
         cluster.isolate(1).propose(1, 1000).runFor(3 * ScriptedCluster.TIMEOUT).healNetwork();
@@ -366,7 +372,7 @@ class FlowControlScenariosTest {
         ScriptedCluster cluster = ScriptedCluster.of("1 term=1: 1" + " 1".repeat(5000) + "\n2 term=1: 1\n3 term=1: 1");
         cluster.dropMessages(AppendEntries.class::isInstance).elect(1);
         assertThat(cluster.member(1).progressOf(2).nextIndex()).isEqualTo(5002);
-        assertThat(cluster.core(1).lastIndex()).isEqualTo(5002);
+        assertThat(cluster.raftServer(1).lastIndex()).isEqualTo(5002);
     }
 
     @Test
@@ -388,7 +394,7 @@ class FlowControlScenariosTest {
         for (int i = 0; i < 20; i++) {
             cluster.propose(1, 100).runUntilIdle();
         }
-        assertThat(cluster.core(1).commitIndex()).isEqualTo(21);
+        assertThat(cluster.raftServer(1).commitIndex()).isEqualTo(21);
         assertThat(cluster.member(1).applied).hasSizeLessThan(8);
 
         cluster.member(1).applyPaused = false;
@@ -400,7 +406,8 @@ class FlowControlScenariosTest {
 
     @Test
     void committing_several_entries_at_once_releases_only_their_payload_bytes() {
-        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:\n3:", Fixtures.withLimits(4096, 16, 1 << 20, 300))
+        ScriptedCluster cluster = ScriptedCluster.of(
+                        "1:\n2:\n3:", Fixtures.withFlowControlLimits(4096, 16, 1 << 20, 300))
                 .elect(1)
                 .runFor(ScriptedCluster.HEARTBEAT);
         cluster.isolate(1)
@@ -408,11 +415,11 @@ class FlowControlScenariosTest {
                 .propose(1, 100)
                 .propose(1, 100)
                 .runUntilIdle()
-                .acknowledge(2, 1, 3);
+                .deliverAppendAck(2, 1, 3);
 
         cluster.propose(1, 201);
-        assertThat(cluster.member(1).rejectedProposals).containsOnlyKeys(cluster.lastSequence());
+        assertThat(cluster.member(1).rejectedProposals).containsOnlyKeys(cluster.lastProposalSequence());
         cluster.propose(1, 200);
-        assertThat(cluster.member(1).rejectedProposals).doesNotContainKey(cluster.lastSequence());
+        assertThat(cluster.member(1).rejectedProposals).doesNotContainKey(cluster.lastProposalSequence());
     }
 }

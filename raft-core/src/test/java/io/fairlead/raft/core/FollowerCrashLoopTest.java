@@ -13,20 +13,22 @@ class FollowerCrashLoopTest {
     void forwarded_proposals_are_still_accepted_after_thousands_of_follower_restarts() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3);
         for (long processRun = 1; processRun <= 20_000; processRun++) {
-            long before = cluster.core(1).lastIndex();
+            long before = cluster.raftServer(1).lastIndex();
             cluster.clearSentMessages()
                     .deliver(ProposalForwarderTest.forwardedProposal(
-                            processRun, cluster.core(1).term()));
-            if (cluster.core(1).lastIndex() == before) {
+                            processRun, cluster.raftServer(1).term()));
+            if (cluster.raftServer(1).lastIndex() == before) {
                 assertThat(cluster.sentMessages(ForwardProposalsReply.class))
                         .as("rejections for process run %d", processRun)
                         .hasSize(1);
-                assertThat(cluster.core(1).term()).as("one new term is enough").isEqualTo(1);
+                assertThat(cluster.raftServer(1).term())
+                        .as("one new term is enough")
+                        .isEqualTo(1);
                 cluster.runUntilIdle().elect(1);
             }
         }
-        assertThat(cluster.core(1).lastIndex()).isGreaterThan(20_000 - 10);
-        assertThat(cluster.core(1).term())
+        assertThat(cluster.raftServer(1).lastIndex()).isGreaterThan(20_000 - 10);
+        assertThat(cluster.raftServer(1).term())
                 .as("the leader stepped down to discard its records of process runs")
                 .isGreaterThan(1);
     }

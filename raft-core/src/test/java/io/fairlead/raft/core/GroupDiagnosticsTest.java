@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the diagnostics that explain why a group has no leader or is slow. */
 class GroupDiagnosticsTest {
     private static List<String> diagnosticsOf(ScriptedCluster cluster, long id) {
-        return cluster.core(id).explain(cluster.now());
+        return cluster.raftServer(id).describeDiagnostics(cluster.now());
     }
 
     @Test
@@ -167,7 +167,10 @@ class GroupDiagnosticsTest {
         ScriptedCluster fetching = ScriptedCluster.withLeader(3);
         fetching.member(2).snapshotsPaused = true;
         fetching.deliver(new InstallSnapshot(
-                1, 2, 1, new SnapshotMeta(9, new EntryId(1, 5), fetching.core(1).configuration(), 1, 0, 0)));
+                1,
+                2,
+                1,
+                new SnapshotMeta(9, new EntryId(1, 5), fetching.raftServer(1).configuration(), 1, 0, 0)));
         assertThat(diagnosticsOf(deliverHigherTerm(fetching, 2), 2))
                 .contains("this member is receiving a snapshot and does not start elections until it is installed");
     }

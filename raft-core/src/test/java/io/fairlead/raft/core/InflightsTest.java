@@ -13,7 +13,7 @@ class InflightsTest {
     private long lastIndex;
     private long now;
 
-    private void send(int messages) {
+    private void addMessagesToWindow(int messages) {
         for (int i = 0; i < messages; i++) {
             window.add(++lastIndex, 1, now);
         }
@@ -21,7 +21,7 @@ class InflightsTest {
 
     private void fillWindow() {
         while (!window.isFull()) {
-            send(1);
+            addMessagesToWindow(1);
         }
     }
 
@@ -56,7 +56,7 @@ class InflightsTest {
     void unsaturated_in_flight_window_keeps_its_size() {
         int before = window.windowSize();
         for (int round = 0; round < 100; round++) {
-            send(before - 1);
+            addMessagesToWindow(before - 1);
             acknowledgeAll(FAST_ROUND_TRIP);
         }
         assertThat(window.windowSize()).isEqualTo(before);
@@ -80,9 +80,9 @@ class InflightsTest {
     @Test
     void duplicate_acknowledgment_does_not_shrink_the_in_flight_window() {
         int before = window.windowSize();
-        send(1);
+        addMessagesToWindow(1);
         acknowledgeAll(FAST_ROUND_TRIP);
-        send(2);
+        addMessagesToWindow(2);
         window.releaseUpTo(lastIndex - 2, now);
         acknowledgeAll(FAST_ROUND_TRIP);
         assertThat(window.windowSize()).isEqualTo(before);

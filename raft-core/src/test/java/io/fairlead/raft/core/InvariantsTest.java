@@ -20,8 +20,8 @@ class InvariantsTest {
             .dropMessages(AppendEntries.class::isInstance)
             .elect(1);
 
-    private final RaftServer leader = cluster.core(1);
-    private final RaftServer follower = cluster.core(2);
+    private final RaftServer leader = cluster.raftServer(1);
+    private final RaftServer follower = cluster.raftServer(2);
     private final long now = cluster.now();
 
     private static void assertViolation(String message, Runnable action) {
@@ -45,7 +45,7 @@ class InvariantsTest {
 
     @Test
     void member_in_repair_mode_cannot_become_a_candidate() {
-        RaftServer repairing = ScriptedCluster.of("1 lost: 1\n2: 1\n3: 1").core(1);
+        RaftServer repairing = ScriptedCluster.of("1 lost: 1\n2: 1\n3: 1").raftServer(1);
         assertViolation("repair mode", () -> repairing.roles.becomeCandidate(false, now));
     }
 
@@ -83,7 +83,7 @@ class InvariantsTest {
     @Test
     void leader_cannot_truncate_or_replace_its_log() {
         assertViolation("Leader Append-Only", () -> leader.logEditor.truncateFrom(3, now));
-        assertViolation("Leader Append-Only", () -> leader.logEditor.reset(snapshotAt(3, 9), now));
+        assertViolation("Leader Append-Only", () -> leader.logEditor.resetToSnapshot(snapshotAt(3, 9), now));
         assertThat(cluster.formatLog(1)).isEqualTo("1 | 2 3");
     }
 
@@ -120,12 +120,12 @@ class InvariantsTest {
 
     @Test
     void snapshot_cannot_replace_a_log_that_contains_its_last_entry() {
-        assertViolation("must be kept", () -> follower.logEditor.reset(snapshotAt(2, 2), now));
+        assertViolation("must be kept", () -> follower.logEditor.resetToSnapshot(snapshotAt(2, 2), now));
     }
 
     @Test
     void snapshot_from_a_future_term_cannot_replace_the_log() {
-        assertViolation("term of the snapshot", () -> follower.logEditor.reset(snapshotAt(4, 9), now));
+        assertViolation("term of the snapshot", () -> follower.logEditor.resetToSnapshot(snapshotAt(4, 9), now));
     }
 
     @Test
@@ -137,7 +137,7 @@ class InvariantsTest {
                     .elect(2)
                     .propose(3)
                     .runUntilIdle();
-            group.member(2).compact(3);
+            group.member(2).snapshotAndCompactLog(3);
             group.healNetwork().runFor(ScriptedCluster.TIMEOUT).transferLeadership(2, 3);
             List<RaftMessage> history = group.sent;
             assertThat(history).hasAtLeastOneElementOfType(InstallSnapshot.class);
@@ -153,9 +153,9 @@ class InvariantsTest {
             long leaderId = group.runFor(10 * ScriptedCluster.TIMEOUT).leader();
             group.propose(leaderId).runFor(ScriptedCluster.TIMEOUT);
             for (long id = 1; id <= 3; id++) {
-                assertThat(group.core(id).commitIndex())
+                assertThat(group.raftServer(id).commitIndex())
                         .as("seed %d", seed)
-                        .isEqualTo(group.core(leaderId).lastIndex());
+                        .isEqualTo(group.raftServer(leaderId).lastIndex());
             }
         }
     }

@@ -28,7 +28,7 @@ class LogCacheTest {
         }
     };
 
-    private static Entry entry(long term, long index) {
+    private static Entry newEntry(long term, long index) {
         return Entry.proposal(EntryKind.COMMAND, 0, 0, ByteBuffer.allocate(8)).stamp(term, index);
     }
 
@@ -36,7 +36,7 @@ class LogCacheTest {
     private static ReplicatedLog newLog(long last, int inMemory, long applied) {
         List<Entry> tail = new ArrayList<>();
         for (long index = last - inMemory + 1; index <= last; index++) {
-            tail.add(entry(1, index));
+            tail.add(newEntry(1, index));
         }
         return new ReplicatedLog(
                 new RestoredState(
@@ -55,7 +55,7 @@ class LogCacheTest {
     private static ReplicatedLog logWithAppliedEntries(int entries) {
         ReplicatedLog log = newLog(0, 0, 0);
         for (int index = 1; index <= entries; index++) {
-            log.append(entry(1, index));
+            log.append(newEntry(1, index));
         }
         log.onWriteSubmitted(1, 1);
         log.onPersisted(1);
@@ -66,7 +66,7 @@ class LogCacheTest {
     }
 
     @Test
-    void uncached_entries_are_applied_by_index_range_before_cached_ones() {
+    void entries_missing_from_the_cache_are_applied_from_disk_before_cached_ones() {
         ReplicatedLog log = newLog(9, 3, 2);
         log.applyCommitted(Long.MAX_VALUE, outbox);
         assertThat(applyCalls).containsExactly("3..6 with 0", "7..9 with 3");
@@ -84,13 +84,13 @@ class LogCacheTest {
     void eviction_keeps_needed_entries_up_to_the_cache_size() {
         ReplicatedLog log = logWithAppliedEntries(100);
         assertThat(log.tail().isAboveEvictionThreshold()).isTrue();
-        log.evict(1);
+        log.evictCachedEntries(1);
         assertThat(log.tail().firstIndex()).as("the cache holds 64 entries").isEqualTo(37);
-        log.evict(60);
+        log.evictCachedEntries(60);
         assertThat(log.tail().firstIndex())
                 .as("entries that a peer needs are kept")
                 .isEqualTo(60);
-        log.evict(101);
+        log.evictCachedEntries(101);
         assertThat(log.tail().firstIndex())
                 .as("two recent entries are always kept")
                 .isEqualTo(99);
@@ -101,9 +101,9 @@ class LogCacheTest {
     void unapplied_and_unsynced_entries_are_not_evicted() {
         ReplicatedLog log = logWithAppliedEntries(50);
         for (int index = 51; index <= 200; index++) {
-            log.append(entry(1, index));
+            log.append(newEntry(1, index));
         }
-        log.evict(201);
+        log.evictCachedEntries(201);
         assertThat(log.tail().firstIndex()).isEqualTo(51);
     }
 
@@ -111,7 +111,7 @@ class LogCacheTest {
     @Test
     void log_cache_returns_the_requested_range_regardless_of_earlier_requests() {
         ReplicatedLog log = logWithAppliedEntries(9);
-        int bytes = entry(1, 1).encodedLength();
+        int bytes = newEntry(1, 1).encodedLength();
         SplitMix random = new SplitMix(4);
         for (int i = 0; i < 1_000; i++) {
             long from = 1 + random.nextBelow(9);
@@ -130,7 +130,7 @@ class LogCacheTest {
         assertThat(log.tail().firstIndex()).isEqualTo(40);
         log.compactTo(51);
         assertThat(log.tail().firstIndex()).isEqualTo(51);
-        log.append(entry(2, 51));
+        log.append(newEntry(2, 51));
         assertThat(log.tail().entries(51, 1)).hasSize(1);
         assertThat(log.termAt(50)).isEqualTo(1);
     }
@@ -138,9 +138,9 @@ class LogCacheTest {
     @Test
     void log_reset_keeps_only_the_term_and_index_of_the_snapshot() {
         ReplicatedLog log = logWithAppliedEntries(50);
-        log.append(entry(2, 51));
+        log.append(newEntry(2, 51));
         log.onWriteSubmitted(2, 2);
-        log.reset(new EntryId(7, 300));
+        log.resetToSnapshot(new EntryId(7, 300));
         assertThat(log.lastEntryId()).isEqualTo(new EntryId(7, 300));
         assertThat(log.termAt(51)).isEqualTo(TermIndex.UNKNOWN);
         assertThat(log.tail().firstIndex()).isEqualTo(301);
@@ -154,7 +154,7 @@ class LogCacheTest {
                 .isEqualTo(50);
         log.onPersisted(3);
         assertThat(log.durableIndex()).isEqualTo(300);
-        log.append(entry(7, 301));
+        log.append(newEntry(7, 301));
         assertThat(log.tail().entries(301, 1000)).extracting(Entry::id).containsExactly(new EntryId(7, 301));
     }
 

@@ -70,7 +70,7 @@ class LogMatchingScenariosTest {
         AppendEntriesReply reply = deliverAppend(cluster, appendRequest(3, new EntryId(1, 1), 0, 3));
         assertThat(reply.success()).as("what is committed is known to match").isTrue();
         assertThat(cluster.formatLog(1)).isEqualTo("1 2 |");
-        assertThatThrownBy(() -> cluster.core(1).log.truncateFrom(2)).isInstanceOf(InvariantViolation.class);
+        assertThatThrownBy(() -> cluster.raftServer(1).log.truncateFrom(2)).isInstanceOf(InvariantViolation.class);
     }
 
     @Test
@@ -105,7 +105,7 @@ class LogMatchingScenariosTest {
     void append_consistency_check_works_at_the_snapshot_boundary(long prevIndex, long prevTerm, String expected) {
         ScriptedCluster cluster = ScriptedCluster.of("1 term=2: 1 1 2 2 |\n2:\n3:");
         cluster.runUntilIdle();
-        cluster.member(1).compact(3);
+        cluster.member(1).snapshotAndCompactLog(3);
         assertThat(cluster.formatLog(1)).isEqualTo("..3 2 |");
         boolean belowCommit = prevIndex < 4;
         AppendEntriesReply reply = deliverAppend(cluster, appendRequest(2, new EntryId(prevTerm, prevIndex), 0));
@@ -127,8 +127,8 @@ class LogMatchingScenariosTest {
     void conflict_hint_lets_the_leader_skip_entire_terms(
             String leaderLog, String followerLog, String hint, String probe) {
         ScriptedCluster cluster = ScriptedCluster.of("1 term=9: " + leaderLog + "\n2 term=9: " + followerLog);
-        ReplicatedLog leader = cluster.core(1).log;
-        ReplicatedLog follower = cluster.core(2).log;
+        ReplicatedLog leader = cluster.raftServer(1).log;
+        ReplicatedLog follower = cluster.raftServer(2).log;
         EntryId actualHint = follower.conflictHint(leader.lastEntryId());
         long next = leader.probeIndexForHint(actualHint);
         assertThat(actualHint.term() + "@" + actualHint.index()).isEqualTo(hint);
@@ -174,7 +174,7 @@ class LogMatchingScenariosTest {
         long match = progress.matchIndex();
         cluster.runFor(3 * ScriptedCluster.HEARTBEAT);
         assertThat(progress.matchIndex()).isEqualTo(match);
-        assertThat(cluster.core(1).commitIndex()).isEqualTo(1);
+        assertThat(cluster.raftServer(1).commitIndex()).isEqualTo(1);
     }
 
     @Test
@@ -184,6 +184,6 @@ class LogMatchingScenariosTest {
                 .elect(1);
         cluster.deliver(new AppendEntriesReply(2, 1, 3, true, 3, EntryId.ZERO, 0, 1, 0));
         assertThat(cluster.member(1).progressOf(2).matchIndex()).isZero();
-        assertThat(cluster.core(1).commitIndex()).isZero();
+        assertThat(cluster.raftServer(1).commitIndex()).isZero();
     }
 }

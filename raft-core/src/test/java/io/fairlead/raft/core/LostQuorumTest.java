@@ -17,12 +17,12 @@ class LostQuorumTest {
             cluster.nodes.values().stream().filter(node -> node != leader).toList();
 
     private void commitTwentyEntries() {
-        cluster.run(SECOND);
+        cluster.runFor(SECOND);
         for (int i = 1; i <= 20; i++) {
             leader.propose(i);
-            cluster.run(20 * CoreCluster.MILLIS);
+            cluster.runFor(20 * CoreCluster.MILLIS);
         }
-        cluster.run(SECOND);
+        cluster.runFor(SECOND);
     }
 
     @Test
@@ -33,12 +33,12 @@ class LostQuorumTest {
             follower.wipeDisk();
             follower.start();
         }
-        cluster.run(10 * SECOND);
+        cluster.runFor(10 * SECOND);
         leader.propose(99);
-        cluster.run(SECOND);
+        cluster.runFor(SECOND);
 
         assertThat(leader.rejectedProposals).containsEntry(99L, Refusal.NOT_LEADER);
-        assertThat(leader.server.explain(cluster.now))
+        assertThat(leader.server.describeDiagnostics(cluster.now))
                 .anyMatch(line -> line.startsWith("without members [" + followers.get(0).id + ", " + followers.get(1).id
                         + "] there is no majority"));
     }
@@ -53,7 +53,7 @@ class LostQuorumTest {
         leader.crash();
         damaged.start();
         leader.start();
-        cluster.run(10 * SECOND);
+        cluster.runFor(10 * SECOND);
 
         assertThat(leader.server.isLeaderReady()).isTrue();
         assertThat(damaged.server.repairState()).isEqualTo(Standing.WHOLE);
@@ -64,7 +64,7 @@ class LostQuorumTest {
     void member_that_lost_entries_rejects_a_candidate_that_lacks_them() {
         CoreCluster.Node damaged = followers.get(0);
         CoreCluster.Node behind = followers.get(1);
-        cluster.run(SECOND);
+        cluster.runFor(SECOND);
         behind.crash();
         commitTwentyEntries();
         damaged.crash();
@@ -72,12 +72,12 @@ class LostQuorumTest {
         leader.crash();
         damaged.start();
         behind.start();
-        cluster.run(10 * SECOND);
+        cluster.runFor(10 * SECOND);
 
         assertThat(behind.server.isLeader()).isFalse();
         assertThat(damaged.server.leader()).isZero();
         leader.start();
-        cluster.run(10 * SECOND);
+        cluster.runFor(10 * SECOND);
         assertThat(behind.state).isEqualTo(leader.state).hasSize(20);
     }
 }

@@ -35,15 +35,15 @@ class MemberLifecycleScenariosTest {
     @Test
     void late_heartbeats_do_not_shift_the_heartbeat_schedule() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3);
-        long first = cluster.core(1).nextDeadlineNanos();
+        long first = cluster.raftServer(1).nextDeadlineNanos();
         for (int i = 1; i <= 200; i++) {
-            cluster.advanceClock(cluster.core(1).nextDeadlineNanos()
+            cluster.advanceClock(cluster.raftServer(1).nextDeadlineNanos()
                             - cluster.now()
                             + (i * 7919L) % (ScriptedCluster.HEARTBEAT / 2))
                     .tick(1)
                     .runUntilIdle();
         }
-        assertThat(cluster.core(1).nextDeadlineNanos()).isEqualTo(first + 200 * ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.raftServer(1).nextDeadlineNanos()).isEqualTo(first + 200 * ScriptedCluster.HEARTBEAT);
     }
 
     @Test
@@ -54,10 +54,10 @@ class MemberLifecycleScenariosTest {
                 .healNetwork()
                 .runFor(3 * ScriptedCluster.TIMEOUT);
         assertThat(cluster.leader()).isNotZero();
-        long term = cluster.core(cluster.leader()).term();
+        long term = cluster.raftServer(cluster.leader()).term();
         for (long id = 1; id <= 3; id++) {
-            assertThat(cluster.core(id).leader()).isEqualTo(cluster.leader());
-            assertThat(cluster.core(id).term()).isEqualTo(term);
+            assertThat(cluster.raftServer(id).leader()).isEqualTo(cluster.leader());
+            assertThat(cluster.raftServer(id).term()).isEqualTo(term);
         }
     }
 
@@ -68,12 +68,12 @@ class MemberLifecycleScenariosTest {
         for (int i = 0; i < 200; i++) {
             cluster.propose(1).runUntilIdle();
         }
-        assertThat(cluster.core(1).commitIndex()).isEqualTo(201);
+        assertThat(cluster.raftServer(1).commitIndex()).isEqualTo(201);
         cluster.runFor(2_000 * ScriptedCluster.MILLIS);
 
         cluster.member(3).diskPaused = false;
         cluster.runFor(2 * ScriptedCluster.HEARTBEAT);
-        assertThat(cluster.core(3).commitIndex()).isEqualTo(201);
+        assertThat(cluster.raftServer(3).commitIndex()).isEqualTo(201);
         assertThat(cluster.member(1).progressOf(3).inflights.count()).isZero();
         assertThat(cluster.member(1).progressOf(3).inflights.bytes()).isZero();
     }
@@ -86,7 +86,7 @@ class MemberLifecycleScenariosTest {
         }
         cluster.propose(1).clearSentMessages().runFor(10 * ScriptedCluster.TIMEOUT);
         assertThat(cluster.sentMessages(RequestPreVote.class)).isEmpty();
-        assertThat(cluster.core(1).term()).isEqualTo(1);
+        assertThat(cluster.raftServer(1).term()).isEqualTo(1);
     }
 
     @Test
@@ -94,7 +94,7 @@ class MemberLifecycleScenariosTest {
         long term = Long.MAX_VALUE - 10;
         ScriptedCluster cluster = ScriptedCluster.of("1 term=" + term + ": " + term + "\n2 term=" + term + ": " + term);
         cluster.elect(1).runFor(ScriptedCluster.HEARTBEAT);
-        assertThat(cluster.core(2).term()).isEqualTo(term + 1);
+        assertThat(cluster.raftServer(2).term()).isEqualTo(term + 1);
         assertThat(cluster.formatLog(2)).endsWith("|");
     }
 
@@ -123,8 +123,8 @@ class MemberLifecycleScenariosTest {
         cluster.deliver(new Heartbeat(2, 1, 9, 0, 0, 1));
         cluster.member(1).diskPaused = false;
         cluster.runUntilIdle();
-        assertThat(cluster.core(1).durableIndex()).isEqualTo(2);
-        assertThat(cluster.core(1).commitIndex()).isEqualTo(1);
+        assertThat(cluster.raftServer(1).durableIndex()).isEqualTo(2);
+        assertThat(cluster.raftServer(1).commitIndex()).isEqualTo(1);
     }
 
     @Test
@@ -147,16 +147,16 @@ class MemberLifecycleScenariosTest {
     void member_restarts_from_a_snapshot_and_applies_the_later_entries() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).propose(1).propose(1).propose(1).runUntilIdle();
-        cluster.member(2).compact(3);
+        cluster.member(2).snapshotAndCompactLog(3);
         cluster.restart(2);
         assertThat(cluster.formatLog(2)).startsWith("..3");
-        assertThat(cluster.core(2).appliedIndex()).isEqualTo(3);
+        assertThat(cluster.raftServer(2).appliedIndex()).isEqualTo(3);
         assertThat(cluster.role(2)).isEqualTo("FOLLOWER");
-        assertThat(cluster.core(2).leader()).isZero();
+        assertThat(cluster.raftServer(2).leader()).isZero();
 
         cluster.runFor(2 * ScriptedCluster.HEARTBEAT);
         assertThat(cluster.formatLog(2)).isEqualTo("..3 1 |");
-        assertThat(cluster.core(2).appliedIndex()).isEqualTo(4);
+        assertThat(cluster.raftServer(2).appliedIndex()).isEqualTo(4);
     }
 
     @Test
@@ -173,28 +173,28 @@ class MemberLifecycleScenariosTest {
     void term_is_persisted_no_later_than_its_entries() {
         ScriptedCluster cluster = ScriptedCluster.of(3).elect(1);
         cluster.restart(3);
-        assertThat(cluster.core(3).term()).isEqualTo(1);
+        assertThat(cluster.raftServer(3).term()).isEqualTo(1);
         assertThat(cluster.formatLog(3)).startsWith("1");
         cluster.member(3)
                 .disk
                 .values()
                 .forEach(entry -> assertThat(entry.term())
-                        .isLessThanOrEqualTo(cluster.core(3).term()));
+                        .isLessThanOrEqualTo(cluster.raftServer(3).term()));
     }
 
     @Test
     void snapshot_that_contradicts_the_log_stops_the_member() {
         ScriptedCluster cluster = ScriptedCluster.of("1 term=2: 1 2 |\n2 term=2:");
         SnapshotMeta wrong =
-                new SnapshotMeta(1, new EntryId(1, 2), cluster.core(1).configuration(), 0, 0, 0);
-        assertThatThrownBy(() -> cluster.core(1).onMessage(new InstallSnapshot(2, 1, 2, wrong), cluster.now()))
+                new SnapshotMeta(1, new EntryId(1, 2), cluster.raftServer(1).configuration(), 0, 0, 0);
+        assertThatThrownBy(() -> cluster.raftServer(1).onMessage(new InstallSnapshot(2, 1, 2, wrong), cluster.now()))
                 .hasMessageContaining("contradicts the committed entry");
     }
 
     @Test
     void two_leaders_of_one_term_stop_the_member() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3);
-        assertThatThrownBy(() -> cluster.core(1).onMessage(new Heartbeat(2, 1, 1, 0, 0, 1), cluster.now()))
+        assertThatThrownBy(() -> cluster.raftServer(1).onMessage(new Heartbeat(2, 1, 1, 0, 0, 1), cluster.now()))
                 .hasMessageContaining("both lead in term 1");
     }
 
@@ -210,7 +210,7 @@ class MemberLifecycleScenariosTest {
         assertThat(cluster.role(4)).isEqualTo("LEARNER");
 
         cluster.changeMembership(1, 2, ClusterDiagram.parseMembers("1 2 3")).runUntilIdle();
-        assertThat(cluster.core(1).configuration().learners()).isEmpty();
+        assertThat(cluster.raftServer(1).configuration().learners()).isEmpty();
         assertThat(cluster.member(1).changes.values()).containsOnly("NONE: done");
         assertThat(cluster.member(1).configurations).noneMatch(words -> words.contains("+"));
     }

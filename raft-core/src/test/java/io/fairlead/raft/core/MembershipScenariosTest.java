@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class MembershipScenariosTest {
     private static final long CHANGE = 1;
 
-    private static String changeResult(ScriptedCluster cluster, long leader) {
+    private static String membershipChangeResult(ScriptedCluster cluster, long leader) {
         return cluster.member(leader).changes.getOrDefault(CHANGE, "in progress");
     }
 
@@ -39,14 +39,15 @@ class MembershipScenariosTest {
 
         cluster.changeMembership(1, CHANGE, parseMembers("1 2 3 4")).runUntilIdle();
 
-        assertThat(cluster.core(1).configuration().voters()).containsExactly(1L, 2L, 3L);
-        assertThat(cluster.core(1).configuration().learners()).containsExactly(4L);
-        assertThat(changeResult(cluster, 1)).isEqualTo("in progress");
+        assertThat(cluster.raftServer(1).configuration().voters()).containsExactly(1L, 2L, 3L);
+        assertThat(cluster.raftServer(1).configuration().learners()).containsExactly(4L);
+        assertThat(membershipChangeResult(cluster, 1)).isEqualTo("in progress");
 
         cluster.healNetwork().runUntilIdle();
-        assertThat(cluster.core(1).configuration().voters()).containsExactly(1L, 2L, 3L, 4L);
-        assertThat(cluster.core(4).configuration()).isEqualTo(cluster.core(1).configuration());
-        assertThat(changeResult(cluster, 1)).isEqualTo("NONE: done");
+        assertThat(cluster.raftServer(1).configuration().voters()).containsExactly(1L, 2L, 3L, 4L);
+        assertThat(cluster.raftServer(4).configuration())
+                .isEqualTo(cluster.raftServer(1).configuration());
+        assertThat(membershipChangeResult(cluster, 1)).isEqualTo("NONE: done");
     }
 
     @Test
@@ -61,8 +62,9 @@ class MembershipScenariosTest {
 
         cluster.changeMembership(1, CHANGE, parseMembers("1 2 3 4")).runFor(3 * ScriptedCluster.TIMEOUT);
 
-        assertThat(cluster.core(4).lastIndex()).isEqualTo(cluster.core(1).lastIndex());
-        assertThat(cluster.core(1).configuration().isVoter(4)).isFalse();
+        assertThat(cluster.raftServer(4).lastIndex())
+                .isEqualTo(cluster.raftServer(1).lastIndex());
+        assertThat(cluster.raftServer(1).configuration().isVoter(4)).isFalse();
     }
 
     /** Returns a cluster whose new member has all entries, but is still in repair mode and cannot vote. */
@@ -73,9 +75,9 @@ class MembershipScenariosTest {
         return cluster.deliver(new AppendEntriesReply(
                         4,
                         1,
-                        cluster.core(1).term(),
+                        cluster.raftServer(1).term(),
                         true,
-                        cluster.core(1).lastIndex(),
+                        cluster.raftServer(1).lastIndex(),
                         EntryId.ZERO,
                         0,
                         cluster.now(),
@@ -87,7 +89,7 @@ class MembershipScenariosTest {
     @Test
     void membership_change_aborts_if_the_new_member_dies_after_catching_up() {
         ScriptedCluster cluster = clusterWithNewMemberInRepair().runFor(12 * ScriptedCluster.TIMEOUT);
-        assertThat(changeResult(cluster, 1))
+        assertThat(membershipChangeResult(cluster, 1))
                 .startsWith("NO_QUORUM")
                 .contains("member 4", "is not responding", "is unchanged");
 
@@ -103,23 +105,23 @@ class MembershipScenariosTest {
         for (int beat = 0; beat < 36; beat++) {
             cluster.runFor(ScriptedCluster.TIMEOUT / 3)
                     .deliver(new HeartbeatReply(
-                            4, 1, cluster.core(1).term(), 0, cluster.now(), 0, Standing.UNPROVEN, false));
+                            4, 1, cluster.raftServer(1).term(), 0, cluster.now(), 0, Standing.UNPROVEN, false));
         }
-        assertThat(changeResult(cluster, 1)).startsWith("NO_QUORUM").contains("is still unable to vote");
+        assertThat(membershipChangeResult(cluster, 1)).startsWith("NO_QUORUM").contains("is still unable to vote");
     }
 
     @Test
     void membership_change_is_rolled_back_if_the_new_member_does_not_respond() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3);
-        Configuration before = cluster.core(1).configuration();
+        Configuration before = cluster.raftServer(1).configuration();
 
         cluster.changeMembership(1, CHANGE, parseMembers("1 2 3 4")).runFor(12 * ScriptedCluster.TIMEOUT);
 
-        assertThat(changeResult(cluster, 1))
+        assertThat(membershipChangeResult(cluster, 1))
                 .startsWith("NO_QUORUM")
                 .contains("member 4", "is not responding", "is unchanged");
-        assertThat(cluster.core(1).configuration()).isEqualTo(before);
-        assertThat(cluster.core(2).configuration()).isEqualTo(before);
+        assertThat(cluster.raftServer(1).configuration()).isEqualTo(before);
+        assertThat(cluster.raftServer(2).configuration()).isEqualTo(before);
         assertThat(cluster.leader()).isEqualTo(1);
     }
 
@@ -136,8 +138,8 @@ class MembershipScenariosTest {
         }
         cluster.runFor(ScriptedCluster.HEARTBEAT);
 
-        assertThat(changeResult(cluster, 1)).startsWith("NO_QUORUM").contains("cannot keep up");
-        assertThat(cluster.core(1).configuration().contains(2)).isFalse();
+        assertThat(membershipChangeResult(cluster, 1)).startsWith("NO_QUORUM").contains("cannot keep up");
+        assertThat(cluster.raftServer(1).configuration().contains(2)).isFalse();
     }
 
     @Test
@@ -145,7 +147,7 @@ class MembershipScenariosTest {
         ScriptedCluster cluster = ScriptedCluster.withLeader(1).startNewMember(2);
         cluster.changeMembership(1, CHANGE, parseMembers("1 2")).runUntilIdle();
 
-        assertThat(cluster.core(2).configuration().voters()).containsExactly(1L, 2L);
+        assertThat(cluster.raftServer(2).configuration().voters()).containsExactly(1L, 2L);
         assertThat(cluster.member(1).configurations).noneMatch(words -> words.contains("+"));
         assertThat(cluster.formatLog(2)).isEqualTo(cluster.formatLog(1)).endsWith("|");
     }
@@ -157,12 +159,12 @@ class MembershipScenariosTest {
 
         cluster.changeMembership(1, CHANGE, parseMembers("1 4 5")).runUntilIdle();
 
-        assertThat(cluster.core(1).configuration()).isEqualTo(parseMembers("1 4 5"));
-        assertThat(cluster.core(4).configuration()).isEqualTo(parseMembers("1 4 5"));
+        assertThat(cluster.raftServer(1).configuration()).isEqualTo(parseMembers("1 4 5"));
+        assertThat(cluster.raftServer(4).configuration()).isEqualTo(parseMembers("1 4 5"));
         assertThat(cluster.member(1).configurations)
                 .containsOnlyOnce("[1, 4, 5]+[1, 2, 3]")
                 .containsOnlyOnce("[1, 4, 5] committed");
-        assertThat(changeResult(cluster, 1)).isEqualTo("NONE: done");
+        assertThat(membershipChangeResult(cluster, 1)).isEqualTo("NONE: done");
     }
 
     @Test
@@ -172,19 +174,20 @@ class MembershipScenariosTest {
         cluster.changeMembership(1, CHANGE, parseMembers("1 4 5"));
         cluster.holdMessages(m -> m instanceof AppendEntriesReply
                 && (m.from() == 4 || m.from() == 5)
-                && cluster.core(1).configuration().isJoint());
+                && cluster.raftServer(1).configuration().isJoint());
         cluster.runUntilIdle();
-        assertThat(cluster.core(1).configuration().isJoint()).isTrue();
-        long committed = cluster.core(1).commitIndex();
+        assertThat(cluster.raftServer(1).configuration().isJoint()).isTrue();
+        long committed = cluster.raftServer(1).commitIndex();
 
         cluster.propose(1).runUntilIdle();
-        assertThat(cluster.core(1).commitIndex())
+        assertThat(cluster.raftServer(1).commitIndex())
                 .as("the old majority alone cannot commit")
                 .isEqualTo(committed);
 
         cluster.healNetwork().runUntilIdle();
-        assertThat(cluster.core(1).configuration()).isEqualTo(parseMembers("1 4 5"));
-        assertThat(cluster.core(1).commitIndex()).isEqualTo(cluster.core(1).lastIndex());
+        assertThat(cluster.raftServer(1).configuration()).isEqualTo(parseMembers("1 4 5"));
+        assertThat(cluster.raftServer(1).commitIndex())
+                .isEqualTo(cluster.raftServer(1).lastIndex());
     }
 
     @Test
@@ -193,14 +196,14 @@ class MembershipScenariosTest {
                 ScriptedCluster.withLeader(3).startNewMember(4).startNewMember(5);
         cluster.changeMembership(1, CHANGE, parseMembers("2 4 5"));
         cluster.dropMessages(m -> m instanceof AppendEntriesReply
-                && cluster.core(1).configuration().isJoint());
+                && cluster.raftServer(1).configuration().isJoint());
         cluster.runUntilIdle();
-        assertThat(cluster.core(2).configuration().isJoint()).isTrue();
+        assertThat(cluster.raftServer(2).configuration().isJoint()).isTrue();
 
         cluster.healNetwork().crash(1).elect(2);
 
-        assertThat(cluster.core(2).configuration()).isEqualTo(parseMembers("2 4 5"));
-        assertThat(cluster.core(4).configuration()).isEqualTo(parseMembers("2 4 5"));
+        assertThat(cluster.raftServer(2).configuration()).isEqualTo(parseMembers("2 4 5"));
+        assertThat(cluster.raftServer(4).configuration()).isEqualTo(parseMembers("2 4 5"));
         assertThat(cluster.member(2).configurations).containsOnlyOnce("[2, 4, 5] committed");
     }
 
@@ -213,7 +216,7 @@ class MembershipScenariosTest {
         }
         cluster.runUntilIdle();
 
-        assertThat(cluster.core(1).configuration()).isEqualTo(parseMembers("1"));
+        assertThat(cluster.raftServer(1).configuration()).isEqualTo(parseMembers("1"));
         assertThat(cluster.member(1).configurations).containsOnlyOnce("[1]");
     }
 
@@ -222,24 +225,24 @@ class MembershipScenariosTest {
         ScriptedCluster cluster = ScriptedCluster.withLeader(4);
         cluster.changeMembership(1, CHANGE, parseMembers("1 2 learners 3 4"));
         cluster.dropMessages(m -> m instanceof AppendEntries && m.to() != 2);
-        Configuration joint = cluster.core(1).configuration();
+        Configuration joint = cluster.raftServer(1).configuration();
 
         assertThat(joint.isVoter(3)).isTrue();
         assertThat(joint.learners()).isEmpty();
         assertThat(joint.learnersNext()).containsExactly(3L, 4L);
 
         cluster.healNetwork().runFor(ScriptedCluster.HEARTBEAT);
-        assertThat(cluster.core(3).configuration()).isEqualTo(parseMembers("1 2 learners 3 4"));
+        assertThat(cluster.raftServer(3).configuration()).isEqualTo(parseMembers("1 2 learners 3 4"));
         assertThat(cluster.role(3)).isEqualTo("LEARNER");
     }
 
     @Test
     void membership_change_with_a_stale_expected_version_is_rejected() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3);
-        long version = cluster.core(1).configurationId().index();
+        long version = cluster.raftServer(1).configurationEntryId().index();
         cluster.changeMembership(1, CHANGE, parseMembers("1 2")).runUntilIdle();
 
-        long currentVersion = cluster.core(1).configurationId().index();
+        long currentVersion = cluster.raftServer(1).configurationEntryId().index();
         cluster.member(1).runStep(core -> core.changeMembership(3, parseMembers("1 2"), 0, cluster.now()));
         assertThat(cluster.member(1).changes.get(3L)).startsWith("SUPERSEDED");
         cluster.member(1)
@@ -253,7 +256,7 @@ class MembershipScenariosTest {
         assertThat(cluster.member(1).changes.get(2L))
                 .startsWith("SUPERSEDED")
                 .contains("read the current configuration" + " and retry");
-        assertThat(cluster.core(1).configuration()).isEqualTo(parseMembers("1 2"));
+        assertThat(cluster.raftServer(1).configuration()).isEqualTo(parseMembers("1 2"));
     }
 
     @Test
@@ -263,29 +266,31 @@ class MembershipScenariosTest {
 
         cluster.changeMembership(1, CHANGE, parseMembers("1 4 5"));
 
-        assertThat(changeResult(cluster, 1)).startsWith("NO_QUORUM").contains("[1, 4, 5]", "[4, 5]");
-        assertThat(cluster.core(1).configuration()).isEqualTo(parseMembers("1 2 3 4 5"));
+        assertThat(membershipChangeResult(cluster, 1)).startsWith("NO_QUORUM").contains("[1, 4, 5]", "[4, 5]");
+        assertThat(cluster.raftServer(1).configuration()).isEqualTo(parseMembers("1 2 3 4 5"));
     }
 
     @Test
     void membership_without_voters_is_rejected() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(1);
         cluster.changeMembership(1, CHANGE, parseMembers("learners 1"));
-        assertThat(changeResult(cluster, 1)).startsWith("NO_QUORUM").contains("at least one voter");
+        assertThat(membershipChangeResult(cluster, 1)).startsWith("NO_QUORUM").contains("at least one voter");
     }
 
     @Test
     void membership_in_which_all_voters_have_priority_zero_is_rejected() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3);
-        cluster.changeMembership(1, CHANGE, withPriorities("1 2 learners 3", 0, 0, 5));
-        assertThat(changeResult(cluster, 1)).startsWith("NO_QUORUM").contains("no member could become the leader");
+        cluster.changeMembership(1, CHANGE, configurationWithPriorities("1 2 learners 3", 0, 0, 5));
+        assertThat(membershipChangeResult(cluster, 1))
+                .startsWith("NO_QUORUM")
+                .contains("no member could become the leader");
 
-        cluster.changeMembership(1, 2, withPriorities("1 2 learners 3", 1, 0, 0))
+        cluster.changeMembership(1, 2, configurationWithPriorities("1 2 learners 3", 1, 0, 0))
                 .runUntilIdle();
         assertThat(cluster.member(1).changes).containsEntry(2L, "NONE: done");
     }
 
-    private static Configuration withPriorities(String words, int... priorities) {
+    private static Configuration configurationWithPriorities(String words, int... priorities) {
         Configuration plain = parseMembers(words);
         List<Member> members = new ArrayList<>();
         for (Member member : plain.members()) {
@@ -298,7 +303,7 @@ class MembershipScenariosTest {
     @Test
     void only_the_leader_changes_the_membership() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3).changeMembership(2, CHANGE, parseMembers("1 2"));
-        assertThat(changeResult(cluster, 2)).startsWith("NOT_LEADER").contains("is not the leader");
+        assertThat(membershipChangeResult(cluster, 2)).startsWith("NOT_LEADER").contains("is not the leader");
     }
 
     @Test
@@ -309,7 +314,7 @@ class MembershipScenariosTest {
                 .isolate(5)
                 .runFor(ScriptedCluster.TIMEOUT + ScriptedCluster.HEARTBEAT);
         cluster.changeMembership(1, CHANGE, parseMembers("1 2"));
-        assertThat(changeResult(cluster, 1)).startsWith("NO_QUORUM").contains("[3, 4, 5]");
+        assertThat(membershipChangeResult(cluster, 1)).startsWith("NO_QUORUM").contains("[3, 4, 5]");
     }
 
     @Test
@@ -319,7 +324,7 @@ class MembershipScenariosTest {
                 .elect(1)
                 .runFor(ScriptedCluster.TIMEOUT);
         cluster.changeMembership(1, CHANGE, parseMembers("1 3"));
-        assertThat(changeResult(cluster, 1)).startsWith("NO_QUORUM").contains("[3]", "in repair mode");
+        assertThat(membershipChangeResult(cluster, 1)).startsWith("NO_QUORUM").contains("[3]", "in repair mode");
     }
 
     @Test
@@ -327,11 +332,12 @@ class MembershipScenariosTest {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3).startNewMember(4);
         cluster.holdMessages(m -> m instanceof AppendEntriesReply && m.from() < 4);
         cluster.changeMembership(1, CHANGE, parseMembers("1 2 3 4")).runFor(ScriptedCluster.HEARTBEAT);
-        assertThat(cluster.core(4).lastIndex()).isEqualTo(cluster.core(1).lastIndex());
-        assertThat(cluster.core(1).configuration().isVoter(4)).isFalse();
+        assertThat(cluster.raftServer(4).lastIndex())
+                .isEqualTo(cluster.raftServer(1).lastIndex());
+        assertThat(cluster.raftServer(1).configuration().isVoter(4)).isFalse();
 
         cluster.healNetwork().runFor(2 * ScriptedCluster.TIMEOUT);
-        assertThat(changeResult(cluster, 1)).isEqualTo("NONE: done");
+        assertThat(membershipChangeResult(cluster, 1)).isEqualTo("NONE: done");
     }
 
     @Test
@@ -347,10 +353,10 @@ class MembershipScenariosTest {
     void joint_configuration_is_not_left_before_it_is_committed() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(4).dropMessages(AppendEntriesReply.class::isInstance);
         cluster.propose(1).changeMembership(1, CHANGE, parseMembers("1 2")).runUntilIdle();
-        cluster.acknowledge(2, 1, 2).acknowledge(3, 1, 2);
-        assertThat(cluster.core(1).commitIndex()).isEqualTo(2);
-        assertThat(cluster.core(1).configuration().isJoint()).isTrue();
-        assertThat(cluster.core(1).lastIndex()).isEqualTo(3);
+        cluster.deliverAppendAck(2, 1, 2).deliverAppendAck(3, 1, 2);
+        assertThat(cluster.raftServer(1).commitIndex()).isEqualTo(2);
+        assertThat(cluster.raftServer(1).configuration().isJoint()).isTrue();
+        assertThat(cluster.raftServer(1).lastIndex()).isEqualTo(3);
     }
 
     @Test
@@ -358,7 +364,7 @@ class MembershipScenariosTest {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3).dropMessages(m -> m instanceof AppendEntriesReply);
         cluster.propose(1).changeMembership(1, CHANGE, parseMembers("1 2")).runUntilIdle();
         cluster.deliver(new Heartbeat(1, 2, 1, 2, 0, cluster.now()));
-        assertThat(cluster.core(2).commitIndex()).isEqualTo(2);
+        assertThat(cluster.raftServer(2).commitIndex()).isEqualTo(2);
         assertThat(cluster.member(2).configurations).doesNotContain("[1, 2] committed");
 
         cluster.healNetwork().runFor(ScriptedCluster.HEARTBEAT).propose(1).runFor(ScriptedCluster.HEARTBEAT);
@@ -380,9 +386,9 @@ class MembershipScenariosTest {
                 .startNewMember(4)
                 .holdMessages(m -> m instanceof AppendEntriesReply && m.from() == 4);
         cluster.changeMembership(1, CHANGE, parseMembers("1 2 3 4")).runFor(8 * ScriptedCluster.TIMEOUT);
-        assertThat(changeResult(cluster, 1)).isEqualTo("in progress");
+        assertThat(membershipChangeResult(cluster, 1)).isEqualTo("in progress");
         cluster.healNetwork().runFor(2 * ScriptedCluster.TIMEOUT);
-        assertThat(changeResult(cluster, 1)).isEqualTo("NONE: done");
+        assertThat(membershipChangeResult(cluster, 1)).isEqualTo("NONE: done");
     }
 
     @Test
@@ -390,12 +396,12 @@ class MembershipScenariosTest {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3);
         cluster.dropMessages(AppendEntries.class::isInstance);
         cluster.changeMembership(1, CHANGE, parseMembers("1 2"));
-        long last = cluster.core(1).lastIndex();
+        long last = cluster.raftServer(1).lastIndex();
 
         cluster.changeMembership(1, 2, parseMembers("1 3"));
 
         assertThat(cluster.member(1).changes.get(2L)).contains("membership change is in progress");
-        assertThat(cluster.core(1).lastIndex()).isEqualTo(last);
+        assertThat(cluster.raftServer(1).lastIndex()).isEqualTo(last);
     }
 
     /** Covers the bug in single-server membership changes that Ongaro reported in 2015. */
@@ -406,8 +412,8 @@ class MembershipScenariosTest {
 
         cluster.changeMembership(1, CHANGE, parseMembers("1 2 3"));
 
-        assertThat(changeResult(cluster, 1)).contains("has not committed an entry of its term");
-        assertThat(cluster.core(1).configuration()).isEqualTo(parseMembers("1 2 3 4"));
+        assertThat(membershipChangeResult(cluster, 1)).contains("has not committed an entry of its term");
+        assertThat(cluster.raftServer(1).configuration()).isEqualTo(parseMembers("1 2 3 4"));
     }
 
     @Test
@@ -418,7 +424,7 @@ class MembershipScenariosTest {
         cluster.changeMembership(1, 3, parseMembers("1 2")).runUntilIdle();
 
         assertThat(cluster.member(1).changes.values()).containsOnly("NONE: done");
-        assertThat(cluster.core(2).configuration()).isEqualTo(parseMembers("1 2"));
+        assertThat(cluster.raftServer(2).configuration()).isEqualTo(parseMembers("1 2"));
     }
 
     @Test
@@ -433,7 +439,7 @@ class MembershipScenariosTest {
         cluster.changeMembership(1, CHANGE, parseMembers("1")).runUntilIdle();
 
         assertThat(cluster.formatLog(1)).isEqualTo("1 1 1 |");
-        assertThat(changeResult(cluster, 1)).isEqualTo("NONE: done");
+        assertThat(membershipChangeResult(cluster, 1)).isEqualTo("NONE: done");
     }
 
     @Test
@@ -441,7 +447,7 @@ class MembershipScenariosTest {
         ScriptedCluster cluster = ScriptedCluster.withLeader(2)
                 .isolate(2)
                 .runFor(ScriptedCluster.TIMEOUT / 2)
-                .read(1, 7)
+                .startRead(1, 7)
                 .runUntilIdle();
         assertThat(cluster.member(1).reads).isEmpty();
 
@@ -456,9 +462,9 @@ class MembershipScenariosTest {
 
         cluster.changeMembership(1, CHANGE, parseMembers("2")).runUntilIdle().runFor(3 * ScriptedCluster.TIMEOUT);
 
-        assertThat(changeResult(cluster, 1)).isEqualTo("NONE: done");
+        assertThat(membershipChangeResult(cluster, 1)).isEqualTo("NONE: done");
         assertThat(cluster.leader()).isEqualTo(2);
-        assertThat(cluster.core(2).configuration()).isEqualTo(parseMembers("2"));
+        assertThat(cluster.raftServer(2).configuration()).isEqualTo(parseMembers("2"));
     }
 
     @Test
@@ -467,7 +473,7 @@ class MembershipScenariosTest {
         cluster.dropMessages(m -> m instanceof AppendEntriesReply && m.from() == 3);
 
         cluster.changeMembership(1, CHANGE, parseMembers("2 3")).runUntilIdle();
-        assertThat(cluster.core(1).commitIndex())
+        assertThat(cluster.raftServer(1).commitIndex())
                 .as("the new voters 2 and 3 must both acknowledge")
                 .isEqualTo(1);
         assertThat(cluster.role(1)).isEqualTo("LEADER");
@@ -485,7 +491,8 @@ class MembershipScenariosTest {
         assertThat(cluster.sent).noneMatch(m -> m.from() == 1 && m instanceof Heartbeat);
         assertThat(cluster.sentMessages(RequestPreVote.class)).noneMatch(m -> m.from() == 1);
         cluster.propose(1);
-        assertThat(cluster.core(2).commitIndex()).isEqualTo(cluster.core(3).commitIndex());
+        assertThat(cluster.raftServer(2).commitIndex())
+                .isEqualTo(cluster.raftServer(3).commitIndex());
     }
 
     @Test
@@ -493,7 +500,7 @@ class MembershipScenariosTest {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3);
         cluster.changeMembership(1, CHANGE, parseMembers("1 2")).runUntilIdle();
 
-        assertThat(cluster.core(3).configuration()).isEqualTo(parseMembers("1 2"));
+        assertThat(cluster.raftServer(3).configuration()).isEqualTo(parseMembers("1 2"));
         assertThat(cluster.member(3).configurations).contains("[1, 2] committed");
         cluster.runFor(ScriptedCluster.HEARTBEAT).clearSentMessages().runFor(10 * ScriptedCluster.TIMEOUT);
         assertThat(cluster.sent).noneMatch(m -> m.to() == 3 || m.from() == 3);
@@ -507,15 +514,15 @@ class MembershipScenariosTest {
                 .runUntilIdle()
                 .runFor(5 * ScriptedCluster.TIMEOUT);
         cluster.healNetwork();
-        long term = cluster.core(1).term();
+        long term = cluster.raftServer(1).term();
 
         for (int i = 0; i < 20; i++) {
             cluster.runFor(ScriptedCluster.HEARTBEAT).expireTimer(3).runUntilIdle();
         }
 
-        assertThat(cluster.core(1).term()).isEqualTo(term);
+        assertThat(cluster.raftServer(1).term()).isEqualTo(term);
         assertThat(cluster.role(1)).isEqualTo("LEADER");
-        assertThat(cluster.core(3).explain(cluster.now()))
+        assertThat(cluster.raftServer(3).describeDiagnostics(cluster.now()))
                 .contains("member 1 rejected the vote request: this member is not in the group, or was removed"
                         + " from it");
     }
@@ -527,12 +534,12 @@ class MembershipScenariosTest {
                 && m instanceof AppendEntries append
                 && append.entries().stream().anyMatch(entry -> entry.index() > 2));
         cluster.changeMembership(1, CHANGE, parseMembers("1 2 3")).runUntilIdle();
-        assertThat(cluster.core(2).configuration().voters()).containsExactly(1L, 2L, 3L);
-        assertThat(cluster.core(3).configuration().isVoter(3)).isFalse();
+        assertThat(cluster.raftServer(2).configuration().voters()).containsExactly(1L, 2L, 3L);
+        assertThat(cluster.raftServer(3).configuration().isVoter(3)).isFalse();
 
         cluster.healNetwork().crash(1).elect(2);
 
-        assertThat(cluster.core(3).configuration().isVoter(3)).isTrue();
+        assertThat(cluster.raftServer(3).configuration().isVoter(3)).isTrue();
     }
 
     @Test
@@ -548,19 +555,19 @@ class MembershipScenariosTest {
         assertThat(cluster.role(2))
                 .as("member 2 also needs the vote of member 1")
                 .isEqualTo("PRE_CANDIDATE");
-        assertThat(cluster.core(2).configuration()).isEqualTo(parseMembers("1 2"));
+        assertThat(cluster.raftServer(2).configuration()).isEqualTo(parseMembers("1 2"));
     }
 
     @Test
     void truncated_configuration_is_rolled_back() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3).isolate(1);
         cluster.changeMembership(1, CHANGE, parseMembers("1 2"));
-        assertThat(cluster.core(1).configuration()).isEqualTo(parseMembers("1 2"));
+        assertThat(cluster.raftServer(1).configuration()).isEqualTo(parseMembers("1 2"));
 
         cluster.elect(2).healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
 
-        assertThat(cluster.core(1).configuration()).isEqualTo(parseMembers("1 2 3"));
-        assertThat(changeResult(cluster, 1)).startsWith("NOT_LEADER");
+        assertThat(cluster.raftServer(1).configuration()).isEqualTo(parseMembers("1 2 3"));
+        assertThat(membershipChangeResult(cluster, 1)).startsWith("NOT_LEADER");
     }
 
     @Test
@@ -570,7 +577,7 @@ class MembershipScenariosTest {
                 .changeMembership(1, CHANGE, parseMembers("1 2 3 4"))
                 .runUntilIdle()
                 .crash(1);
-        assertThat(cluster.core(5).configuration()).isEqualTo(parseMembers("1 2 3 4"));
+        assertThat(cluster.raftServer(5).configuration()).isEqualTo(parseMembers("1 2 3 4"));
 
         cluster.healNetwork().elect(2).runFor(ScriptedCluster.HEARTBEAT);
         assertThat(cluster.member(5).configurations).last().isEqualTo("[1, 2, 3, 4, 5] committed");
@@ -588,7 +595,7 @@ class MembershipScenariosTest {
                 .runUntilIdle()
                 .crash(1)
                 .crash(2);
-        assertThat(cluster.core(3).configuration()).isEqualTo(parseMembers("1 2 3"));
+        assertThat(cluster.raftServer(3).configuration()).isEqualTo(parseMembers("1 2 3"));
 
         assertThat(cluster.runFor(3 * ScriptedCluster.TIMEOUT).role(3)).isEqualTo("PRE_CANDIDATE");
     }
@@ -609,7 +616,7 @@ class MembershipScenariosTest {
                     .runFor(ScriptedCluster.HEARTBEAT);
             assertThat(cluster.formatLog(3)).isEqualTo(cluster.formatLog(1));
         }
-        assertThat(cluster.core(3).configuration()).isEqualTo(parseMembers("1 2 3"));
+        assertThat(cluster.raftServer(3).configuration()).isEqualTo(parseMembers("1 2 3"));
     }
 
     @Test
@@ -667,13 +674,13 @@ class MembershipScenariosTest {
     void member_considers_itself_removed_only_after_the_removal_commits() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3).dropMessages(AppendEntriesReply.class::isInstance);
         cluster.changeMembership(1, CHANGE, parseMembers("1 2")).runUntilIdle();
-        assertThat(cluster.core(3).configuration()).isEqualTo(parseMembers("1 2"));
-        assertThat(cluster.core(3).isRemoved()).isFalse();
+        assertThat(cluster.raftServer(3).configuration()).isEqualTo(parseMembers("1 2"));
+        assertThat(cluster.raftServer(3).isRemoved()).isFalse();
 
         cluster.healNetwork().runFor(ScriptedCluster.HEARTBEAT);
-        assertThat(cluster.core(3).isRemoved()).isTrue();
-        cluster.member(3).compact(cluster.core(3).lastIndex());
-        assertThat(cluster.core(3).isRemoved())
+        assertThat(cluster.raftServer(3).isRemoved()).isTrue();
+        cluster.member(3).snapshotAndCompactLog(cluster.raftServer(3).lastIndex());
+        assertThat(cluster.raftServer(3).isRemoved())
                 .as("still removed after compaction")
                 .isTrue();
     }
@@ -696,7 +703,10 @@ class MembershipScenariosTest {
         cluster.changeMembership(1, 1, ClusterDiagram.parseMembers("1 2 3")).runFor(10 * ScriptedCluster.TIMEOUT);
 
         assertThat(cluster.member(4).removedBy).hasSize(1);
-        assertThat(cluster.core(4).explain(cluster.now())).first().asString().contains("was removed from the group");
+        assertThat(cluster.raftServer(4).describeDiagnostics(cluster.now()))
+                .first()
+                .asString()
+                .contains("was removed from the group");
     }
 
     @Test
@@ -711,11 +721,11 @@ class MembershipScenariosTest {
     void removal_is_not_reported_if_the_member_is_soon_added_again() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(4);
         cluster.changeMembership(1, 1, parseMembers("1 2 3")).runUntilIdle().runFor(4 * ScriptedCluster.TIMEOUT);
-        assertThat(cluster.core(4).configuration()).isEqualTo(parseMembers("1 2 3"));
+        assertThat(cluster.raftServer(4).configuration()).isEqualTo(parseMembers("1 2 3"));
         cluster.changeMembership(1, 2, parseMembers("1 2 3 4")).runFor(4 * ScriptedCluster.TIMEOUT);
 
         assertThat(cluster.member(4).removedBy).isEmpty();
-        assertThat(cluster.core(4).isRemoved()).isFalse();
+        assertThat(cluster.raftServer(4).isRemoved()).isFalse();
     }
 
     @Test
@@ -734,14 +744,14 @@ class MembershipScenariosTest {
         cluster.deliver(new RequestPreVoteReply(1, 4, 1, Refusal.LEADER_ALIVE, 1));
         cluster.deliver(new RequestPreVoteReply(2, 4, 1, Refusal.REMOVED, 1));
         cluster.deliver(new RequestPreVoteReply(1, 4, 0, Refusal.REMOVED, 1));
-        assertThat(cluster.core(4).isRemoved()).isFalse();
+        assertThat(cluster.raftServer(4).isRemoved()).isFalse();
         assertThat(cluster.member(4).removedBy).isEmpty();
 
         cluster.deliver(new RequestPreVoteReply(1, 4, 1, Refusal.REMOVED, 1));
         cluster.deliver(new RequestPreVoteReply(1, 4, 1, Refusal.REMOVED, 1));
-        assertThat(cluster.core(4).isRemoved()).isTrue();
+        assertThat(cluster.raftServer(4).isRemoved()).isTrue();
         assertThat(cluster.member(4).removedBy).containsExactly(1L);
-        assertThat(cluster.core(4).nextDeadlineNanos())
+        assertThat(cluster.raftServer(4).nextDeadlineNanos())
                 .as("a removed member rarely campaigns")
                 .isGreaterThanOrEqualTo(cluster.now() + 64 * ScriptedCluster.TIMEOUT);
     }
@@ -763,7 +773,7 @@ class MembershipScenariosTest {
                 .runFor(5 * ScriptedCluster.TIMEOUT);
         cluster.healNetwork().runFor(10 * ScriptedCluster.TIMEOUT);
 
-        assertThat(cluster.core(2).configuration().contains(4)).isFalse();
+        assertThat(cluster.raftServer(2).configuration().contains(4)).isFalse();
         assertThat(cluster.member(4).removedBy).isEmpty();
     }
 
@@ -782,11 +792,11 @@ class MembershipScenariosTest {
     void member_with_an_uncommitted_removal_can_campaign_and_finish_the_change() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(2).isolate(2);
         cluster.changeMembership(1, CHANGE, parseMembers("2")).runUntilIdle().restart(1);
-        assertThat(cluster.core(1).configuration()).isEqualTo(parseMembers("2"));
+        assertThat(cluster.raftServer(1).configuration()).isEqualTo(parseMembers("2"));
 
         cluster.healNetwork().expireTimer(1).runUntilIdle().runFor(3 * ScriptedCluster.TIMEOUT);
 
-        assertThat(cluster.core(2).configuration()).isEqualTo(parseMembers("2"));
+        assertThat(cluster.raftServer(2).configuration()).isEqualTo(parseMembers("2"));
         assertThat(cluster.leader()).isEqualTo(2);
         assertThat(cluster.formatLog(2)).endsWith("|");
     }
@@ -808,12 +818,15 @@ class MembershipScenariosTest {
             cluster.restart(id);
         }
         QuiescenceScenariosTest.markAllNodesReachable(cluster);
-        assertThat(cluster.elect(1).runFor(10 * ScriptedCluster.TIMEOUT).core(1).isQuiesced())
+        assertThat(cluster.elect(1)
+                        .runFor(10 * ScriptedCluster.TIMEOUT)
+                        .raftServer(1)
+                        .isQuiesced())
                 .isFalse();
 
         cluster.changeMembership(1, 7, all);
 
-        assertThat(cluster.core(1).configuration()).isEqualTo(joint);
+        assertThat(cluster.raftServer(1).configuration()).isEqualTo(joint);
         assertThat(cluster.member(1).changes.get(7L)).contains("another membership change is in progress");
     }
 
@@ -863,9 +876,10 @@ class MembershipScenariosTest {
                 .propose(1)
                 .runUntilIdle();
 
-        cluster.member(1).compact(3);
+        cluster.member(1).snapshotAndCompactLog(3);
 
-        assertThat(cluster.core(1).configurationAt(1).configuration()).isEqualTo(ClusterDiagram.parseMembers("1 2"));
+        assertThat(cluster.raftServer(1).configurationAt(1).configuration())
+                .isEqualTo(ClusterDiagram.parseMembers("1 2"));
     }
 
     @Test
@@ -875,12 +889,12 @@ class MembershipScenariosTest {
                 .runUntilIdle()
                 .isolate(3)
                 .clearSentMessages();
-        assertThat(cluster.core(3).isRemoved()).isTrue();
+        assertThat(cluster.raftServer(3).isRemoved()).isTrue();
         assertThat(cluster.runFor(10 * ScriptedCluster.TIMEOUT).member(3).removedBy)
                 .hasSize(1);
 
         assertThat(cluster.sent).noneMatch(message -> message.from() == 3);
-        assertThat(cluster.core(3).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(cluster.raftServer(3).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
@@ -893,7 +907,7 @@ class MembershipScenariosTest {
 
         cluster.restart(3).clearSentMessages();
 
-        assertThat(cluster.core(3).nextDeadlineNanos()).isEqualTo(cluster.now() + 5 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.raftServer(3).nextDeadlineNanos()).isEqualTo(cluster.now() + 5 * ScriptedCluster.TIMEOUT);
         assertThat(cluster.expireTimer(3).sent).isEmpty();
     }
 
@@ -931,6 +945,6 @@ class MembershipScenariosTest {
                 .runUntilIdle();
 
         assertThat(cluster.formatLog(4)).isEqualTo("1 | 1");
-        assertThat(cluster.core(4).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(cluster.raftServer(4).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     }
 }

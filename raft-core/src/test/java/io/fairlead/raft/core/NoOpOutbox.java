@@ -30,7 +30,7 @@ public class NoOpOutbox implements Outbox {
     public void onRepairFinished(String reason) {}
 
     @Override
-    public void onBootstrapWaiting(SortedSet<Long> silent) {}
+    public void onBootstrapWaiting(SortedSet<Long> missingVoters) {}
 
     @Override
     public void onReadRejected(long readId, Refusal refusal) {}

@@ -40,11 +40,11 @@ class PaperFiguresTest {
                 """);
         cluster.dropMessages(AppendEntries.class::isInstance).elect(1);
 
-        cluster.acknowledge(2, 1, 2).acknowledge(3, 1, 2);
+        cluster.deliverAppendAck(2, 1, 2).deliverAppendAck(3, 1, 2);
         assertThat(cluster.formatLog(1)).as("three of five have it").isEqualTo("1 | 2 4");
 
         // Figure 8 (e): once a majority has the entry of term 4, both entries are committed.
-        cluster.acknowledge(2, 1, 3).acknowledge(3, 1, 3);
+        cluster.deliverAppendAck(2, 1, 3).deliverAppendAck(3, 1, 3);
         assertThat(cluster.formatLog(1)).isEqualTo("1 2 4 |");
     }
 

@@ -1,6 +1,6 @@
 package io.fairlead.raft.core;
 
-import static io.fairlead.raft.core.Fixtures.requestVote;
+import static io.fairlead.raft.core.Fixtures.deliverVoteRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.message.AppendEntries;
@@ -36,7 +36,7 @@ class PriorityScenariosTest {
     }
 
     private static long nanosUntilTimeout(ScriptedCluster cluster, long id) {
-        return cluster.core(id).nextDeadlineNanos() - cluster.now();
+        return cluster.raftServer(id).nextDeadlineNanos() - cluster.now();
     }
 
     @Test
@@ -46,20 +46,20 @@ class PriorityScenariosTest {
                 .tick(1);
         cluster.deliver(new TimeoutNow(2, 1, 0)).runUntilIdle();
         assertThat(cluster.sent).isEmpty();
-        assertThat(cluster.core(1).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(cluster.raftServer(1).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
     void higher_priority_voter_rejects_pre_votes_until_its_own_timeout() {
         ScriptedCluster cluster = clusterPreferringMember3();
         RequestPreVote preVote = new RequestPreVote(1, 3, 1, EntryId.ZERO);
-        assertThat(requestVote(cluster, preVote)).isEqualTo(Refusal.LOWER_PRIORITY);
-        assertThat(requestVote(cluster, new RequestPreVote(1, 3, 1, new EntryId(1, 1))))
+        assertThat(deliverVoteRequest(cluster, preVote)).isEqualTo(Refusal.LOWER_PRIORITY);
+        assertThat(deliverVoteRequest(cluster, new RequestPreVote(1, 3, 1, new EntryId(1, 1))))
                 .as("a longer log")
                 .isEqualTo(Refusal.NONE);
 
         cluster.isolate(3).expireTimer(3).runUntilIdle();
-        assertThat(requestVote(cluster, preVote))
+        assertThat(deliverVoteRequest(cluster, preVote))
                 .as("after the voter's own timeout")
                 .isEqualTo(Refusal.NONE);
     }
@@ -89,7 +89,9 @@ class PriorityScenariosTest {
                 .elect(1);
         cluster.healNetwork().runFor(4 * ScriptedCluster.TIMEOUT);
         assertThat(cluster.leader()).isEqualTo(3);
-        assertThat(cluster.core(3).term()).as("one election, one transfer").isEqualTo(2);
+        assertThat(cluster.raftServer(3).term())
+                .as("one election, one transfer")
+                .isEqualTo(2);
     }
 
     @Test
@@ -108,10 +110,10 @@ class PriorityScenariosTest {
     @Test
     void priority_is_ignored_if_the_candidate_is_unknown_or_the_voter_cannot_campaign() {
         ScriptedCluster cluster = ScriptedCluster.of("1: 1\n2 priority=5: 1\n3 learner priority=5: 1");
-        assertThat(requestVote(cluster, new RequestPreVote(9, 2, 2, new EntryId(1, 1))))
+        assertThat(deliverVoteRequest(cluster, new RequestPreVote(9, 2, 2, new EntryId(1, 1))))
                 .as("a candidate of another configuration")
                 .isEqualTo(Refusal.NONE);
-        assertThat(requestVote(cluster, new RequestPreVote(1, 3, 2, new EntryId(1, 1))))
+        assertThat(deliverVoteRequest(cluster, new RequestPreVote(1, 3, 2, new EntryId(1, 1))))
                 .as("the receiver cannot campaign")
                 .isEqualTo(Refusal.NONE);
     }
@@ -122,9 +124,9 @@ class PriorityScenariosTest {
                 .dropMessages(m -> m instanceof RequestPreVote && m.to() == 3);
         cluster.dropMessages(
                 m -> m instanceof AppendEntries append && !append.entries().isEmpty() && append.term() == 2);
-        cluster.elect(1).acknowledge(3, 1, 1).runFor(5 * ScriptedCluster.TIMEOUT);
+        cluster.elect(1).deliverAppendAck(3, 1, 1).runFor(5 * ScriptedCluster.TIMEOUT);
 
-        assertThat(cluster.core(1).isLeaderReady()).isFalse();
+        assertThat(cluster.raftServer(1).isLeaderReady()).isFalse();
         assertThat(cluster.member(1).changes).as("no transfer was tried").isEmpty();
     }
 
@@ -135,8 +137,8 @@ class PriorityScenariosTest {
                 ClusterDiagram.parse("1:\n2 priority=0:\n3:").get(0).configuration();
         cluster.changeMembership(1, 7, withPriorityZero).runUntilIdle();
 
-        assertThat(cluster.core(2).configuration()).isEqualTo(withPriorityZero);
-        assertThat(cluster.core(2).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(cluster.raftServer(2).configuration()).isEqualTo(withPriorityZero);
+        assertThat(cluster.raftServer(2).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     }
 
     /** Each transfer attempt blocks proposals for up to an election timeout. */

@@ -54,13 +54,13 @@ class ProgressTest {
 
     @Test
     void no_append_is_sent_to_a_peer_during_its_disk_read() {
-        assertThat(progress.maySend()).isTrue();
+        assertThat(progress.canSendAppend()).isTrue();
         progress.diskReadPending = true;
-        assertThat(progress.maySend()).isFalse();
+        assertThat(progress.canSendAppend()).isFalse();
         progress.becomeReplicate();
-        assertThat(progress.maySend()).isFalse();
+        assertThat(progress.canSendAppend()).isFalse();
         progress.diskReadPending = false;
-        assertThat(progress.maySend()).isTrue();
+        assertThat(progress.canSendAppend()).isTrue();
     }
 
     @Test

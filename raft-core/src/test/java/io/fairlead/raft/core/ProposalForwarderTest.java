@@ -27,7 +27,7 @@ class ProposalForwarderTest {
     private final List<RaftMessage> sent = new ArrayList<>();
 
     /** Starts a member, forwards it a proposal for the leader of term 4, and returns its responses. */
-    private List<RaftMessage> responsesAfterRestart(long restoredTerm, Standing standing) {
+    private List<RaftMessage> forwardProposalToRestartedMember(long restoredTerm, Standing standing) {
         RaftServer member = new RaftServer(
                 new ServerSettings(
                         1, CoreCluster.TIMEOUT, CoreCluster.TIMEOUT / 3, 4096, 16, 1 << 20, 1 << 24, 1 << 20, 2048),
@@ -52,35 +52,35 @@ class ProposalForwarderTest {
                         sent.add(message);
                     }
                 });
-        member.onMessage(new ForwardProposals(2, 1, 4, 99, 1, List.of(proposal(22, 1))), 0);
+        member.onMessage(new ForwardProposals(2, 1, 4, 99, 1, List.of(newProposal(22, 1))), 0);
         member.flush(0);
         return sent.stream().filter(ForwardProposalsReply.class::isInstance).toList();
     }
 
     @Test
     void restarted_member_rejects_proposals_for_a_term_it_cannot_have_led() {
-        assertThat(responsesAfterRestart(3, Standing.WHOLE)).hasSize(1);
+        assertThat(forwardProposalToRestartedMember(3, Standing.WHOLE)).hasSize(1);
     }
 
     @Test
     void restarted_member_ignores_proposals_for_a_term_it_may_have_led() {
-        assertThat(responsesAfterRestart(4, Standing.WHOLE)).isEmpty();
+        assertThat(forwardProposalToRestartedMember(4, Standing.WHOLE)).isEmpty();
     }
 
     /** A wrong rejection would make the sender retry, and the command would be applied twice. */
     @Test
     void member_that_lost_its_disk_ignores_forwarded_proposals() {
-        assertThat(responsesAfterRestart(0, Standing.UNPROVEN)).isEmpty();
-        assertThat(responsesAfterRestart(2, Standing.IN_DOUBT)).isEmpty();
+        assertThat(forwardProposalToRestartedMember(0, Standing.UNPROVEN)).isEmpty();
+        assertThat(forwardProposalToRestartedMember(2, Standing.IN_DOUBT)).isEmpty();
     }
 
-    private static Entry proposal(long source, long sequence) {
+    private static Entry newProposal(long source, long sequence) {
         return Entry.proposal(EntryKind.COMMAND, source, sequence, ByteBuffer.allocate(8));
     }
 
     /** Returns a proposal that the given process run of member 2 forwards to member 1. */
     static ForwardProposals forwardedProposal(long processRun, long leaderTerm) {
-        return new ForwardProposals(2, 1, leaderTerm, processRun, 1, List.of(proposal(1000 + processRun, 1)));
+        return new ForwardProposals(2, 1, leaderTerm, processRun, 1, List.of(newProposal(1000 + processRun, 1)));
     }
 
     /** The proposal was appended in its term, so a rejection would cause a second copy. */
@@ -92,14 +92,14 @@ class ProposalForwarderTest {
                 .elect(2)
                 .elect(1);
         for (long processRun = 100; processRun < 400; processRun++) {
-            cluster.deliver(forwardedProposal(processRun, cluster.core(1).term()));
+            cluster.deliver(forwardedProposal(processRun, cluster.raftServer(1).term()));
         }
         cluster.runUntilIdle().clearSentMessages();
-        long before = cluster.core(1).lastIndex();
+        long before = cluster.raftServer(1).lastIndex();
 
         cluster.deliver(forwardedProposal(7, 1));
 
-        assertThat(cluster.core(1).lastIndex()).isEqualTo(before);
+        assertThat(cluster.raftServer(1).lastIndex()).isEqualTo(before);
         assertThat(cluster.sentMessages(ForwardProposalsReply.class)).isEmpty();
     }
 
@@ -109,11 +109,11 @@ class ProposalForwarderTest {
         for (long processRun = 100; processRun < 400; processRun++) {
             cluster.deliver(forwardedProposal(processRun, 1));
         }
-        long before = cluster.core(1).lastIndex();
+        long before = cluster.raftServer(1).lastIndex();
 
         cluster.deliver(forwardedProposal(100, 1));
 
-        assertThat(cluster.core(1).lastIndex()).isEqualTo(before);
+        assertThat(cluster.raftServer(1).lastIndex()).isEqualTo(before);
     }
 
     @Test
@@ -123,22 +123,24 @@ class ProposalForwarderTest {
                 .propose(2)
                 .propose(2)
                 .runUntilIdle();
-        assertThat(cluster.core(1).lastIndex()).isEqualTo(3);
+        assertThat(cluster.raftServer(1).lastIndex()).isEqualTo(3);
         assertThat(cluster.sentMessages(ForwardProposalsReply.class)).isEmpty();
 
         cluster.sentMessages(ForwardProposals.class).forEach(cluster::deliver);
-        assertThat(cluster.core(1).lastIndex()).as("after duplicate delivery").isEqualTo(3);
+        assertThat(cluster.raftServer(1).lastIndex())
+                .as("after duplicate delivery")
+                .isEqualTo(3);
     }
 
     @Test
     void proposal_forwarded_to_an_earlier_leader_is_rejected() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).elect(2).elect(1).clearSentMessages();
-        long before = cluster.core(1).lastIndex();
+        long before = cluster.raftServer(1).lastIndex();
 
         cluster.deliver(forwardedProposal(7, 2));
 
-        assertThat(cluster.core(1).lastIndex()).isEqualTo(before);
+        assertThat(cluster.raftServer(1).lastIndex()).isEqualTo(before);
         assertThat(cluster.sentMessages(ForwardProposalsReply.class))
                 .singleElement()
                 .satisfies(reply -> assertThat(reply.refusal()).isEqualTo(Refusal.NOT_LEADER));
@@ -148,7 +150,12 @@ class ProposalForwarderTest {
     void rejections_of_forwarded_proposals_are_grouped_by_proposer() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3).clearSentMessages();
         cluster.deliver(new ForwardProposals(
-                3, 2, 1, 7, 1, List.of(proposal(70, 1), proposal(70, 2), proposal(80, 1), proposal(70, 3))));
+                3,
+                2,
+                1,
+                7,
+                1,
+                List.of(newProposal(70, 1), newProposal(70, 2), newProposal(80, 1), newProposal(70, 3))));
 
         assertThat(cluster.sentMessages(ForwardProposalsReply.class))
                 .containsExactly(
@@ -160,7 +167,7 @@ class ProposalForwarderTest {
     @Test
     void proposal_queued_for_forwarding_is_rejected_if_the_member_becomes_leader() {
         ScriptedCluster cluster = ScriptedCluster.of(1).expireTimer(1);
-        cluster.core(1).propose(proposal(1, 5), cluster.now());
+        cluster.raftServer(1).propose(newProposal(1, 5), cluster.now());
         cluster.runUntilIdle();
 
         assertThat(cluster.role(1)).isEqualTo("LEADER");
@@ -173,6 +180,6 @@ class ProposalForwarderTest {
         for (long processRun = 1; processRun <= 300; processRun++) {
             cluster.deliver(forwardedProposal(processRun, 1));
         }
-        assertThat(cluster.core(1).lastIndex()).isEqualTo(301);
+        assertThat(cluster.raftServer(1).lastIndex()).isEqualTo(301);
     }
 }

@@ -15,7 +15,7 @@ class QuiescenceConditionsTest {
     private static void assertDoesNotQuiesce(ScriptedCluster cluster) {
         cluster.runFor(10 * ScriptedCluster.TIMEOUT);
         assertThat(cluster.leader()).isEqualTo(1);
-        assertThat(cluster.core(1).isQuiesced()).isFalse();
+        assertThat(cluster.raftServer(1).isQuiesced()).isFalse();
         assertThat(cluster.sentMessages(Heartbeat.class))
                 .as("no follower is asked to quiesce")
                 .allMatch(heartbeat -> heartbeat.quietLife() == 0);
@@ -23,7 +23,7 @@ class QuiescenceConditionsTest {
 
     private static void assertQuiesces(ScriptedCluster cluster) {
         cluster.runFor(5 * ScriptedCluster.TIMEOUT);
-        assertThat(cluster.core(cluster.leader()).isQuiesced()).isTrue();
+        assertThat(cluster.raftServer(cluster.leader()).isQuiesced()).isTrue();
     }
 
     @Test
@@ -32,7 +32,7 @@ class QuiescenceConditionsTest {
         markAllNodesReachable(cluster);
         cluster.member(1).diskPaused = true;
         cluster.propose(1).runUntilIdle();
-        assertThat(cluster.core(1).commitIndex())
+        assertThat(cluster.raftServer(1).commitIndex())
                 .as("committed by the followers")
                 .isEqualTo(2);
         assertDoesNotQuiesce(cluster);
@@ -95,6 +95,6 @@ class QuiescenceConditionsTest {
         markAllNodesReachable(cluster);
         assertQuiesces(cluster);
         cluster.deliver(new HeartbeatReply(2, 1, 1, 0, 0, 0, Standing.WHOLE, false));
-        assertThat(cluster.core(1).isQuiesced()).isFalse();
+        assertThat(cluster.raftServer(1).isQuiesced()).isFalse();
     }
 }

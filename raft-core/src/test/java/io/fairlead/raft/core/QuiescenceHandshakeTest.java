@@ -30,7 +30,7 @@ class QuiescenceHandshakeTest {
         assertThat(wasQuiesceRequested()).isTrue();
     }
 
-    private static HeartbeatReply responseFromMember3(long sentAt, boolean isQuiesced) {
+    private static HeartbeatReply heartbeatReplyFromMember3(long sentAt, boolean isQuiesced) {
         return new HeartbeatReply(3, 1, 1, 0, sentAt, 0, Standing.WHOLE, isQuiesced);
     }
 
@@ -45,7 +45,7 @@ class QuiescenceHandshakeTest {
     @Test
     void regular_reads_prevent_quiescence() {
         for (int i = 1; i <= 10; i++) {
-            cluster.read(2, i).runFor(ScriptedCluster.TIMEOUT);
+            cluster.startRead(2, i).runFor(ScriptedCluster.TIMEOUT);
         }
         assertThat(wasQuiesceRequested()).isFalse();
     }
@@ -62,21 +62,21 @@ class QuiescenceHandshakeTest {
     void confirmation_of_an_earlier_quiesce_request_is_ignored() {
         long earlier = cluster.now();
         runUntilQuiesceRequested();
-        cluster.deliver(responseFromMember3(earlier, true)).runFor(ScriptedCluster.HEARTBEAT);
-        assertThat(cluster.core(1).isQuiesced()).isFalse();
+        cluster.deliver(heartbeatReplyFromMember3(earlier, true)).runFor(ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.raftServer(1).isQuiesced()).isFalse();
     }
 
     @Test
     void confirmation_of_the_first_quiesce_request_is_accepted() {
         runUntilQuiesceRequested();
-        cluster.deliver(responseFromMember3(cluster.now(), true)).runFor(ScriptedCluster.HEARTBEAT);
-        assertThat(cluster.core(1).isQuiesced()).isTrue();
+        cluster.deliver(heartbeatReplyFromMember3(cluster.now(), true)).runFor(ScriptedCluster.HEARTBEAT);
+        assertThat(cluster.raftServer(1).isQuiesced()).isTrue();
     }
 
     @Test
     void quiesce_request_is_repeated_if_a_follower_declines() {
         runUntilQuiesceRequested();
-        cluster.deliver(responseFromMember3(cluster.now(), false))
+        cluster.deliver(heartbeatReplyFromMember3(cluster.now(), false))
                 .clearSentMessages()
                 .runFor(ScriptedCluster.HEARTBEAT);
         assertThat(wasQuiesceRequested()).isTrue();
@@ -93,7 +93,7 @@ class QuiescenceHandshakeTest {
     @Test
     void quiesced_follower_on_an_unreachable_node_does_not_count_toward_the_quorum() {
         cluster.changeMembership(1, 1, ClusterDiagram.parseMembers("1 2")).runFor(40 * ScriptedCluster.TIMEOUT);
-        assertThat(cluster.core(1).isQuiesced()).isTrue();
+        assertThat(cluster.raftServer(1).isQuiesced()).isTrue();
         reportNodeStatus(cluster.crash(2), 1, 2, 0);
         assertThat(cluster.runFor(ScriptedCluster.TIMEOUT).role(1)).isNotEqualTo("LEADER");
     }

@@ -30,7 +30,7 @@ class QuiescenceScenariosTest {
         markAllNodesReachable(cluster);
         cluster.runFor(4 * ScriptedCluster.TIMEOUT);
         for (long id = 1; id <= 3; id++) {
-            assertThat(cluster.core(id).isQuiesced())
+            assertThat(cluster.raftServer(id).isQuiesced())
                     .as("member %d is quiesced", id)
                     .isTrue();
         }
@@ -60,14 +60,14 @@ class QuiescenceScenariosTest {
 
         assertThat(cluster.sent).isEmpty();
         assertThat(cluster.leader()).isEqualTo(1);
-        assertThat(cluster.core(2).leader()).isEqualTo(1);
-        assertThat(cluster.core(1).nextDeadlineNanos()).as("no timer").isEqualTo(Long.MAX_VALUE);
+        assertThat(cluster.raftServer(2).leader()).isEqualTo(1);
+        assertThat(cluster.raftServer(1).nextDeadlineNanos()).as("no timer").isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
     void group_does_not_quiesce_without_node_heartbeats() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3).runFor(20 * ScriptedCluster.TIMEOUT);
-        assertThat(cluster.core(1).isQuiesced()).isFalse();
+        assertThat(cluster.raftServer(1).isQuiesced()).isFalse();
     }
 
     @Test
@@ -76,8 +76,8 @@ class QuiescenceScenariosTest {
 
         assertThat(cluster.formatLog(1)).isEqualTo("1 1 1 |");
         assertThat(cluster.formatLog(3)).isEqualTo("1 1 1 |");
-        assertThat(cluster.core(1).isQuiesced()).isFalse();
-        assertThat(cluster.core(2).isQuiesced()).isFalse();
+        assertThat(cluster.raftServer(1).isQuiesced()).isFalse();
+        assertThat(cluster.raftServer(2).isQuiesced()).isFalse();
         assertThat(runUntilQuiesced(cluster).leader())
                 .as("leader after quiescing again")
                 .isEqualTo(1);
@@ -90,7 +90,7 @@ class QuiescenceScenariosTest {
 
     @Test
     void reads_in_a_quiesced_group_are_confirmed_by_a_quorum() {
-        ScriptedCluster cluster = quiescedCluster().read(1, 7).read(3, 8);
+        ScriptedCluster cluster = quiescedCluster().startRead(1, 7).startRead(3, 8);
         assertThat(cluster.member(1).reads).as("reads before confirmation").isEmpty();
         cluster.runUntilIdle();
 
@@ -102,18 +102,24 @@ class QuiescenceScenariosTest {
     void any_local_request_unquiesces_the_member() {
         for (int id = 1; id <= 2; id++) {
             int member = id;
-            assertThat(quiesceAndIsolate(member).propose(member).core(member).isQuiesced())
+            assertThat(quiesceAndIsolate(member)
+                            .propose(member)
+                            .raftServer(member)
+                            .isQuiesced())
                     .isFalse();
-            assertThat(quiesceAndIsolate(member).read(member, 7).core(member).isQuiesced())
+            assertThat(quiesceAndIsolate(member)
+                            .startRead(member, 7)
+                            .raftServer(member)
+                            .isQuiesced())
                     .isFalse();
             assertThat(quiesceAndIsolate(member)
                             .transferLeadership(member, 3)
-                            .core(member)
+                            .raftServer(member)
                             .isQuiesced())
                     .isFalse();
             assertThat(quiesceAndIsolate(member)
                             .changeMembership(member, 1, ClusterDiagram.parseMembers("1 2"))
-                            .core(member)
+                            .raftServer(member)
                             .isQuiesced())
                     .isFalse();
         }
@@ -127,14 +133,14 @@ class QuiescenceScenariosTest {
     void forwarded_proposal_unquiesces_the_leader() {
         ScriptedCluster cluster = quiescedCluster().dropMessages(m -> m.from() == 1 && m instanceof AppendEntries);
         cluster.propose(2).runUntilIdle();
-        assertThat(cluster.core(1).lastIndex()).isEqualTo(3);
-        assertThat(cluster.core(1).isQuiesced()).isFalse();
+        assertThat(cluster.raftServer(1).lastIndex()).isEqualTo(3);
+        assertThat(cluster.raftServer(1).isQuiesced()).isFalse();
     }
 
     @Test
     void append_response_unquiesces_the_leader() {
-        ScriptedCluster cluster = quiescedCluster().acknowledge(2, 1, 2);
-        assertThat(cluster.core(1).isQuiesced()).isFalse();
+        ScriptedCluster cluster = quiescedCluster().deliverAppendAck(2, 1, 2);
+        assertThat(cluster.raftServer(1).isQuiesced()).isFalse();
     }
 
     @Test
@@ -149,10 +155,10 @@ class QuiescenceScenariosTest {
         markAllNodesReachable(cluster);
         cluster.isolate(3).propose(1).runFor(10 * ScriptedCluster.TIMEOUT);
 
-        assertThat(cluster.core(1).isQuiesced()).isFalse();
+        assertThat(cluster.raftServer(1).isQuiesced()).isFalse();
         cluster.healNetwork().runFor(4 * ScriptedCluster.TIMEOUT);
         assertThat(cluster.formatLog(3)).isEqualTo("1 1 |");
-        assertThat(cluster.core(3).isQuiesced()).isTrue();
+        assertThat(cluster.raftServer(3).isQuiesced()).isTrue();
     }
 
     @Test
@@ -161,7 +167,7 @@ class QuiescenceScenariosTest {
         markAllNodesReachable(cluster);
         reportNodeStatus(cluster, 1, 3, 0);
 
-        assertThat(cluster.runFor(10 * ScriptedCluster.TIMEOUT).core(1).isQuiesced())
+        assertThat(cluster.runFor(10 * ScriptedCluster.TIMEOUT).raftServer(1).isQuiesced())
                 .isFalse();
     }
 
@@ -171,7 +177,7 @@ class QuiescenceScenariosTest {
         markAllNodesReachable(cluster);
         cluster.clearSentMessages().deliver(new Heartbeat(1, 2, 1, 0, 0, cluster.now() + 1, PROCESS_RUN + 1));
 
-        assertThat(cluster.core(2).isQuiesced()).isFalse();
+        assertThat(cluster.raftServer(2).isQuiesced()).isFalse();
         assertThat(cluster.sentMessages(HeartbeatReply.class)).noneMatch(HeartbeatReply::quiet);
     }
 
@@ -185,7 +191,10 @@ class QuiescenceScenariosTest {
         ScriptedCluster fetching = ScriptedCluster.withLeader(3);
         fetching.member(2).snapshotsPaused = true;
         fetching.deliver(new InstallSnapshot(
-                1, 2, 1, new SnapshotMeta(9, new EntryId(1, 5), fetching.core(1).configuration(), 1, 0, 0)));
+                1,
+                2,
+                1,
+                new SnapshotMeta(9, new EntryId(1, 5), fetching.raftServer(1).configuration(), 1, 0, 0)));
         assertThat(tryQuiesceFollower(fetching)).isFalse();
 
         ScriptedCluster repairing = ScriptedCluster.of("1 term=2: 1\n2 lost term=2: 1\n3 term=2: 1");
@@ -200,7 +209,7 @@ class QuiescenceScenariosTest {
     /** Sends member 2 a heartbeat that asks it to quiesce, and returns whether it did. */
     private static boolean tryQuiesceFollower(ScriptedCluster cluster) {
         markAllNodesReachable(cluster);
-        RaftServer follower = cluster.core(2);
+        RaftServer follower = cluster.raftServer(2);
         cluster.deliver(
                 new Heartbeat(1, 2, follower.term(), follower.commitIndex(), 0, cluster.now() + 1, PROCESS_RUN + 1));
         return follower.isQuiesced();
@@ -211,13 +220,13 @@ class QuiescenceScenariosTest {
         ScriptedCluster cluster = quiescedCluster();
         reportNodeStatus(cluster, 2, 3, 0);
         reportNodeStatus(cluster, 2, 1, PROCESS_RUN + 1);
-        assertThat(cluster.core(2).isQuiesced())
+        assertThat(cluster.raftServer(2).isQuiesced())
                 .as("the leader's node is unchanged")
                 .isTrue();
 
         reportNodeStatus(cluster, 2, 1, 0);
-        assertThat(cluster.core(2).isQuiesced()).isFalse();
-        assertThat(cluster.core(2).nextDeadlineNanos()).isLessThan(cluster.now() + 2 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.raftServer(2).isQuiesced()).isFalse();
+        assertThat(cluster.raftServer(2).nextDeadlineNanos()).isLessThan(cluster.now() + 2 * ScriptedCluster.TIMEOUT);
 
         cluster.clearSentMessages();
         reportNodeStatus(cluster, 2, 1, PROCESS_RUN);
@@ -229,9 +238,9 @@ class QuiescenceScenariosTest {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3);
         markAllNodesReachable(cluster);
         cluster.deliver(new Heartbeat(1, 2, 1, 1, 0, cluster.now() + 1, PROCESS_RUN));
-        assertThat(cluster.core(2).isQuiesced()).isFalse();
+        assertThat(cluster.raftServer(2).isQuiesced()).isFalse();
         cluster.deliver(new Heartbeat(1, 2, 1, 1, 0, cluster.now() + 2, PROCESS_RUN + 1));
-        assertThat(cluster.core(2).isQuiesced()).isTrue();
+        assertThat(cluster.raftServer(2).isQuiesced()).isTrue();
     }
 
     @Test
@@ -241,19 +250,25 @@ class QuiescenceScenariosTest {
         List<RaftMessage> old = cluster.sent.stream().filter(m -> m.from() == 1).toList();
         runUntilQuiesced(cluster).runFor(10 * ScriptedCluster.TIMEOUT);
         old.forEach(cluster::deliver);
-        assertThat(cluster.core(2).isQuiesced()).isTrue();
+        assertThat(cluster.raftServer(2).isQuiesced()).isTrue();
         cluster.runUntilIdle().runFor(4 * ScriptedCluster.TIMEOUT);
 
-        assertThat(cluster.core(2).isQuiesced()).isTrue();
-        assertThat(cluster.core(1).term()).isEqualTo(1);
+        assertThat(cluster.raftServer(2).isQuiesced()).isTrue();
+        assertThat(cluster.raftServer(1).term()).isEqualTo(1);
     }
 
     @Test
     void reordered_heartbeat_does_not_quiesce_a_follower() {
         ScriptedCluster cluster = quiescedCluster().propose(1).runUntilIdle();
         cluster.deliver(new Heartbeat(
-                1, 2, 1, cluster.core(2).commitIndex(), 0, cluster.now() - ScriptedCluster.TIMEOUT, PROCESS_RUN + 1));
-        assertThat(cluster.core(2).isQuiesced()).isFalse();
+                1,
+                2,
+                1,
+                cluster.raftServer(2).commitIndex(),
+                0,
+                cluster.now() - ScriptedCluster.TIMEOUT,
+                PROCESS_RUN + 1));
+        assertThat(cluster.raftServer(2).isQuiesced()).isFalse();
     }
 
     @Test
@@ -264,7 +279,7 @@ class QuiescenceScenariosTest {
         for (long id = 2; id <= 3; id++) {
             cluster.member(id).runStep(core -> core.onNodeStatusChanged(1, 0, lastContactNanos, cluster.now()));
         }
-        assertThat(requestVote(cluster, new RequestPreVote(3, 2, 2, new EntryId(1, 2))))
+        assertThat(deliverPreVoteRequest(cluster, new RequestPreVote(3, 2, 2, new EntryId(1, 2))))
                 .as("not before an election timeout is over")
                 .isEqualTo(Refusal.LEADER_ALIVE);
         cluster.runFor(ScriptedCluster.TIMEOUT + 2 * ScriptedCluster.HEARTBEAT);
@@ -279,13 +294,13 @@ class QuiescenceScenariosTest {
         for (int draw = 0; draw < 20; draw++) {
             cluster.expireTimer(2).runUntilIdle();
             long promisedAt = cluster.now();
-            assertThat(cluster.core(2).isQuiesced()).isTrue();
+            assertThat(cluster.raftServer(2).isQuiesced()).isTrue();
 
             cluster.member(2)
                     .runStep(
                             core -> core.onNodeStatusChanged(1, 0, promisedAt - ScriptedCluster.HEARTBEAT, promisedAt));
 
-            assertThat(cluster.core(2).nextDeadlineNanos())
+            assertThat(cluster.raftServer(2).nextDeadlineNanos())
                     .isGreaterThanOrEqualTo(promisedAt + ScriptedCluster.TIMEOUT);
             runUntilQuiesced(cluster.runUntilIdle());
         }
@@ -306,7 +321,7 @@ class QuiescenceScenariosTest {
         reportNodeStatus(cluster, 1, 3, PROCESS_RUN + 77);
         cluster.runFor(ScriptedCluster.MILLIS);
 
-        assertThat(cluster.core(3).leader()).isEqualTo(1);
+        assertThat(cluster.raftServer(3).leader()).isEqualTo(1);
     }
 
     @Test
@@ -317,18 +332,18 @@ class QuiescenceScenariosTest {
         cluster.runFor(4 * ScriptedCluster.TIMEOUT);
 
         assertThat(cluster.leader()).isEqualTo(1);
-        assertThat(cluster.core(1).term()).isEqualTo(1);
-        assertThat(cluster.core(2).isQuiesced()).isTrue();
+        assertThat(cluster.raftServer(1).term()).isEqualTo(1);
+        assertThat(cluster.raftServer(2).isQuiesced()).isTrue();
     }
 
     @Test
     void pre_vote_request_is_rejected_and_unquiesces_the_follower() {
         ScriptedCluster cluster = quiescedCluster();
-        assertThat(requestVote(cluster, new RequestPreVote(3, 2, 2, new EntryId(1, 2))))
+        assertThat(deliverPreVoteRequest(cluster, new RequestPreVote(3, 2, 2, new EntryId(1, 2))))
                 .isEqualTo(Refusal.LEADER_ALIVE);
-        assertThat(cluster.core(2).isQuiesced()).isFalse();
+        assertThat(cluster.raftServer(2).isQuiesced()).isFalse();
         cluster.isolate(1).advanceClock(ScriptedCluster.TIMEOUT + 1);
-        assertThat(requestVote(cluster, new RequestPreVote(3, 2, 2, new EntryId(1, 2))))
+        assertThat(deliverPreVoteRequest(cluster, new RequestPreVote(3, 2, 2, new EntryId(1, 2))))
                 .isEqualTo(Refusal.NONE);
     }
 
@@ -336,16 +351,16 @@ class QuiescenceScenariosTest {
     void follower_that_unquiesces_before_the_leader_quiesces_still_gets_heartbeats() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3).propose(1).runUntilIdle();
         markAllNodesReachable(cluster);
-        while (!cluster.core(2).isQuiesced()) {
+        while (!cluster.raftServer(2).isQuiesced()) {
             cluster.runFor(ScriptedCluster.TIMEOUT / 20);
         }
-        assertThat(cluster.core(1).isQuiesced()).isFalse();
-        requestVote(cluster, new RequestPreVote(3, 2, 2, new EntryId(1, 2)));
-        assertThat(cluster.core(2).isQuiesced()).isFalse();
+        assertThat(cluster.raftServer(1).isQuiesced()).isFalse();
+        deliverPreVoteRequest(cluster, new RequestPreVote(3, 2, 2, new EntryId(1, 2)));
+        assertThat(cluster.raftServer(2).isQuiesced()).isFalse();
         cluster.runUntilIdle().runFor(10 * ScriptedCluster.TIMEOUT);
 
-        assertThat(cluster.core(2).term()).isEqualTo(1);
-        assertThat(cluster.core(2).isQuiesced()).isTrue();
+        assertThat(cluster.raftServer(2).term()).isEqualTo(1);
+        assertThat(cluster.raftServer(2).isQuiesced()).isTrue();
     }
 
     /** The leader of a group can fail while its node keeps sending node heartbeats. */
@@ -355,10 +370,10 @@ class QuiescenceScenariosTest {
         cluster.clearSentMessages().runFor(130 * ScriptedCluster.TIMEOUT);
         assertThat(cluster.sentMessages(HeartbeatReply.class, 1))
                 .anyMatch(reply -> reply.quiet() && reply.sentAtNanos() == 0);
-        assertThat(cluster.core(1).term())
+        assertThat(cluster.raftServer(1).term())
                 .as("the leader responds, so no election starts")
                 .isEqualTo(1);
-        assertThat(cluster.core(2).isQuiesced()).isTrue();
+        assertThat(cluster.raftServer(2).isQuiesced()).isTrue();
 
         cluster.isolate(1).runFor(131 * ScriptedCluster.TIMEOUT);
         assertThat(cluster.leader()).isIn(2L, 3L);
@@ -386,7 +401,7 @@ class QuiescenceScenariosTest {
         assertThat(cluster.sentMessages(RequestPreVote.class))
                 .as("at most one pre-vote round")
                 .hasSizeLessThanOrEqualTo(3);
-        assertThat(cluster.core(1).isQuiesced()).isTrue();
+        assertThat(cluster.raftServer(1).isQuiesced()).isTrue();
     }
 
     @Test
@@ -399,15 +414,15 @@ class QuiescenceScenariosTest {
         cluster.changeMembership(1, 2, ClusterDiagram.parseMembers("1 2 3 4")).runFor(5 * ScriptedCluster.TIMEOUT);
         assertThat(cluster.member(1).changes).containsEntry(2L, "NONE: done");
 
-        assertThat(cluster.core(4).nextDeadlineNanos()).isLessThan(cluster.now() + 3 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.raftServer(4).nextDeadlineNanos()).isLessThan(cluster.now() + 3 * ScriptedCluster.TIMEOUT);
     }
 
     @Test
     void quiesced_leader_confirms_its_leadership_after_a_process_pause() {
         ScriptedCluster cluster = quiescedCluster().advanceClock(10 * ScriptedCluster.TIMEOUT);
         cluster.member(1).runStep(core -> core.onProcessPause(10 * ScriptedCluster.TIMEOUT, cluster.now()));
-        assertThat(cluster.core(1).isQuiesced()).isFalse();
-        assertThat(cluster.core(1).nextDeadlineNanos())
+        assertThat(cluster.raftServer(1).isQuiesced()).isFalse();
+        assertThat(cluster.raftServer(1).nextDeadlineNanos())
                 .as("a heartbeat is due immediately")
                 .isEqualTo(cluster.now());
         cluster.propose(1);
@@ -420,7 +435,7 @@ class QuiescenceScenariosTest {
     @Test
     void quiesced_followers_do_not_count_as_confirmation_after_a_leader_pause() {
         ScriptedCluster cluster = quiescedCluster().advanceClock(10 * ScriptedCluster.TIMEOUT);
-        cluster.core(1).onProcessPause(10 * ScriptedCluster.TIMEOUT, cluster.now());
+        cluster.raftServer(1).onProcessPause(10 * ScriptedCluster.TIMEOUT, cluster.now());
         cluster.advanceClock(ScriptedCluster.MILLIS).propose(1);
         assertThat(cluster.member(1).rejectedProposals).containsValue(Refusal.NO_QUORUM);
     }
@@ -436,8 +451,8 @@ class QuiescenceScenariosTest {
                 .advanceClock(ScriptedCluster.TIMEOUT)
                 .deliver(new HeartbeatReply(3, 2, 5, 0, 0, 0))
                 .runUntilIdle();
-        assertThat(cluster.core(2).term()).isEqualTo(5);
-        assertThat(requestVote(cluster, new RequestPreVote(3, 2, 6, new EntryId(1, 2))))
+        assertThat(cluster.raftServer(2).term()).isEqualTo(5);
+        assertThat(deliverPreVoteRequest(cluster, new RequestPreVote(3, 2, 6, new EntryId(1, 2))))
                 .isEqualTo(Refusal.NONE);
     }
 
@@ -454,12 +469,12 @@ class QuiescenceScenariosTest {
         old.forEach(reply -> cluster.deliver((HeartbeatReply) reply));
         cluster.runFor(5 * ScriptedCluster.TIMEOUT);
 
-        assertThat(cluster.core(1).isQuiesced()).isFalse();
+        assertThat(cluster.raftServer(1).isQuiesced()).isFalse();
         cluster.healNetwork().runFor(ScriptedCluster.TIMEOUT);
-        assertThat(cluster.core(1).isQuiesced()).isTrue();
+        assertThat(cluster.raftServer(1).isQuiesced()).isTrue();
     }
 
-    private static Refusal requestVote(ScriptedCluster cluster, RequestPreVote request) {
+    private static Refusal deliverPreVoteRequest(ScriptedCluster cluster, RequestPreVote request) {
         cluster.clearSentMessages().deliver(request);
         return cluster.sentMessages(RequestPreVoteReply.class).get(0).refusal();
     }

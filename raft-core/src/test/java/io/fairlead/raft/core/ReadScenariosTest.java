@@ -31,7 +31,7 @@ class ReadScenariosTest {
     /** Starts a read on the leader, and returns whether it completed without any message being delivered. */
     private static boolean tryLeaseRead(ScriptedCluster cluster, long leader) {
         long id = 1000 + cluster.sent.size() + cluster.now();
-        cluster.read(leader, id);
+        cluster.startRead(leader, id);
         return cluster.member(leader).reads.containsKey(id);
     }
 
@@ -41,14 +41,15 @@ class ReadScenariosTest {
     @ValueSource(ints = {2, 3, 4, 5})
     void read_completes_only_after_a_quorum_confirms_the_leader(int voters) {
         ScriptedCluster cluster = ScriptedCluster.of(voters).elect(1).propose(1).runUntilIdle();
-        cluster.holdMessages(HeartbeatReply.class::isInstance).read(1, 7).runUntilIdle();
+        cluster.holdMessages(HeartbeatReply.class::isInstance).startRead(1, 7).runUntilIdle();
         int needed = voters / 2; // The number of followers that form a majority with the leader.
 
         for (int i = 0; i < needed; i++) {
             assertThat(cluster.member(1).reads).as("after %s responses", i).isEmpty();
             cluster.deliver(cluster.held.get(i));
         }
-        assertThat(cluster.member(1).reads).containsEntry(7L, cluster.core(1).commitIndex());
+        assertThat(cluster.member(1).reads)
+                .containsEntry(7L, cluster.raftServer(1).commitIndex());
     }
 
     @Test
@@ -57,7 +58,7 @@ class ReadScenariosTest {
                 .holdMessages(HeartbeatReply.class::isInstance)
                 .runFor(ScriptedCluster.HEARTBEAT);
         assertThat(cluster.held).isNotEmpty();
-        cluster.isolate(2).isolate(3).read(1, 7);
+        cluster.isolate(2).isolate(3).startRead(1, 7);
 
         cluster.held.forEach(cluster::deliver);
 
@@ -68,7 +69,7 @@ class ReadScenariosTest {
     void learners_do_not_count_toward_a_read_quorum() {
         ScriptedCluster cluster =
                 ScriptedCluster.of("1:\n2:\n3:\n4 learner:\n5 learner:").elect(1);
-        cluster.isolate(2).isolate(3).read(1, 7).runUntilIdle();
+        cluster.isolate(2).isolate(3).startRead(1, 7).runUntilIdle();
         assertThat(cluster.member(1).reads).isEmpty();
 
         cluster.healNetwork().runFor(ScriptedCluster.HEARTBEAT);
@@ -85,12 +86,12 @@ class ReadScenariosTest {
             cluster = ScriptedCluster.of("1 term=1: 1 1 1");
             cluster.expireTimer(1);
             while (!cluster.role(1).equals("LEADER")) {
-                cluster.member(1).sync();
+                cluster.member(1).completeNextDiskWrite();
             }
         }
-        cluster.read(1, 7);
+        cluster.startRead(1, 7);
         assertThat(cluster.role(1)).isEqualTo("LEADER");
-        assertThat(cluster.core(1).commitIndex()).isLessThan(4);
+        assertThat(cluster.raftServer(1).commitIndex()).isLessThan(4);
         assertThat(cluster.member(1).reads).isEmpty();
 
         cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
@@ -101,7 +102,7 @@ class ReadScenariosTest {
     void append_responses_also_confirm_reads() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3)
                 .dropMessages(HeartbeatReply.class::isInstance)
-                .read(1, 7)
+                .startRead(1, 7)
                 .runUntilIdle();
         assertThat(cluster.member(1).reads).isEmpty();
         cluster.propose(1).runUntilIdle();
@@ -113,9 +114,9 @@ class ReadScenariosTest {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3)
                 .holdMessages(HeartbeatReply.class::isInstance)
                 .clearSentMessages()
-                .read(1, 1);
+                .startRead(1, 1);
         for (long id = 2; id <= 50; id++) {
-            cluster.read(1, id);
+            cluster.startRead(1, id);
         }
         cluster.runUntilIdle();
         assertThat(cluster.sentMessages(Heartbeat.class, 2)).hasSize(1);
@@ -128,10 +129,12 @@ class ReadScenariosTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 4, 5})
     void back_to_back_read_rounds_contact_only_a_quorum(int voters) {
-        ScriptedCluster cluster =
-                ScriptedCluster.withLeader(voters).read(1, 1).runUntilIdle().clearSentMessages();
+        ScriptedCluster cluster = ScriptedCluster.withLeader(voters)
+                .startRead(1, 1)
+                .runUntilIdle()
+                .clearSentMessages();
 
-        cluster.read(1, 2).runUntilIdle().read(1, 3).runUntilIdle();
+        cluster.startRead(1, 2).runUntilIdle().startRead(1, 3).runUntilIdle();
 
         assertThat(cluster.member(1).reads).containsOnlyKeys(1L, 2L, 3L);
         assertThat(cluster.sent).filteredOn(Heartbeat.class::isInstance).hasSize(2 * (voters / 2));
@@ -140,12 +143,12 @@ class ReadScenariosTest {
     @Test
     void read_round_after_an_idle_period_contacts_all_followers() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3)
-                .read(1, 1)
+                .startRead(1, 1)
                 .runUntilIdle()
                 .advanceClock(ScriptedCluster.HEARTBEAT / 10)
                 .isolate(2);
 
-        cluster.read(1, 2).runUntilIdle();
+        cluster.startRead(1, 2).runUntilIdle();
 
         assertThat(cluster.member(1).reads).containsKey(2L);
     }
@@ -153,17 +156,17 @@ class ReadScenariosTest {
     @Test
     void read_rounds_switch_to_another_follower_if_one_is_unresponsive() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3)
-                .read(1, 1)
+                .startRead(1, 1)
                 .runUntilIdle()
                 .isolate(2)
-                .read(1, 2)
+                .startRead(1, 2)
                 .runUntilIdle();
         assertThat(cluster.member(1).reads).containsOnlyKeys(1L);
 
         cluster.runFor(ScriptedCluster.HEARTBEAT / 10);
         assertThat(cluster.member(1).reads).containsOnlyKeys(1L, 2L);
 
-        cluster.read(1, 3).runUntilIdle();
+        cluster.startRead(1, 3).runUntilIdle();
         assertThat(cluster.member(1).reads).containsOnlyKeys(1L, 2L, 3L);
     }
 
@@ -171,8 +174,8 @@ class ReadScenariosTest {
     void pending_reads_are_rejected_when_the_leader_steps_down() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3)
                 .holdMessages(HeartbeatReply.class::isInstance)
-                .read(1, 7)
-                .read(2, 8)
+                .startRead(1, 7)
+                .startRead(2, 8)
                 .runUntilIdle();
         cluster.deliver(new HeartbeatReply(3, 1, 9, 0, 0, 0)).runUntilIdle();
 
@@ -187,10 +190,10 @@ class ReadScenariosTest {
     void delayed_responses_do_not_confirm_a_newer_read_on_a_deposed_leader() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).holdMessages(m -> m instanceof HeartbeatReply && m.to() == 1);
-        cluster.read(1, 7).runUntilIdle();
+        cluster.startRead(1, 7).runUntilIdle();
         cluster.isolate(1).elect(2).propose(2).runUntilIdle();
 
-        cluster.read(1, 8);
+        cluster.startRead(1, 8);
         cluster.held.forEach(cluster::deliver);
         cluster.runUntilIdle();
 
@@ -203,7 +206,7 @@ class ReadScenariosTest {
     void learner_requests_the_read_index_from_the_leader() {
         ScriptedCluster cluster =
                 ScriptedCluster.of("1:\n2 learner:").elect(1).propose(1).runUntilIdle();
-        cluster.runFor(ScriptedCluster.HEARTBEAT).read(2, 7).runUntilIdle();
+        cluster.runFor(ScriptedCluster.HEARTBEAT).startRead(2, 7).runUntilIdle();
         assertThat(cluster.member(2).reads).containsEntry(7L, 2L);
         assertThat(cluster.sentMessages(ReadIndexRequest.class)).hasSize(1);
         assertThat(cluster.sentMessages(ReadIndexReply.class)).hasSize(1);
@@ -211,7 +214,7 @@ class ReadScenariosTest {
 
     @Test
     void without_a_leader_a_read_fails_at_once() {
-        ScriptedCluster cluster = ScriptedCluster.of(3).read(2, 7);
+        ScriptedCluster cluster = ScriptedCluster.of(3).startRead(2, 7);
         assertThat(cluster.member(2).rejectedReads).containsEntry(7L, Refusal.NOT_LEADER);
     }
 
@@ -219,7 +222,7 @@ class ReadScenariosTest {
     void pending_read_index_request_fails_when_the_leader_changes() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3)
                 .dropMessages(ReadIndexRequest.class::isInstance)
-                .read(2, 7);
+                .startRead(2, 7);
         assertThat(cluster.member(2).rejectedReads).isEmpty();
         cluster.deliver(new Heartbeat(3, 2, 2, 1, 0, 1));
         assertThat(cluster.member(2).rejectedReads).containsEntry(7L, Refusal.NOT_LEADER);
@@ -235,9 +238,9 @@ class ReadScenariosTest {
     void lost_read_index_request_times_out() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3)
                 .dropMessages(ReadIndexRequest.class::isInstance)
-                .read(2, 7)
+                .startRead(2, 7)
                 .runFor(ScriptedCluster.TIMEOUT - ScriptedCluster.MILLIS);
-        assertThat(cluster.core(2).nextDeadlineNanos()).isEqualTo(cluster.now() + ScriptedCluster.MILLIS);
+        assertThat(cluster.raftServer(2).nextDeadlineNanos()).isEqualTo(cluster.now() + ScriptedCluster.MILLIS);
         assertThat(cluster.tick(2).member(2).rejectedReads).isEmpty();
         cluster.runFor(ScriptedCluster.MILLIS);
         assertThat(cluster.member(2).rejectedReads).containsEntry(7L, Refusal.NO_QUORUM);
@@ -247,7 +250,7 @@ class ReadScenariosTest {
     void response_to_a_timed_out_read_index_request_is_ignored() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3)
                 .holdMessages(ReadIndexReply.class::isInstance)
-                .read(2, 7);
+                .startRead(2, 7);
         cluster.runFor(2 * ScriptedCluster.TIMEOUT).healNetwork().runUntilIdle();
         assertThat(cluster.member(2).rejectedReads).containsOnlyKeys(7L);
         assertThat(cluster.member(2).reads).isEmpty();
@@ -276,11 +279,11 @@ class ReadScenariosTest {
         ScriptedCluster cluster = clusterWithLeases();
         QuiescenceScenariosTest.markAllNodesReachable(cluster);
         cluster.runFor(10 * ScriptedCluster.TIMEOUT);
-        assertThat(cluster.core(1).isQuiesced()).isTrue();
+        assertThat(cluster.raftServer(1).isQuiesced()).isTrue();
 
         cluster.holdMessages(message -> message.to() == 1).propose(1).runUntilIdle();
 
-        assertThat(cluster.core(1).isQuiesced()).isFalse();
+        assertThat(cluster.raftServer(1).isQuiesced()).isFalse();
         assertThat(tryLeaseRead(cluster, 1)).isFalse();
         assertThat(tryLeaseRead(cluster.healNetwork().runUntilIdle(), 1)).isTrue();
     }
@@ -293,7 +296,7 @@ class ReadScenariosTest {
     @Test
     void lease_expires_before_followers_can_vote_for_another_candidate() {
         ScriptedCluster cluster = clusterWithLeases().isolate(1);
-        long left = cluster.core(1).leaseRemainingNanos(cluster.now());
+        long left = cluster.raftServer(1).leaseRemainingNanos(cluster.now());
         assertThat(left).isBetween(1L, ScriptedCluster.TIMEOUT * 85 / 100);
 
         cluster.advanceClock(left - 1);
@@ -334,7 +337,7 @@ class ReadScenariosTest {
                 .dropMessages(AppendEntries.class::isInstance)
                 .elect(1)
                 .runFor(ScriptedCluster.HEARTBEAT);
-        assertThat(cluster.core(1).isLeaderReady()).isFalse();
+        assertThat(cluster.raftServer(1).isLeaderReady()).isFalse();
         assertThat(tryLeaseRead(cluster, 1)).isFalse();
     }
 
@@ -345,7 +348,7 @@ class ReadScenariosTest {
                 .transferLeadership(1, 2)
                 .runUntilIdle();
         assertThat(tryLeaseRead(cluster, 1)).isFalse();
-        assertThat(cluster.core(1).explain(cluster.now()))
+        assertThat(cluster.raftServer(1).describeDiagnostics(cluster.now()))
                 .anyMatch(line -> line.startsWith("the leader lease is" + " disabled"));
 
         cluster.runFor(2 * ScriptedCluster.TIMEOUT);
@@ -376,7 +379,7 @@ class ReadScenariosTest {
         cluster.clearSentMessages().deliver(request).runUntilIdle();
         assertThat(cluster.sentMessages(RequestVoteReply.class).get(0).refusal())
                 .isEqualTo(Refusal.RESTART_SILENCE);
-        assertThat(cluster.core(2).term()).isEqualTo(1);
+        assertThat(cluster.raftServer(2).term()).isEqualTo(1);
 
         cluster.advanceClock(ScriptedCluster.TIMEOUT)
                 .clearSentMessages()
@@ -411,8 +414,9 @@ class ReadScenariosTest {
     })
     void restarted_member_delays_voting_only_if_it_may_have_granted_a_lease(String diagram, boolean delaysVoting) {
         ScriptedCluster cluster = ScriptedCluster.of(diagram.replace("; ", "\n"));
-        assertThat(cluster.core(1).timer.isWithinStickyPeriod(cluster.now())).isEqualTo(delaysVoting);
-        assertThat(cluster.core(1).timer.isWithinStickyPeriod(cluster.now() + ScriptedCluster.TIMEOUT))
+        assertThat(cluster.raftServer(1).timer.isWithinStickyPeriod(cluster.now()))
+                .isEqualTo(delaysVoting);
+        assertThat(cluster.raftServer(1).timer.isWithinStickyPeriod(cluster.now() + ScriptedCluster.TIMEOUT))
                 .isFalse();
     }
 
@@ -424,8 +428,8 @@ class ReadScenariosTest {
                 .runFor(ScriptedCluster.HEARTBEAT)
                 .isolate(1);
         cluster.deliver(new HeartbeatReply(3, 2, 5, 0, 0, 0));
-        assertThat(cluster.core(2).leader()).isZero();
-        assertThat(Fixtures.requestVote(cluster, Fixtures.voteRequest(3, 2, 6, 1, 1)))
+        assertThat(cluster.raftServer(2).leader()).isZero();
+        assertThat(Fixtures.deliverVoteRequest(cluster, Fixtures.voteRequest(3, 2, 6, 1, 1)))
                 .isEqualTo(expected);
     }
 
@@ -437,7 +441,8 @@ class ReadScenariosTest {
                 .isolate(2);
         assertThat(tryLeaseRead(cluster, 1)).isTrue();
         assertThat(tryLeaseRead(cluster, 1)).as("twice at the same moment").isTrue();
-        assertThat(cluster.core(1).explain(cluster.now())).noneMatch(line -> line.contains("is disabled"));
+        assertThat(cluster.raftServer(1).describeDiagnostics(cluster.now()))
+                .noneMatch(line -> line.contains("is disabled"));
     }
 
     @Test
@@ -480,7 +485,7 @@ class ReadScenariosTest {
     @Test
     void read_falls_back_to_a_quorum_after_the_lease_expires() {
         ScriptedCluster cluster =
-                clusterWithLeases().advanceClock(ScriptedCluster.TIMEOUT).read(1, 7);
+                clusterWithLeases().advanceClock(ScriptedCluster.TIMEOUT).startRead(1, 7);
         assertThat(cluster.member(1).reads).isEmpty();
         cluster.runUntilIdle();
         assertThat(cluster.member(1).reads).containsKey(7L);
@@ -499,9 +504,9 @@ class ReadScenariosTest {
                 false,
                 true);
         cluster.holdMessages(
-                m -> m.from() > 3 && cluster.core(1).configuration().isJoint());
+                m -> m.from() > 3 && cluster.raftServer(1).configuration().isJoint());
         cluster.changeMembership(1, 1, withLeases).runUntilIdle();
-        assertThat(cluster.core(1).configuration().isJoint()).isTrue();
+        assertThat(cluster.raftServer(1).configuration().isJoint()).isTrue();
 
         assertThat(cluster.advanceClock(ScriptedCluster.TIMEOUT / 2)
                         .runFor(ScriptedCluster.TIMEOUT / 2 + ScriptedCluster.HEARTBEAT)

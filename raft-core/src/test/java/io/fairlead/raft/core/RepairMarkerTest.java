@@ -27,7 +27,7 @@ class RepairMarkerTest {
                 .runUntilIdle();
     }
 
-    private static Entry noOp(long source, long term, long index) {
+    private static Entry newNoOpEntry(long source, long term, long index) {
         return Entry.proposal(EntryKind.NO_OP, source, 1, ByteBuffer.allocate(0))
                 .stamp(term, index);
     }
@@ -42,9 +42,9 @@ class RepairMarkerTest {
     void repair_ends_when_the_marker_entry_is_committed() {
         deliverAppend(2, 3, new EntryId(1, 1), 1);
         deliverAppend(2, 3, new EntryId(1, 1), 1, lastProposedMarker().stamp(3, 2));
-        assertThat(cluster.core(1).repairState()).isEqualTo(Standing.REFILLING);
+        assertThat(cluster.raftServer(1).repairState()).isEqualTo(Standing.REFILLING);
         deliverAppend(2, 3, new EntryId(3, 2), 2);
-        assertThat(cluster.core(1).repairState()).isEqualTo(Standing.WHOLE);
+        assertThat(cluster.raftServer(1).repairState()).isEqualTo(Standing.WHOLE);
     }
 
     @Test
@@ -64,19 +64,19 @@ class RepairMarkerTest {
      */
     @Test
     void no_op_from_another_member_does_not_end_repair() {
-        deliverAppend(2, 3, new EntryId(1, 1), 2, noOp(0, 3, 2));
-        deliverAppend(2, 3, new EntryId(3, 2), 3, noOp(77, 3, 3));
-        assertThat(cluster.core(1).commitIndex()).isEqualTo(3);
-        assertThat(cluster.core(1).repairState()).isEqualTo(Standing.REFILLING);
+        deliverAppend(2, 3, new EntryId(1, 1), 2, newNoOpEntry(0, 3, 2));
+        deliverAppend(2, 3, new EntryId(3, 2), 3, newNoOpEntry(77, 3, 3));
+        assertThat(cluster.raftServer(1).commitIndex()).isEqualTo(3);
+        assertThat(cluster.raftServer(1).repairState()).isEqualTo(Standing.REFILLING);
     }
 
     @Test
     void truncated_repair_marker_is_proposed_again() {
         deliverAppend(2, 3, new EntryId(1, 1), 1);
         deliverAppend(2, 3, new EntryId(1, 1), 1, lastProposedMarker().stamp(3, 2));
-        deliverAppend(3, 4, new EntryId(1, 1), 2, noOp(0, 4, 2));
-        assertThat(cluster.core(1).commitIndex()).isEqualTo(2);
-        assertThat(cluster.core(1).repairState()).isEqualTo(Standing.REFILLING);
+        deliverAppend(3, 4, new EntryId(1, 1), 2, newNoOpEntry(0, 4, 2));
+        assertThat(cluster.raftServer(1).commitIndex()).isEqualTo(2);
+        assertThat(cluster.raftServer(1).repairState()).isEqualTo(Standing.REFILLING);
 
         cluster.clearSentMessages()
                 .advanceClock(ScriptedCluster.TIMEOUT)
@@ -84,7 +84,7 @@ class RepairMarkerTest {
                 .runUntilIdle();
         deliverAppend(3, 4, new EntryId(4, 2), 2);
         deliverAppend(3, 4, new EntryId(4, 2), 3, lastProposedMarker().stamp(4, 3));
-        assertThat(cluster.core(1).repairState()).isEqualTo(Standing.WHOLE);
+        assertThat(cluster.raftServer(1).repairState()).isEqualTo(Standing.WHOLE);
     }
 
     @Test
@@ -92,10 +92,10 @@ class RepairMarkerTest {
         deliverAppend(2, 3, new EntryId(1, 1), 1);
         deliverAppend(2, 3, new EntryId(1, 1), 1, lastProposedMarker().stamp(3, 2));
         SnapshotMeta snapshot =
-                new SnapshotMeta(9, new EntryId(4, 2), cluster.core(1).configuration(), 0, 0, 0);
+                new SnapshotMeta(9, new EntryId(4, 2), cluster.raftServer(1).configuration(), 0, 0, 0);
         cluster.deliver(new InstallSnapshot(3, 1, 4, snapshot)).runUntilIdle();
         assertThat(cluster.formatLog(1)).isEqualTo("..2");
-        assertThat(cluster.core(1).repairState()).isEqualTo(Standing.REFILLING);
+        assertThat(cluster.raftServer(1).repairState()).isEqualTo(Standing.REFILLING);
     }
 
     /** The member may have lost a vote of this term, so it must not vote for any other candidate. */
@@ -103,17 +103,17 @@ class RepairMarkerTest {
     void repaired_member_records_a_vote_for_the_current_leader() {
         ScriptedCluster repairing = ScriptedCluster.of("1 term=2: 1\n2 doubt term=2: 1\n3 term=2: 1");
         repairing.elect(1).runFor(4 * ScriptedCluster.TIMEOUT);
-        assertThat(repairing.core(2).repairState()).isEqualTo(Standing.WHOLE);
-        assertThat(repairing.core(2).votedFor()).isEqualTo(1);
+        assertThat(repairing.raftServer(2).repairState()).isEqualTo(Standing.WHOLE);
+        assertThat(repairing.raftServer(2).votedFor()).isEqualTo(1);
     }
 
     @Test
     void repair_marker_survives_truncation_of_later_entries() {
         deliverAppend(2, 3, new EntryId(1, 1), 1);
-        deliverAppend(2, 3, new EntryId(1, 1), 1, lastProposedMarker().stamp(3, 2), noOp(2, 3, 3));
+        deliverAppend(2, 3, new EntryId(1, 1), 1, lastProposedMarker().stamp(3, 2), newNoOpEntry(2, 3, 3));
 
-        deliverAppend(3, 4, new EntryId(3, 2), 3, noOp(3, 4, 3));
+        deliverAppend(3, 4, new EntryId(3, 2), 3, newNoOpEntry(3, 4, 3));
 
-        assertThat(cluster.core(1).repairState()).isEqualTo(Standing.WHOLE);
+        assertThat(cluster.raftServer(1).repairState()).isEqualTo(Standing.WHOLE);
     }
 }

@@ -27,9 +27,9 @@ class RepairSimulationTest {
         CoreCluster cluster = new CoreCluster(seed, size);
         List<CoreCluster.Node> nodes = new ArrayList<>(cluster.nodes.values());
         boolean keepsState = choice.nextBelow(2) == 0;
-        nodes.forEach(node -> node.keepsState = keepsState);
+        nodes.forEach(node -> node.hasDurableStateMachine = keepsState);
         cluster.awaitLeader().propose(-1);
-        cluster.run(2_000 * CoreCluster.MILLIS); // Let all members finish bootstrapping.
+        cluster.runFor(2_000 * CoreCluster.MILLIS); // Let all members finish bootstrapping.
         assertThat(nodes).allSatisfy(node -> assertThat(node.standing).isEqualTo(Standing.WHOLE));
 
         cluster.lossPercent = (int) choice.nextBelow(15);
@@ -42,7 +42,7 @@ class RepairSimulationTest {
             switch ((int) choice.nextBelow(8)) {
                 case 0, 1, 2 -> losses += injectDataLoss(nodes, node, choice);
                 case 3 -> cluster.isolate(node.id);
-                case 4 -> cluster.heal();
+                case 4 -> cluster.healNetwork();
                 case 5 -> {
                     if (node.up) {
                         node.takeSnapshot();
@@ -67,13 +67,13 @@ class RepairSimulationTest {
                     any.propose(++value);
                 }
             }
-            cluster.run(choice.nextBelow(300) * CoreCluster.MILLIS);
+            cluster.runFor(choice.nextBelow(300) * CoreCluster.MILLIS);
         }
 
         CoreCluster.Node leader = cluster.endFaultsAndAwaitLeader();
         long last = ++value;
         leader.propose(last);
-        cluster.run(4_000 * CoreCluster.MILLIS);
+        cluster.runFor(4_000 * CoreCluster.MILLIS);
 
         for (CoreCluster.Node node : nodes) {
             assertThat(node.state).as(() -> "seed " + seed + "\n" + cluster).contains(last);
@@ -116,7 +116,7 @@ class RepairSimulationTest {
                     }
                 }
                 case 2 -> cluster.isolate(node.id);
-                case 3 -> cluster.heal();
+                case 3 -> cluster.healNetwork();
                 default -> {
                     if (node.up) {
                         node.crash();
@@ -131,7 +131,7 @@ class RepairSimulationTest {
                     any.propose(++value);
                 }
             }
-            cluster.run(choice.nextBelow(200) * CoreCluster.MILLIS);
+            cluster.runFor(choice.nextBelow(200) * CoreCluster.MILLIS);
         }
     }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the entries, terms and indexes of the in-memory log. */
 class ReplicatedLogTest {
-    private static Entry entry(long term, long index, int bytes) {
+    private static Entry newEntry(long term, long index, int bytes) {
         return Entry.proposal(EntryKind.COMMAND, 0, 0, ByteBuffer.allocate(bytes))
                 .stamp(term, index);
     }
@@ -39,7 +39,7 @@ class ReplicatedLogTest {
                         true),
                 1000);
         for (long term : terms) {
-            log.append(entry(term, log.lastIndex() + 1, 8));
+            log.append(newEntry(term, log.lastIndex() + 1, 8));
         }
         return log;
     }
@@ -54,7 +54,7 @@ class ReplicatedLogTest {
                         new EntryId(1, 2),
                         List.of(new EntryId(1, 1)),
                         List.of(new RestoredState.ConfigurationAt(EntryId.ZERO, Configuration.empty())),
-                        List.of(entry(1, 1, 0), entry(1, 2, 0)),
+                        List.of(newEntry(1, 1, 0), newEntry(1, 2, 0)),
                         0,
                         Standing.WHOLE,
                         false),
@@ -73,7 +73,7 @@ class ReplicatedLogTest {
     @Test
     void terms_are_known_from_the_last_compacted_entry_to_the_log_end() {
         ReplicatedLog log = newLog(1, 1, 2, 2, 3);
-        apply(log, 4);
+        commitAndApplyUpTo(log, 4);
         log.compactTo(4);
         assertThat(log.firstIndex()).isEqualTo(4);
         assertThat(log.termAt(2)).isEqualTo(TermIndex.UNKNOWN);
@@ -86,7 +86,7 @@ class ReplicatedLogTest {
         assertThatThrownBy(() -> log.compactTo(6)).as("beyond what is applied").isInstanceOf(InvariantViolation.class);
     }
 
-    private static void apply(ReplicatedLog log, long index) {
+    private static void commitAndApplyUpTo(ReplicatedLog log, long index) {
         log.onWriteSubmitted(index, 9);
         log.onPersisted(index);
         log.commitTo(index);
@@ -97,8 +97,8 @@ class ReplicatedLogTest {
     @Test
     void log_rejects_gaps_decreasing_terms_and_invalid_commits_or_truncations() {
         ReplicatedLog log = newLog(1, 2);
-        assertThatThrownBy(() -> log.append(entry(2, 4, 0))).isInstanceOf(InvariantViolation.class);
-        assertThatThrownBy(() -> log.append(entry(1, 3, 0))).isInstanceOf(InvariantViolation.class);
+        assertThatThrownBy(() -> log.append(newEntry(2, 4, 0))).isInstanceOf(InvariantViolation.class);
+        assertThatThrownBy(() -> log.append(newEntry(1, 3, 0))).isInstanceOf(InvariantViolation.class);
         log.commitTo(1);
         assertThat(log.commitTo(0)).isFalse();
         assertThat(log.commitTo(1)).as("the commit index is unchanged").isFalse();
@@ -118,8 +118,8 @@ class ReplicatedLogTest {
         ReplicatedLog log = newLog(1, 1, 1);
         log.onWriteSubmitted(1, 1);
         log.truncateFrom(2);
-        log.append(entry(2, 2, 0));
-        log.append(entry(2, 3, 0));
+        log.append(newEntry(2, 2, 0));
+        log.append(newEntry(2, 3, 0));
         log.onWriteSubmitted(2, 2);
 
         assertThat(log.onPersisted(1)).isEqualTo(1);
@@ -132,7 +132,7 @@ class ReplicatedLogTest {
     void completion_of_a_disk_batch_covers_all_earlier_batches() {
         ReplicatedLog log = newLog(1);
         log.onWriteSubmitted(1, 1);
-        log.append(entry(1, 2, 0));
+        log.append(newEntry(1, 2, 0));
         log.onWriteSubmitted(2, 1);
         log.onPersisted(2);
         assertThat(log.durableIndex()).isEqualTo(2);
@@ -189,19 +189,19 @@ class ReplicatedLogTest {
     void log_cache_shrinks_after_a_burst() {
         ReplicatedLog log = newLog();
         for (long index = 1; index <= 100_000; index++) {
-            log.append(entry(1, index, 0));
+            log.append(newEntry(1, index, 0));
         }
         assertThat(log.tail().capacity()).isGreaterThan(100_000);
-        apply(log, 100_000);
+        commitAndApplyUpTo(log, 100_000);
         for (int i = 0; i < 10; i++) {
-            log.evict(1);
+            log.evictCachedEntries(1);
         }
         assertThat(log.tail().capacity()).isLessThan(1000);
         for (long index = log.tail().firstIndex(); index <= log.lastIndex(); index++) {
             assertThat(log.tail().entries(index, 1).get(0).index()).isEqualTo(index);
         }
         for (long index = 100_001; index <= 101_000; index++) {
-            log.append(entry(1, index, 0));
+            log.append(newEntry(1, index, 0));
         }
         assertThat(log.tail().entries(100_500, 1).get(0).index()).isEqualTo(100_500);
     }
@@ -218,7 +218,7 @@ class ReplicatedLogTest {
                 long operation = random.nextBelow(10);
                 if (operation < 6) {
                     term += random.nextBelow(2);
-                    log.append(entry(term, model.size() + 1L, (int) random.nextBelow(50)));
+                    log.append(newEntry(term, model.size() + 1L, (int) random.nextBelow(50)));
                     model.add(term);
                 } else if (operation < 8 && model.size() > log.commitIndex()) {
                     long from = log.commitIndex() + 1 + random.nextBelow(model.size() - log.commitIndex());
@@ -234,7 +234,7 @@ class ReplicatedLogTest {
                     if (!outbox.appliedIndexes.isEmpty()) {
                         log.onApplied(outbox.appliedIndexes.get(outbox.appliedIndexes.size() - 1));
                     }
-                    log.evict(1 + random.nextBelow(40));
+                    log.evictCachedEntries(1 + random.nextBelow(40));
                     log.compactTo(log.appliedIndex() - Math.min(log.appliedIndex(), random.nextBelow(20)));
                 }
                 assertThat(log.lastIndex()).isEqualTo(model.size());
@@ -272,7 +272,7 @@ class ReplicatedLogTest {
         for (int step = 1; step <= 3000; step++) {
             int burst = random.nextInt(40) == 0 ? 400 : random.nextInt(4);
             for (int i = 0; i < burst; i++) {
-                Entry entry = entry(step, model.size() + 1, random.nextInt(60));
+                Entry entry = newEntry(step, model.size() + 1, random.nextInt(60));
                 model.add(entry);
                 log.append(entry);
             }
@@ -282,14 +282,16 @@ class ReplicatedLogTest {
                 model.subList((int) from - 1, model.size()).clear();
             }
             if (random.nextInt(5) == 0) {
-                apply(log, log.commitIndex() + random.nextInt((int) (log.lastIndex() - log.commitIndex() + 1)));
-                log.evict(1 + random.nextInt(1000));
+                commitAndApplyUpTo(
+                        log, log.commitIndex() + random.nextInt((int) (log.lastIndex() - log.commitIndex() + 1)));
+                log.evictCachedEntries(1 + random.nextInt(1000));
             }
             if (log.tail().firstIndex() <= log.lastIndex()) {
                 int tail = (int) (log.lastIndex() - log.tail().firstIndex()) + 1;
                 long from = log.tail().firstIndex() + random.nextInt(tail);
                 int maxBytes = 1 + random.nextInt(2000);
-                assertThat(log.tail().entries(from, maxBytes)).isEqualTo(expectedEntries(model, from, maxBytes));
+                assertThat(log.tail().entries(from, maxBytes))
+                        .isEqualTo(expectedEntriesWithinByteLimit(model, from, maxBytes));
                 assertThat(log.tail().bytesInRange(from, log.lastIndex()))
                         .isEqualTo(model.subList((int) from - 1, model.size()).stream()
                                 .mapToLong(Entry::encodedLength)
@@ -299,7 +301,7 @@ class ReplicatedLogTest {
         assertThat(log.tail().firstIndex()).isGreaterThan(1);
     }
 
-    private static List<Entry> expectedEntries(List<Entry> model, long from, int maxBytes) {
+    private static List<Entry> expectedEntriesWithinByteLimit(List<Entry> model, long from, int maxBytes) {
         List<Entry> expected = new ArrayList<>();
         int bytes = 0;
         for (Entry entry : model.subList((int) from - 1, model.size())) {

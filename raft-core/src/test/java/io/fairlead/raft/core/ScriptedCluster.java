@@ -92,7 +92,7 @@ final class ScriptedCluster {
         ScriptedMember member = new ScriptedMember(this, row.id(), row.configuration());
         for (long term : row.terms()) {
             long index = member.disk.size() + 1L;
-            member.disk.put(index, command().stamp(term, index));
+            member.disk.put(index, newCommandEntry().stamp(term, index));
         }
         member.hardState = row.hardState();
         member.standing = row.standing();
@@ -116,11 +116,11 @@ final class ScriptedCluster {
         return member;
     }
 
-    RaftServer core(long id) {
+    RaftServer raftServer(long id) {
         return member(id).server;
     }
 
-    ServerSettings settings(long id) {
+    ServerSettings settingsForMember(long id) {
         return new ServerSettings(
                 id,
                 template.electionTimeoutNanos(),
@@ -143,7 +143,7 @@ final class ScriptedCluster {
 
     /** Advances the clock to one member's next deadline, and ticks only that member. */
     ScriptedCluster expireTimer(long id) {
-        now = Math.max(now, core(id).nextDeadlineNanos());
+        now = Math.max(now, raftServer(id).nextDeadlineNanos());
         return tick(id);
     }
 
@@ -173,7 +173,7 @@ final class ScriptedCluster {
         return this;
     }
 
-    void send(RaftMessage message) {
+    void recordAndQueueMessage(RaftMessage message) {
         sent.add(message);
         if (dropRules.stream().anyMatch(rule -> rule.test(message))) {
             return;
@@ -231,9 +231,9 @@ final class ScriptedCluster {
     }
 
     /** Delivers a follower's acknowledgment of the entries up to {@code index}, in the leader's current term. */
-    ScriptedCluster acknowledge(long follower, long leader, long index) {
-        return deliver(
-                new AppendEntriesReply(follower, leader, core(leader).term(), true, index, EntryId.ZERO, 0, now, 0));
+    ScriptedCluster deliverAppendAck(long follower, long leader, long index) {
+        return deliver(new AppendEntriesReply(
+                follower, leader, raftServer(leader).term(), true, index, EntryId.ZERO, 0, now, 0));
     }
 
     /** Delivers messages and completes pending I/O until only delayed or paused work is left. */
@@ -259,8 +259,8 @@ final class ScriptedCluster {
         }
         for (ScriptedMember member : members.values()) {
             if (member.up
-                    && ((!member.diskPaused && member.sync())
-                            || (!member.applyPaused && member.applyNext())
+                    && ((!member.diskPaused && member.completeNextDiskWrite())
+                            || (!member.applyPaused && member.completeNextApplyBatch())
                             || (!member.snapshotsPaused && member.completeSnapshotFetch()))) {
                 return true;
             }
@@ -286,7 +286,7 @@ final class ScriptedCluster {
     /** Makes a member the leader through a normal election. */
     ScriptedCluster elect(long id) {
         expireTimer(id).runUntilIdle();
-        if (!core(id).role().equals("LEADER")) {
+        if (!raftServer(id).role().equals("LEADER")) {
             throw new AssertionError("member " + id + " was not elected\n" + this);
         }
         return this;
@@ -304,16 +304,16 @@ final class ScriptedCluster {
         return this;
     }
 
-    long lastSequence() {
+    long lastProposalSequence() {
         return lastSequence;
     }
 
-    private static Entry command() {
+    private static Entry newCommandEntry() {
         return Entry.proposal(EntryKind.COMMAND, 0, 0, ByteBuffer.allocate(8));
     }
 
-    ScriptedCluster read(long id, long readId) {
-        member(id).runStep(core -> core.readIndex(readId, now));
+    ScriptedCluster startRead(long id, long readId) {
+        member(id).runStep(core -> core.requestReadIndex(readId, now));
         return this;
     }
 
@@ -341,7 +341,7 @@ final class ScriptedCluster {
 
     /** Formats a member's log as a row of terms, with a bar after the last entry that it knows to be committed. */
     String formatLog(long id) {
-        RaftServer core = core(id);
+        RaftServer core = raftServer(id);
         StringBuilder row = new StringBuilder();
         if (core.firstIndex() > 1) {
             row.append("..").append(core.firstIndex() - 1);
@@ -369,7 +369,7 @@ final class ScriptedCluster {
     }
 
     String role(long id) {
-        return core(id).role();
+        return raftServer(id).role();
     }
 
     @Override

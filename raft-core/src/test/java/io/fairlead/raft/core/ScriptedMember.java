@@ -74,7 +74,7 @@ final class ScriptedMember implements Outbox {
     private @Nullable SnapshotMeta installing;
 
     /** The number of outputs that the core has produced. */
-    private long effects;
+    private long outputCount;
 
     ScriptedMember(ScriptedCluster cluster, long id, Configuration initial) {
         this.cluster = cluster;
@@ -96,7 +96,7 @@ final class ScriptedMember implements Outbox {
         }
         EntryId last = tail.isEmpty() ? beforeFirst : tail.get(tail.size() - 1).id();
         server = new RaftServer(
-                cluster.settings(id),
+                cluster.settingsForMember(id),
                 new RestoredState(
                         hardState,
                         beforeFirst,
@@ -135,19 +135,20 @@ final class ScriptedMember implements Outbox {
     }
 
     /** Completes the oldest pending disk write. Returns false if none can be completed. */
-    boolean sync() {
+    boolean completeNextDiskWrite() {
         if (pendingWrites.isEmpty() || (repairPaused && pendingWrites.get(0).endsRepair())) {
             return false;
         }
         PersistBatch batch = pendingWrites.remove(0);
-        write(batch);
-        batch.messagesAfterSync().forEach(cluster::send);
+        writeBatchToDisk(batch);
+        batch.messagesAfterSync().forEach(cluster::recordAndQueueMessage);
         boolean awaited = server.isWaitingForSync();
-        reportCompletion(awaited, "a completed write", core -> core.onPersisted(batch.number(), cluster.now()));
+        reportCompletionAndCheckOutputs(
+                awaited, "a completed write", core -> core.onPersisted(batch.number(), cluster.now()));
         return true;
     }
 
-    private void write(PersistBatch batch) {
+    private void writeBatchToDisk(PersistBatch batch) {
         EntryId reset = batch.reset();
         if (reset != null) {
             disk.clear();
@@ -168,12 +169,13 @@ final class ScriptedMember implements Outbox {
     }
 
     /** Finishes applying the oldest pending batch. Returns false if there is none. */
-    boolean applyNext() {
+    boolean completeNextApplyBatch() {
         if (applying.isEmpty()) {
             return false;
         }
         long to = applying.remove(0);
-        reportCompletion(server.isWaitingForApply(), "an applied entry", core -> core.onApplied(to, cluster.now()));
+        reportCompletionAndCheckOutputs(
+                server.isWaitingForApply(), "an applied entry", core -> core.onApplied(to, cluster.now()));
         return true;
     }
 
@@ -181,10 +183,10 @@ final class ScriptedMember implements Outbox {
      * Reports a completed write or apply to the core. Fails if that produces an output, although the core was not
      * waiting for the completion.
      */
-    private void reportCompletion(boolean awaited, String description, Consumer<RaftServer> completion) {
-        long before = effects;
+    private void reportCompletionAndCheckOutputs(boolean awaited, String description, Consumer<RaftServer> completion) {
+        long before = outputCount;
         runStep(completion);
-        if (!awaited && effects != before) {
+        if (!awaited && outputCount != before) {
             throw new AssertionError(
                     "member " + id + " did not wait for " + description + ", but it produced an output");
         }
@@ -217,7 +219,7 @@ final class ScriptedMember implements Outbox {
     }
 
     /** Takes a snapshot at the applied index, and compacts the log up to {@code upTo}. */
-    void compact(long upTo) {
+    void snapshotAndCompactLog(long upTo) {
         long at = server.appliedIndex();
         SnapshotMeta meta = new SnapshotMeta(
                 cluster.nextSeed(),
@@ -247,19 +249,19 @@ final class ScriptedMember implements Outbox {
 
     @Override
     public void send(RaftMessage message) {
-        effects++;
-        cluster.send(message);
+        outputCount++;
+        cluster.recordAndQueueMessage(message);
     }
 
     @Override
     public void persist(PersistBatch batch) {
-        effects++;
+        outputCount++;
         pendingWrites.add(batch);
     }
 
     @Override
     public void apply(long from, long to, List<Entry> entries) {
-        effects++;
+        outputCount++;
         List<Entry> toApply = entries.isEmpty()
                 ? new ArrayList<>(disk.subMap(from, true, to, true).values())
                 : entries;
@@ -273,7 +275,7 @@ final class ScriptedMember implements Outbox {
 
     @Override
     public void readEntries(long peer, long from, long to, int maxBytes) {
-        effects++;
+        outputCount++;
         diskReadPeers.add(peer);
         List<Entry> read = new ArrayList<>();
         for (long index = from; index < to && disk.containsKey(index); index++) {
@@ -284,26 +286,26 @@ final class ScriptedMember implements Outbox {
 
     @Override
     public void onReadReady(long readId, long index) {
-        effects++;
+        outputCount++;
         reads.put(readId, index);
     }
 
     @Override
     public void onReadRejected(long readId, Refusal refusal) {
-        effects++;
+        outputCount++;
         rejectedReads.put(readId, refusal);
     }
 
     @Override
     public void onProposalRejected(long source, long sequence, Refusal refusal) {
-        effects++;
+        outputCount++;
         rejectedProposals.put(sequence, refusal);
     }
 
     @Override
     public void requestSnapshot(long peer, long atLeast) {
         if (server.appliedIndex() >= atLeast) {
-            cluster.runLater(() -> compact(atLeast));
+            cluster.runLater(() -> snapshotAndCompactLog(atLeast));
         }
     }
 
@@ -320,7 +322,7 @@ final class ScriptedMember implements Outbox {
 
     @Override
     public void installSnapshot(SnapshotMeta meta) {
-        effects++;
+        outputCount++;
         installing = meta;
         installs.add(meta);
     }
@@ -331,7 +333,7 @@ final class ScriptedMember implements Outbox {
     }
 
     @Override
-    public void onBootstrapWaiting(SortedSet<Long> silent) {}
+    public void onBootstrapWaiting(SortedSet<Long> missingVoters) {}
 
     @Override
     public void onRemovedFromGroup(long leader) {
@@ -340,7 +342,7 @@ final class ScriptedMember implements Outbox {
 
     @Override
     public void onRoleChanged(String role, long term, long leader, String reason) {
-        effects++;
+        outputCount++;
         roles.add(role + " in term " + term + ": " + reason);
     }
 
@@ -354,7 +356,7 @@ final class ScriptedMember implements Outbox {
 
     @Override
     public void onChangeFinished(long changeId, Refusal refusal, String reason) {
-        effects++;
+        outputCount++;
         changes.put(changeId, refusal + ": " + reason);
     }
 }

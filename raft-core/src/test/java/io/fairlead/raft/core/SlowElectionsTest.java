@@ -30,12 +30,12 @@ class SlowElectionsTest {
                     running.put(id, new Sync(millis + syncMillis[(int) id - 1], member.pendingWrites.size()));
                 } else if (sync != null && millis >= sync.endMillis()) {
                     for (int i = 0; i < sync.batches(); i++) {
-                        member.sync();
+                        member.completeNextDiskWrite();
                     }
                     running.remove(id);
                 }
-                hasLeader &= cluster.core(id).leader() == cluster.leader()
-                        && cluster.core(id).commitIndex() > 0;
+                hasLeader &= cluster.raftServer(id).leader() == cluster.leader()
+                        && cluster.raftServer(id).commitIndex() > 0;
             }
             if (hasLeader) {
                 return true;
@@ -65,7 +65,7 @@ class SlowElectionsTest {
                 .runUntilIdle()
                 .healNetwork();
         assertThat(cluster.role(1)).isEqualTo("CANDIDATE");
-        return cluster.core(1).nextDeadlineNanos() - cluster.now();
+        return cluster.raftServer(1).nextDeadlineNanos() - cluster.now();
     }
 
     @Test
@@ -86,7 +86,7 @@ class SlowElectionsTest {
         cluster.elect(1).isolate(1).runFor(2 * ScriptedCluster.TIMEOUT + 2 * ScriptedCluster.HEARTBEAT);
 
         assertThat(cluster.role(1)).isNotEqualTo("LEADER");
-        assertThat(cluster.core(1).nextDeadlineNanos() - cluster.now()).isLessThan(2 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.raftServer(1).nextDeadlineNanos() - cluster.now()).isLessThan(2 * ScriptedCluster.TIMEOUT);
     }
 
     @Test
@@ -97,14 +97,14 @@ class SlowElectionsTest {
         }
         cluster.elect(2).runFor(2 * ScriptedCluster.HEARTBEAT);
 
-        assertThat(cluster.core(1).leader()).isEqualTo(2);
-        assertThat(cluster.core(1).nextDeadlineNanos() - cluster.now()).isLessThan(2 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.raftServer(1).leader()).isEqualTo(2);
+        assertThat(cluster.raftServer(1).nextDeadlineNanos() - cluster.now()).isLessThan(2 * ScriptedCluster.TIMEOUT);
     }
 
     @Test
-    void partition_does_not_raise_the_timeout() {
+    void network_partition_does_not_increase_the_election_timeout() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3).isolate(3).runFor(50 * ScriptedCluster.TIMEOUT);
 
-        assertThat(cluster.core(3).nextDeadlineNanos() - cluster.now()).isLessThan(2 * ScriptedCluster.TIMEOUT);
+        assertThat(cluster.raftServer(3).nextDeadlineNanos() - cluster.now()).isLessThan(2 * ScriptedCluster.TIMEOUT);
     }
 }

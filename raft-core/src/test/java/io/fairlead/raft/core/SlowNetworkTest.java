@@ -65,8 +65,8 @@ class SlowNetworkTest {
                 }
             }
             long leader = cluster.leader();
-            if (leader != 0 && cluster.core(leader).commitIndex() > committed) {
-                committed = cluster.core(leader).commitIndex();
+            if (leader != 0 && cluster.raftServer(leader).commitIndex() > committed) {
+                committed = cluster.raftServer(leader).commitIndex();
                 committedMillis = millis;
             }
             if (leader != 0 && millis % 100 == 0) {
@@ -140,6 +140,6 @@ class SlowNetworkTest {
         QuorumLatency latency = new QuorumLatency(ScriptedCluster.TIMEOUT, 0, 0);
         latency.recordRoundTrip(100 * ScriptedCluster.TIMEOUT, 0);
 
-        assertThat(latency.extensionNanos()).isEqualTo(8 * ScriptedCluster.TIMEOUT);
+        assertThat(latency.extraQuorumTimeoutNanos()).isEqualTo(8 * ScriptedCluster.TIMEOUT);
     }
 }

@@ -25,7 +25,7 @@ class SnapshotScenariosTest {
     void follower_that_needs_compacted_entries_gets_a_snapshot() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
-        cluster.member(1).compact(3);
+        cluster.member(1).snapshotAndCompactLog(3);
         cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
         assertThat(cluster.sentMessages(InstallSnapshot.class, 3)).hasSize(1);
         assertThat(cluster.formatLog(3)).isEqualTo("..3");
@@ -39,7 +39,7 @@ class SnapshotScenariosTest {
     void peer_that_is_fetching_a_snapshot_gets_heartbeats_but_no_entries() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).isolate(3).propose(1).runUntilIdle();
-        cluster.member(1).compact(2);
+        cluster.member(1).snapshotAndCompactLog(2);
         cluster.member(3).snapshotsPaused = true;
         cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT).clearSentMessages();
         cluster.propose(1).propose(1).runFor(ScriptedCluster.HEARTBEAT);
@@ -51,7 +51,7 @@ class SnapshotScenariosTest {
     void unresponsive_peer_is_not_offered_a_snapshot() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).isolate(3).propose(1).runFor(2 * ScriptedCluster.TIMEOUT);
-        cluster.member(1).compact(2);
+        cluster.member(1).snapshotAndCompactLog(2);
         cluster.clearSentMessages().member(1).runStep(core -> core.onUnreachable(3, cluster.now()));
         cluster.runFor(ScriptedCluster.TIMEOUT);
         assertThat(cluster.sentMessages(InstallSnapshot.class)).isEmpty();
@@ -62,7 +62,7 @@ class SnapshotScenariosTest {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).propose(1).propose(1).runUntilIdle();
         ScriptedCluster other = ScriptedCluster.of("1 term=1: 1 1 1\n2 term=1: 1 1 1 1 1");
-        cluster.member(1).compact(2);
+        cluster.member(1).snapshotAndCompactLog(2);
         InstallSnapshot offer =
                 new InstallSnapshot(1, 2, 1, java.util.Objects.requireNonNull(cluster.member(1).snapshot));
         other.member(2).snapshotsPaused = true;
@@ -71,7 +71,7 @@ class SnapshotScenariosTest {
                 .singleElement()
                 .satisfies(reply -> assertThat(reply.index()).isEqualTo(3));
         assertThat(other.formatLog(2)).isEqualTo("1 1 1 | 1 1");
-        assertThat(other.core(2).leader()).isEqualTo(1);
+        assertThat(other.raftServer(2).leader()).isEqualTo(1);
         assertThat(other.member(2).fetching).isEmpty();
     }
 
@@ -79,7 +79,7 @@ class SnapshotScenariosTest {
     void failed_snapshot_is_offered_again() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).isolate(3).propose(1).runUntilIdle();
-        cluster.member(1).compact(2);
+        cluster.member(1).snapshotAndCompactLog(2);
         cluster.member(3).snapshotsPaused = true;
         cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
         long id = cluster.member(3).fetching.get(0).id();
@@ -88,14 +88,14 @@ class SnapshotScenariosTest {
         cluster.member(3).fetching.clear();
         cluster.runFor(2 * ScriptedCluster.HEARTBEAT);
         assertThat(cluster.sentMessages(InstallSnapshot.class)).hasSize(2);
-        assertThat(cluster.core(3).commitIndex()).isEqualTo(2);
+        assertThat(cluster.raftServer(3).commitIndex()).isEqualTo(2);
     }
 
     @Test
     void snapshot_transfer_times_out_only_without_progress() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).isolate(3).propose(1).runUntilIdle();
-        cluster.member(1).compact(2);
+        cluster.member(1).snapshotAndCompactLog(2);
         cluster.member(3).snapshotsPaused = true;
         cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
         long id = cluster.member(3).fetching.get(0).id();
@@ -116,26 +116,26 @@ class SnapshotScenariosTest {
     void entries_after_an_in_flight_snapshot_are_not_compacted() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
-        cluster.member(1).compact(3);
+        cluster.member(1).snapshotAndCompactLog(3);
         cluster.member(3).snapshotsPaused = true;
         cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
         cluster.propose(1).propose(1).runUntilIdle();
-        assertThat(cluster.core(1).compactableUpTo(5, cluster.now())).isEqualTo(3);
+        assertThat(cluster.raftServer(1).compactableUpTo(5, cluster.now())).isEqualTo(3);
     }
 
     @Test
-    void acknowledgment_that_reaches_the_leaders_log_start_ends_the_snapshot_transfer() {
+    void snapshot_transfer_ends_when_the_follower_can_continue_from_the_leaders_log() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
-        cluster.member(1).compact(2);
+        cluster.member(1).snapshotAndCompactLog(2);
         cluster.member(3).snapshotsPaused = true;
         cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
         assertThat(cluster.member(1).progressOf(3).state()).isEqualTo(Progress.State.SNAPSHOT);
 
-        cluster.acknowledge(3, 1, 1);
+        cluster.deliverAppendAck(3, 1, 1);
         assertThat(cluster.member(1).progressOf(3).state()).isEqualTo(Progress.State.SNAPSHOT);
         assertThat(cluster.sentMessages(InstallSnapshot.class)).hasSize(1);
-        cluster.acknowledge(3, 1, 2);
+        cluster.deliverAppendAck(3, 1, 2);
         assertThat(cluster.member(1).progressOf(3).state()).isEqualTo(Progress.State.REPLICATE);
     }
 
@@ -144,7 +144,7 @@ class SnapshotScenariosTest {
     void unreachable_follower_is_offered_a_snapshot_when_it_returns() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).isolate(3).propose(1).runUntilIdle();
-        cluster.member(1).compact(2);
+        cluster.member(1).snapshotAndCompactLog(2);
         cluster.member(3).snapshotsPaused = true;
         cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
         assertThat(cluster.sentMessages(InstallSnapshot.class)).hasSize(1);
@@ -154,7 +154,7 @@ class SnapshotScenariosTest {
 
         cluster.member(3).snapshotsPaused = false;
         cluster.restart(3).runFor(2 * ScriptedCluster.HEARTBEAT);
-        assertThat(cluster.core(3).commitIndex()).isEqualTo(2);
+        assertThat(cluster.raftServer(3).commitIndex()).isEqualTo(2);
     }
 
     @Test
@@ -171,7 +171,7 @@ class SnapshotScenariosTest {
     void broken_connection_does_not_abort_a_snapshot_transfer() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
-        cluster.member(1).compact(3);
+        cluster.member(1).snapshotAndCompactLog(3);
         cluster.member(3).snapshotsPaused = true;
         cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
         cluster.member(1).runStep(core -> core.onUnreachable(3, cluster.now()));
@@ -183,11 +183,13 @@ class SnapshotScenariosTest {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3).isolate(3);
         cluster.changeMembership(1, 1, ClusterDiagram.parseMembers("1 2 learners 3"))
                 .runUntilIdle();
-        cluster.member(1).compact(2);
+        cluster.member(1).snapshotAndCompactLog(2);
         cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
         assertThat(cluster.role(3)).isEqualTo("LEARNER");
-        assertThat(cluster.core(3).configuration()).isEqualTo(cluster.core(1).configuration());
-        assertThat(cluster.core(3).configurationId()).isEqualTo(cluster.core(1).configurationId());
+        assertThat(cluster.raftServer(3).configuration())
+                .isEqualTo(cluster.raftServer(1).configuration());
+        assertThat(cluster.raftServer(3).configurationEntryId())
+                .isEqualTo(cluster.raftServer(1).configurationEntryId());
         assertThat(cluster.member(3).configurations).last().isEqualTo("[1, 2] learners [3] committed");
 
         cluster.isolate(3).clearSentMessages().runFor(5 * ScriptedCluster.TIMEOUT);
@@ -201,7 +203,7 @@ class SnapshotScenariosTest {
     void snapshot_fetch_is_canceled_when_the_follower_catches_up_from_the_log() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
-        cluster.member(1).compact(3);
+        cluster.member(1).snapshotAndCompactLog(3);
         cluster.member(3).snapshotsPaused = true;
         cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
         assertThat(cluster.member(3).fetching).hasSize(1);
@@ -222,7 +224,7 @@ class SnapshotScenariosTest {
     void snapshot_is_fetched_from_the_leader_that_offered_it_last() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
-        cluster.member(1).compact(3);
+        cluster.member(1).snapshotAndCompactLog(3);
         SnapshotMeta same = Objects.requireNonNull(cluster.member(1).snapshot);
         cluster.member(3).snapshotsPaused = true;
         cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
@@ -251,10 +253,10 @@ class SnapshotScenariosTest {
     void snapshot_is_acknowledged_only_after_the_log_reset_is_durable() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
-        cluster.member(1).compact(3);
+        cluster.member(1).snapshotAndCompactLog(3);
         cluster.member(3).diskPaused = true;
         cluster.healNetwork().clearSentMessages().runFor(2 * ScriptedCluster.HEARTBEAT);
-        assertThat(cluster.core(3).commitIndex()).isEqualTo(3);
+        assertThat(cluster.raftServer(3).commitIndex()).isEqualTo(3);
         assertThat(cluster.member(1).progressOf(3).matchIndex()).isLessThan(3);
 
         cluster.deliver(new InstallSnapshot(1, 3, 1, snapshotAt(cluster, 3))).runUntilIdle();
@@ -271,7 +273,7 @@ class SnapshotScenariosTest {
     void follower_that_loses_an_unacknowledged_snapshot_gets_another() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
-        cluster.member(1).compact(3);
+        cluster.member(1).snapshotAndCompactLog(3);
         cluster.member(3).diskPaused = true;
         cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT).crash(3);
 
@@ -286,17 +288,18 @@ class SnapshotScenariosTest {
     void requested_snapshot_is_offered_as_soon_as_it_is_taken() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
-        cluster.member(1).compact(3);
+        cluster.member(1).snapshotAndCompactLog(3);
         cluster.member(1).snapshot = null; // Simulates an unusable snapshot, so that a new one must be taken.
         cluster.restart(1).healNetwork().elect(1);
 
         assertThat(cluster.sentMessages(InstallSnapshot.class, 3)).hasSize(1);
-        assertThat(cluster.core(3).commitIndex()).isEqualTo(cluster.core(1).lastIndex());
+        assertThat(cluster.raftServer(3).commitIndex())
+                .isEqualTo(cluster.raftServer(1).lastIndex());
     }
 
     private static SnapshotMeta snapshotAt(ScriptedCluster cluster, long index) {
         return new SnapshotMeta(
-                100 + index, new EntryId(1, index), cluster.core(1).configuration(), 0, 0, 0);
+                100 + index, new EntryId(1, index), cluster.raftServer(1).configuration(), 0, 0, 0);
     }
 
     @Test
@@ -315,7 +318,7 @@ class SnapshotScenariosTest {
         cluster.member(3).runStep(core -> core.onSnapshotReceived(newer, cluster.now()));
         cluster.member(3).runStep(core -> core.onSnapshotFailed(newer.id(), cluster.now()));
         assertThat(cluster.member(3).installs).containsExactly(newer);
-        assertThat(cluster.core(3).snapshotHandler.isInProgress()).isTrue();
+        assertThat(cluster.raftServer(3).snapshotHandler.isInProgress()).isTrue();
         assertThat(cluster.sent).isEmpty();
     }
 
@@ -326,17 +329,17 @@ class SnapshotScenariosTest {
         cluster.member(3).snapshotsPaused = true;
         cluster.deliver(new InstallSnapshot(1, 3, 1, snapshot));
         cluster.expireTimer(3);
-        assertThat(cluster.core(3).leader()).isZero();
+        assertThat(cluster.raftServer(3).leader()).isZero();
         cluster.clearSentMessages().member(3).runStep(core -> core.onSnapshotFailed(snapshot.id(), cluster.now()));
         assertThat(cluster.sent).isEmpty();
-        assertThat(cluster.core(3).snapshotHandler.isInProgress()).isFalse();
+        assertThat(cluster.raftServer(3).snapshotHandler.isInProgress()).isFalse();
     }
 
     @Test
     void outdated_snapshot_offer_is_acknowledged_with_the_commit_index() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).propose(1).propose(1).runUntilIdle();
-        cluster.member(2).compact(3);
+        cluster.member(2).snapshotAndCompactLog(3);
         cluster.clearSentMessages().deliver(new InstallSnapshot(1, 2, 1, snapshotAt(cluster, 1)));
         assertThat(cluster.sentMessages(AppendEntriesReply.class))
                 .singleElement()
@@ -347,7 +350,7 @@ class SnapshotScenariosTest {
     void entries_committed_during_snapshot_installation_are_not_applied_to_the_old_state() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
-        cluster.member(1).compact(3);
+        cluster.member(1).snapshotAndCompactLog(3);
         cluster.member(3).snapshotsPaused = true;
         cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT);
         SnapshotMeta meta = cluster.member(3).fetching.remove(0);
@@ -364,9 +367,9 @@ class SnapshotScenariosTest {
                         cluster.now(),
                         appendRequest(1, new EntryId(1, 1), 3, 1, 1).entries()))
                 .runUntilIdle();
-        assertThat(cluster.core(3).commitIndex()).isEqualTo(3);
+        assertThat(cluster.raftServer(3).commitIndex()).isEqualTo(3);
         assertThat(cluster.member(3).applied).hasSize(before);
-        assertThat(cluster.core(3).snapshotHandler.isInProgress())
+        assertThat(cluster.raftServer(3).snapshotHandler.isInProgress())
                 .as("the installation is still in progress")
                 .isTrue();
         cluster.deliver(new InstallSnapshot(1, 3, 1, snapshotAt(cluster, 9)));
@@ -378,14 +381,14 @@ class SnapshotScenariosTest {
         assertThat(cluster.member(3).applied)
                 .as("the snapshot includes these entries")
                 .hasSize(before);
-        assertThat(cluster.core(3).appliedIndex()).isEqualTo(3);
+        assertThat(cluster.raftServer(3).appliedIndex()).isEqualTo(3);
     }
 
     @Test
     void entries_included_in_an_installed_snapshot_are_not_applied() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
-        cluster.member(1).compact(3);
+        cluster.member(1).snapshotAndCompactLog(3);
         cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT).propose(1).runUntilIdle();
         assertThat(cluster.member(3).applied.stream().map(Entry::index)).containsExactly(1L, 4L);
     }
@@ -402,12 +405,13 @@ class SnapshotScenariosTest {
                 .elect(1)
                 .propose(1)
                 .runUntilIdle();
-        assertThat(cluster.core(1).compactableUpTo(first + 2, cluster.now()))
+        assertThat(cluster.raftServer(1).compactableUpTo(first + 2, cluster.now()))
                 .as("3 has acknowledged nothing")
                 .isEqualTo(first + 2);
 
-        cluster.acknowledge(3, 1, first + 1);
-        assertThat(cluster.core(1).compactableUpTo(first + 2, cluster.now())).isEqualTo(first + 1);
+        cluster.deliverAppendAck(3, 1, first + 1);
+        assertThat(cluster.raftServer(1).compactableUpTo(first + 2, cluster.now()))
+                .isEqualTo(first + 1);
     }
 
     /** The earlier snapshot may have been replaced because it was corrupt. */
@@ -415,8 +419,8 @@ class SnapshotScenariosTest {
     void newer_of_two_snapshots_with_the_same_index_is_offered() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).crash(3).propose(1).propose(1).runUntilIdle();
-        cluster.member(1).compact(3);
-        cluster.member(1).compact(3);
+        cluster.member(1).snapshotAndCompactLog(3);
+        cluster.member(1).snapshotAndCompactLog(3);
 
         cluster.restart(3).runFor(ScriptedCluster.TIMEOUT);
 
@@ -477,7 +481,7 @@ class SnapshotScenariosTest {
                 .deliver(Fixtures.voteRequest(3, 1, 2, 0, 0))
                 .runUntilIdle()
                 .clearSentMessages();
-        assertThat(cluster.core(1).leader()).isZero();
+        assertThat(cluster.raftServer(1).leader()).isZero();
 
         finishInstallation(cluster);
 
@@ -485,7 +489,7 @@ class SnapshotScenariosTest {
                 .singleElement()
                 .matches(batch -> batch.reset() != null && batch.mustSync());
         assertThat(cluster.runUntilIdle().sent).isEmpty();
-        assertThat(cluster.core(1).configurationId())
+        assertThat(cluster.raftServer(1).configurationEntryId())
                 .as("the initial configuration has no entry")
                 .isEqualTo(EntryId.ZERO);
     }
@@ -512,12 +516,13 @@ class SnapshotScenariosTest {
 
     @Test
     void delayed_response_from_an_unreachable_follower_triggers_no_snapshot() {
-        ScriptedCluster cluster = ScriptedCluster.of("1:\n2:\n3:", Fixtures.withLimits(4096, 1, 1 << 20, 1 << 20))
+        ScriptedCluster cluster = ScriptedCluster.of(
+                        "1:\n2:\n3:", Fixtures.withFlowControlLimits(4096, 1, 1 << 20, 1 << 20))
                 .elect(1)
                 .runFor(ScriptedCluster.HEARTBEAT);
         long sent = cluster.now();
         cluster.isolate(3).propose(1).runUntilIdle().propose(1).propose(1).runFor(2 * ScriptedCluster.TIMEOUT);
-        cluster.member(1).compact(4);
+        cluster.member(1).snapshotAndCompactLog(4);
 
         cluster.deliver(new AppendEntriesReply(3, 1, 1, true, 2, EntryId.ZERO, 0, sent, 0));
 

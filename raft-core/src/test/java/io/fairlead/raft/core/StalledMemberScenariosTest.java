@@ -44,7 +44,7 @@ class StalledMemberScenariosTest {
     }
 
     @Test
-    void leader_stays_if_all_disks_are_stalled() {
+    void leader_keeps_leadership_if_all_disks_are_stalled() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3);
         reportDiskDelay(cluster, 2, 3 * ScriptedCluster.TIMEOUT);
         reportDiskDelay(cluster, 3, 3 * ScriptedCluster.TIMEOUT);
@@ -82,7 +82,7 @@ class StalledMemberScenariosTest {
 
         reportDiskDelay(cluster, 2, 0);
         cluster.clearSentMessages().expireTimer(2);
-        assertThat(cluster.core(2).explain(cluster.now())).isNotEmpty();
+        assertThat(cluster.raftServer(2).describeDiagnostics(cluster.now())).isNotEmpty();
     }
 
     @Test
@@ -93,31 +93,31 @@ class StalledMemberScenariosTest {
         cluster.runFor(20 * ScriptedCluster.TIMEOUT);
 
         assertThat(cluster.member(3).roles).hasSize(before + 1);
-        assertThat(cluster.core(3).leader()).isZero();
+        assertThat(cluster.raftServer(3).leader()).isZero();
         assertThat(cluster.member(3).removedBy).isEmpty();
     }
 
     @Test
     void process_pause_shorter_than_an_election_timeout_does_not_block_proposals() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3);
-        long before = cluster.core(1).lastIndex();
+        long before = cluster.raftServer(1).lastIndex();
         cluster.member(1).runStep(core -> core.onProcessPause(ScriptedCluster.TIMEOUT - 1, cluster.now() + 1));
         cluster.propose(1);
-        assertThat(cluster.core(1).lastIndex()).isEqualTo(before + 1);
+        assertThat(cluster.raftServer(1).lastIndex()).isEqualTo(before + 1);
 
         cluster.member(1).runStep(core -> core.onProcessPause(ScriptedCluster.TIMEOUT, cluster.now() + 1));
         cluster.propose(1);
-        assertThat(cluster.core(1).lastIndex()).isEqualTo(before + 1);
+        assertThat(cluster.raftServer(1).lastIndex()).isEqualTo(before + 1);
     }
 
     @Test
     void paused_leader_sends_heartbeats_immediately_and_resumes_after_the_responses() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3);
-        long before = cluster.core(1).lastIndex();
+        long before = cluster.raftServer(1).lastIndex();
         cluster.member(1).runStep(core -> core.onProcessPause(3 * ScriptedCluster.TIMEOUT, cluster.now()));
-        assertThat(cluster.core(1).nextDeadlineNanos()).isEqualTo(cluster.now());
+        assertThat(cluster.raftServer(1).nextDeadlineNanos()).isEqualTo(cluster.now());
         cluster.tick(1).runUntilIdle().propose(1);
-        assertThat(cluster.core(1).lastIndex()).isEqualTo(before + 1);
+        assertThat(cluster.raftServer(1).lastIndex()).isEqualTo(before + 1);
     }
 
     /** Responses from the followers may have been queued during the pause. */
@@ -135,13 +135,13 @@ class StalledMemberScenariosTest {
     void paused_leader_rejects_proposals_until_a_quorum_responds() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).runFor(ScriptedCluster.HEARTBEAT).runUntilIdle();
-        long before = cluster.core(1).lastIndex();
+        long before = cluster.raftServer(1).lastIndex();
         cluster.isolate(1);
         cluster.member(1).runStep(core -> core.onProcessPause(3 * ScriptedCluster.TIMEOUT, cluster.now() + 1));
         cluster.propose(1);
-        assertThat(cluster.core(1).lastIndex()).isEqualTo(before);
+        assertThat(cluster.raftServer(1).lastIndex()).isEqualTo(before);
 
         cluster.healNetwork().runFor(2 * ScriptedCluster.HEARTBEAT).propose(1);
-        assertThat(cluster.core(1).lastIndex()).isEqualTo(before + 1);
+        assertThat(cluster.raftServer(1).lastIndex()).isEqualTo(before + 1);
     }
 }

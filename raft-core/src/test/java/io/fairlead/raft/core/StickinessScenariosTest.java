@@ -1,6 +1,6 @@
 package io.fairlead.raft.core;
 
-import static io.fairlead.raft.core.Fixtures.requestVote;
+import static io.fairlead.raft.core.Fixtures.deliverVoteRequest;
 import static io.fairlead.raft.core.Fixtures.voteRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,25 +25,25 @@ class StickinessScenariosTest {
     @Test
     void candidates_are_rejected_while_the_leader_is_alive() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3).propose(1).runUntilIdle();
-        assertThat(requestVote(cluster, new RequestPreVote(3, 2, 2, new EntryId(1, 2))))
+        assertThat(deliverVoteRequest(cluster, new RequestPreVote(3, 2, 2, new EntryId(1, 2))))
                 .isEqualTo(Refusal.LEADER_ALIVE);
-        assertThat(requestVote(cluster, voteRequest(3, 2, 9, 1, 2))).isEqualTo(Refusal.LEADER_ALIVE);
-        assertThat(requestVote(cluster, voteRequest(3, 1, 9, 1, 2)))
+        assertThat(deliverVoteRequest(cluster, voteRequest(3, 2, 9, 1, 2))).isEqualTo(Refusal.LEADER_ALIVE);
+        assertThat(deliverVoteRequest(cluster, voteRequest(3, 1, 9, 1, 2)))
                 .as("the leader itself")
                 .isEqualTo(Refusal.LEADER_ALIVE);
-        assertThat(cluster.core(2).term()).as("the term is unchanged").isEqualTo(1);
+        assertThat(cluster.raftServer(2).term()).as("the term is unchanged").isEqualTo(1);
 
         cluster.advanceClock(ScriptedCluster.TIMEOUT);
-        assertThat(requestVote(cluster, new RequestPreVote(3, 2, 2, new EntryId(1, 2))))
+        assertThat(deliverVoteRequest(cluster, new RequestPreVote(3, 2, 2, new EntryId(1, 2))))
                 .isEqualTo(Refusal.NONE);
     }
 
     @Test
     void restarted_leader_may_be_elected_again() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3).restart(1);
-        assertThat(requestVote(cluster, new RequestPreVote(1, 2, 2, new EntryId(1, 1))))
+        assertThat(deliverVoteRequest(cluster, new RequestPreVote(1, 2, 2, new EntryId(1, 1))))
                 .isEqualTo(Refusal.NONE);
-        assertThat(requestVote(cluster, voteRequest(1, 2, 2, 1, 1))).isEqualTo(Refusal.NONE);
+        assertThat(deliverVoteRequest(cluster, voteRequest(1, 2, 2, 1, 1))).isEqualTo(Refusal.NONE);
     }
 
     @Test
@@ -57,15 +57,15 @@ class StickinessScenariosTest {
     void pre_candidate_forgets_its_leader_and_grants_pre_votes() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3).isolate(1);
         cluster.expireTimer(3);
-        assertThat(cluster.core(3).leader()).isZero();
-        assertThat(requestVote(cluster, new RequestPreVote(2, 3, 2, new EntryId(1, 1))))
+        assertThat(cluster.raftServer(3).leader()).isZero();
+        assertThat(deliverVoteRequest(cluster, new RequestPreVote(2, 3, 2, new EntryId(1, 1))))
                 .isEqualTo(Refusal.NONE);
     }
 
     @Test
     void pre_votes_rejected_votes_and_proposals_do_not_reset_the_election_timer() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3).isolate(1);
-        long deadline = cluster.core(2).nextDeadlineNanos();
+        long deadline = cluster.raftServer(2).nextDeadlineNanos();
         cluster.advanceClock(ScriptedCluster.TIMEOUT);
 
         cluster.deliver(new RequestPreVote(3, 2, 2, new EntryId(1, 1)));
@@ -73,20 +73,20 @@ class StickinessScenariosTest {
         cluster.deliver(voteRequest(3, 2, 2, 0, 0));
         cluster.propose(2);
 
-        assertThat(cluster.core(2).nextDeadlineNanos()).isEqualTo(deadline);
+        assertThat(cluster.raftServer(2).nextDeadlineNanos()).isEqualTo(deadline);
     }
 
     /** A candidate with a stale log must not delay the members that could win. */
     @Test
     void rejected_vote_request_does_not_reset_the_election_timer() {
         ScriptedCluster cluster = ScriptedCluster.of("1: 1 1\n2: 1 1\n3: 1");
-        long deadline = cluster.core(2).nextDeadlineNanos();
-        assertThat(requestVote(cluster, voteRequest(3, 2, 5, 1, 1))).isEqualTo(Refusal.LOG_BEHIND);
-        assertThat(cluster.core(2).term()).isEqualTo(5);
-        assertThat(cluster.core(2).nextDeadlineNanos()).isEqualTo(deadline);
+        long deadline = cluster.raftServer(2).nextDeadlineNanos();
+        assertThat(deliverVoteRequest(cluster, voteRequest(3, 2, 5, 1, 1))).isEqualTo(Refusal.LOG_BEHIND);
+        assertThat(cluster.raftServer(2).term()).isEqualTo(5);
+        assertThat(cluster.raftServer(2).nextDeadlineNanos()).isEqualTo(deadline);
 
-        assertThat(requestVote(cluster, voteRequest(1, 2, 6, 1, 2))).isEqualTo(Refusal.NONE);
-        assertThat(cluster.core(2).nextDeadlineNanos())
+        assertThat(deliverVoteRequest(cluster, voteRequest(1, 2, 6, 1, 2))).isEqualTo(Refusal.NONE);
+        assertThat(cluster.raftServer(2).nextDeadlineNanos())
                 .as("a granted vote resets the timer")
                 .isNotEqualTo(deadline);
     }
@@ -98,7 +98,7 @@ class StickinessScenariosTest {
 
         cluster.isolate(2).runFor(2 * ScriptedCluster.TIMEOUT + 2 * ScriptedCluster.HEARTBEAT);
         assertThat(cluster.role(1)).isNotEqualTo("LEADER");
-        assertThat(cluster.core(1).term()).isEqualTo(1);
+        assertThat(cluster.raftServer(1).term()).isEqualTo(1);
         assertThat(cluster.member(1).roles).anyMatch(role -> role.contains("no response from a quorum"));
     }
 
@@ -134,13 +134,13 @@ class StickinessScenariosTest {
     void member_with_a_higher_term_rejoins_the_group() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3).isolate(3);
         cluster.deliver(new TimeoutNow(1, 3, 1)).runUntilIdle();
-        assertThat(cluster.core(3).term()).isEqualTo(2);
+        assertThat(cluster.raftServer(3).term()).isEqualTo(2);
 
         cluster.healNetwork().runFor(6 * ScriptedCluster.TIMEOUT);
 
-        long term = cluster.core(3).term();
-        assertThat(cluster.core(1).term()).isEqualTo(term).isGreaterThanOrEqualTo(2);
-        assertThat(cluster.core(2).term()).isEqualTo(term);
+        long term = cluster.raftServer(3).term();
+        assertThat(cluster.raftServer(1).term()).isEqualTo(term).isGreaterThanOrEqualTo(2);
+        assertThat(cluster.raftServer(2).term()).isEqualTo(term);
         assertThat(cluster.leader()).isNotZero();
     }
 
@@ -149,11 +149,11 @@ class StickinessScenariosTest {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3);
         cluster.deliver(new HeartbeatReply(2, 1, 3, 0, 0, 0));
         assertThat(cluster.role(1)).isEqualTo("FOLLOWER");
-        assertThat(cluster.core(1).leader()).isZero();
+        assertThat(cluster.raftServer(1).leader()).isZero();
 
         cluster.deliver(new Heartbeat(3, 1, 4, 0, 0, 1));
-        assertThat(cluster.core(1).leader()).isEqualTo(3);
-        assertThat(cluster.core(1).term()).isEqualTo(4);
+        assertThat(cluster.raftServer(1).leader()).isEqualTo(3);
+        assertThat(cluster.raftServer(1).term()).isEqualTo(4);
     }
 
     @Test
@@ -165,7 +165,7 @@ class StickinessScenariosTest {
         cluster.deliver(new Heartbeat(2, 1, 1, 0, 0, 1));
 
         assertThat(cluster.role(1)).isEqualTo("FOLLOWER");
-        assertThat(cluster.core(1).leader()).isEqualTo(2);
+        assertThat(cluster.raftServer(1).leader()).isEqualTo(2);
     }
 
     @Test
@@ -175,11 +175,11 @@ class StickinessScenariosTest {
                 .runUntilIdle();
         cluster.deliver(new Heartbeat(2, 1, 2, 2, 0, 1)).runUntilIdle();
         SnapshotMeta snapshot =
-                new SnapshotMeta(1, new EntryId(2, 9), cluster.core(1).configuration(), 0, 0, 0);
+                new SnapshotMeta(1, new EntryId(2, 9), cluster.raftServer(1).configuration(), 0, 0, 0);
         cluster.deliver(new InstallSnapshot(2, 1, 2, snapshot));
         assertThat(cluster.member(1).fetching).isEmpty();
-        assertThat(cluster.core(1).commitIndex()).isZero();
-        assertThat(cluster.core(1).leader()).isZero();
+        assertThat(cluster.raftServer(1).commitIndex()).isZero();
+        assertThat(cluster.raftServer(1).leader()).isZero();
     }
 
     @Test
@@ -209,7 +209,7 @@ class StickinessScenariosTest {
                 cluster.nextSeed();
             }
             cluster.restart(2);
-            assertThat(cluster.core(2).nextDeadlineNanos() - cluster.now())
+            assertThat(cluster.raftServer(2).nextDeadlineNanos() - cluster.now())
                     .isBetween(ScriptedCluster.TIMEOUT, 2 * ScriptedCluster.TIMEOUT - 1);
         }
     }
@@ -225,15 +225,15 @@ class StickinessScenariosTest {
     }
 
     @Test
-    void tick_more_than_half_a_timeout_late_postpones_the_campaign_once() {
+    void election_timer_that_fires_very_late_postpones_the_election_once() {
         ScriptedCluster punctual = ScriptedCluster.withLeader(3).isolate(2);
-        punctual.advanceClock(punctual.core(2).nextDeadlineNanos() - punctual.now() + ScriptedCluster.TIMEOUT / 2)
+        punctual.advanceClock(punctual.raftServer(2).nextDeadlineNanos() - punctual.now() + ScriptedCluster.TIMEOUT / 2)
                 .tick(2);
         assertThat(punctual.role(2)).isEqualTo("PRE_CANDIDATE");
 
         ScriptedCluster late = ScriptedCluster.withLeader(3).isolate(2);
         for (String role : List.of("FOLLOWER", "PRE_CANDIDATE")) {
-            late.advanceClock(late.core(2).nextDeadlineNanos() - late.now() + ScriptedCluster.TIMEOUT / 2 + 1)
+            late.advanceClock(late.raftServer(2).nextDeadlineNanos() - late.now() + ScriptedCluster.TIMEOUT / 2 + 1)
                     .tick(2);
             assertThat(late.role(2)).isEqualTo(role);
         }
@@ -245,27 +245,29 @@ class StickinessScenariosTest {
                 .elect(1)
                 .runFor(ScriptedCluster.HEARTBEAT)
                 .isolate(1);
-        assertThat(cluster.core(2).timer.isWithinStickyPeriod(cluster.now())).isTrue();
+        assertThat(cluster.raftServer(2).timer.isWithinStickyPeriod(cluster.now()))
+                .isTrue();
         cluster.deliver(new TimeoutNow(1, 2, 1));
         assertThat(cluster.role(2)).isEqualTo("CANDIDATE");
         assertThat(cluster.member(2).roles).last().asString().endsWith("leadership transfer");
-        assertThat(cluster.core(2).timer.isWithinStickyPeriod(cluster.now())).isFalse();
+        assertThat(cluster.raftServer(2).timer.isWithinStickyPeriod(cluster.now()))
+                .isFalse();
     }
 
     @Test
     void election_timer_restarts_on_each_campaign_and_on_step_down() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3).isolate(3).expireTimer(3);
-        assertThat(cluster.core(3).nextDeadlineNanos())
+        assertThat(cluster.raftServer(3).nextDeadlineNanos())
                 .isBetween(cluster.now() + ScriptedCluster.TIMEOUT, cluster.now() + 2 * ScriptedCluster.TIMEOUT);
 
         cluster.advanceClock(ScriptedCluster.TIMEOUT - 1).deliver(new TimeoutNow(1, 3, 1));
         assertThat(cluster.role(3)).isEqualTo("CANDIDATE");
-        assertThat(cluster.core(3).nextDeadlineNanos())
+        assertThat(cluster.raftServer(3).nextDeadlineNanos())
                 .isBetween(cluster.now() + ScriptedCluster.TIMEOUT, cluster.now() + 2 * ScriptedCluster.TIMEOUT);
 
         cluster.advanceClock(9 * ScriptedCluster.TIMEOUT).deliver(new HeartbeatReply(2, 1, 7, 0, 0, 0));
         assertThat(cluster.role(1)).isEqualTo("FOLLOWER");
-        assertThat(cluster.core(1).nextDeadlineNanos())
+        assertThat(cluster.raftServer(1).nextDeadlineNanos())
                 .isBetween(cluster.now() + ScriptedCluster.TIMEOUT, cluster.now() + 2 * ScriptedCluster.TIMEOUT);
     }
 
@@ -308,11 +310,11 @@ class StickinessScenariosTest {
         cluster.deliver(new Heartbeat(1, 3, 1, 1, 0, 0));
         assertThat(cluster.sent).as("stale heartbeats get no response").isEmpty();
         assertThat(cluster.role(3)).isEqualTo("PRE_CANDIDATE");
-        assertThat(cluster.core(3).leader()).isZero();
+        assertThat(cluster.raftServer(3).leader()).isZero();
 
         cluster.deliver(new Heartbeat(1, 3, 1, 1, 0, cluster.now()));
         assertThat(cluster.role(3)).isEqualTo("FOLLOWER");
-        assertThat(cluster.core(3).leader()).isEqualTo(1);
+        assertThat(cluster.raftServer(3).leader()).isEqualTo(1);
     }
 
     /** Send times from different leaders cannot be compared, because each leader uses its own clock. */
@@ -320,19 +322,19 @@ class StickinessScenariosTest {
     void timestamp_from_a_former_leader_does_not_make_new_heartbeats_look_stale() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3).elect(2).runFor(ScriptedCluster.HEARTBEAT);
         cluster.deliver(new Heartbeat(1, 3, 1, 1, 0, cluster.now() + 1_000 * ScriptedCluster.TIMEOUT));
-        long deadline = cluster.core(3).nextDeadlineNanos();
+        long deadline = cluster.raftServer(3).nextDeadlineNanos();
         cluster.runFor(4 * ScriptedCluster.TIMEOUT);
-        assertThat(cluster.core(3).nextDeadlineNanos()).isGreaterThan(deadline);
-        assertThat(cluster.core(3).term()).isEqualTo(2);
+        assertThat(cluster.raftServer(3).nextDeadlineNanos()).isGreaterThan(deadline);
+        assertThat(cluster.raftServer(3).term()).isEqualTo(2);
     }
 
     @Test
-    void heartbeat_without_a_send_time_does_not_reset_the_timer_on_a_negative_clock() {
+    void heartbeat_without_a_send_time_does_not_reset_the_election_timer() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3).isolate(1);
         cluster.deliver(new Heartbeat(1, 3, 2, 1, 0, -5 * ScriptedCluster.TIMEOUT));
-        long deadline = cluster.core(3).nextDeadlineNanos();
+        long deadline = cluster.raftServer(3).nextDeadlineNanos();
         cluster.advanceClock(ScriptedCluster.HEARTBEAT).deliver(new Heartbeat(1, 3, 2, 1, 0, 0));
-        assertThat(cluster.core(3).nextDeadlineNanos()).isEqualTo(deadline);
+        assertThat(cluster.raftServer(3).nextDeadlineNanos()).isEqualTo(deadline);
     }
 
     @Test
@@ -340,21 +342,21 @@ class StickinessScenariosTest {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).holdMessages(m -> m.to() == 3 && m instanceof AppendEntries);
         cluster.propose(1).runUntilIdle().runFor(3 * ScriptedCluster.HEARTBEAT);
-        long deadline = cluster.core(3).nextDeadlineNanos();
+        long deadline = cluster.raftServer(3).nextDeadlineNanos();
         cluster.advanceClock(ScriptedCluster.HEARTBEAT);
         cluster.held.forEach(cluster::deliver);
 
-        assertThat(cluster.core(3).lastIndex()).isEqualTo(2);
-        assertThat(cluster.core(3).nextDeadlineNanos()).isEqualTo(deadline);
+        assertThat(cluster.raftServer(3).lastIndex()).isEqualTo(2);
+        assertThat(cluster.raftServer(3).nextDeadlineNanos()).isEqualTo(deadline);
     }
 
     /** A follower may lack the entry that added the candidate, so it cannot know that the candidate is not a member. */
     @Test
     void only_the_leader_rejects_a_candidate_as_removed() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3);
-        assertThat(Fixtures.requestVote(cluster, new RequestPreVote(9, 2, 2, new EntryId(1, 5))))
+        assertThat(Fixtures.deliverVoteRequest(cluster, new RequestPreVote(9, 2, 2, new EntryId(1, 5))))
                 .isEqualTo(Refusal.LEADER_ALIVE);
-        assertThat(Fixtures.requestVote(cluster, new RequestPreVote(9, 1, 2, new EntryId(1, 5))))
+        assertThat(Fixtures.deliverVoteRequest(cluster, new RequestPreVote(9, 1, 2, new EntryId(1, 5))))
                 .isEqualTo(Refusal.REMOVED);
     }
 
@@ -362,14 +364,14 @@ class StickinessScenariosTest {
     @Test
     void sole_incoming_voter_of_a_joint_configuration_honors_leases_after_a_restart() {
         ScriptedCluster cluster = ScriptedCluster.of("1 lease: 1\n2: 1\n3: 1");
-        Configuration all = cluster.core(1).configuration();
+        Configuration all = cluster.raftServer(1).configuration();
         Configuration joint = new Configuration(
                 all.members(), new TreeSet<>(List.of(1L)), all.voters(), new TreeSet<>(), new TreeSet<>(), true, true);
         cluster.member(1).base = new RestoredState.ConfigurationAt(EntryId.ZERO, joint);
 
         cluster.restart(1);
 
-        assertThat(Fixtures.requestVote(cluster, Fixtures.voteRequest(2, 1, 2, 1, 1)))
+        assertThat(Fixtures.deliverVoteRequest(cluster, Fixtures.voteRequest(2, 1, 2, 1, 1)))
                 .isEqualTo(Refusal.RESTART_SILENCE);
     }
 

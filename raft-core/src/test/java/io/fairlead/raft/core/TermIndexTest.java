@@ -22,38 +22,38 @@ class TermIndexTest {
         for (int step = 0; step < 3_000; step++) {
             long operation = random.nextBelow(100);
             if (operation < 80) {
-                append();
+                appendRandomEntry();
             } else if (operation < 90) {
-                truncate();
+                truncateRandomSuffix();
             } else if (operation < 99) {
-                compact();
+                compactRandomPrefix();
             } else {
-                reset();
+                resetToLaterSnapshot();
             }
             assertMatchesModel();
         }
     }
 
-    private void append() {
+    private void appendRandomEntry() {
         long term = expected.get(expected.size() - 1) + random.nextBelow(3);
         terms.append(first + expected.size(), term);
         expected.add(term);
     }
 
-    private void truncate() {
+    private void truncateRandomSuffix() {
         int kept = Math.max(1, expected.size() - (int) random.nextBelow(6));
         terms.truncateFrom(first + kept);
         expected.subList(kept, expected.size()).clear();
     }
 
-    private void compact() {
+    private void compactRandomPrefix() {
         int compacted = (int) random.nextBelow(Math.min(8, expected.size()));
         terms.compactTo(first + compacted);
         expected.subList(0, compacted).clear();
         first += compacted;
     }
 
-    private void reset() {
+    private void resetToLaterSnapshot() {
         long term = expected.get(expected.size() - 1) + 1;
         first += expected.size() + 10;
         terms.reset(new EntryId(term, first));

@@ -35,7 +35,7 @@ class TransferConditionsTest {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3)
                 .dropMessages(TimeoutNow.class::isInstance)
                 .transferLeadership(1, 2);
-        cluster.acknowledge(2, 1, 1).acknowledge(3, 1, 1).acknowledge(2, 1, 1);
+        cluster.deliverAppendAck(2, 1, 1).deliverAppendAck(3, 1, 1).deliverAppendAck(2, 1, 1);
         assertThat(cluster.sentMessages(TimeoutNow.class)).hasSize(1);
     }
 
@@ -81,7 +81,9 @@ class TransferConditionsTest {
     private static void assertNoTransferStarts(ScriptedCluster cluster) {
         for (int i = 0; i < 20; i++) {
             cluster.runFor(ScriptedCluster.HEARTBEAT);
-            assertThat(requireNonNull(cluster.core(1).leadership()).transfer().isPending())
+            assertThat(requireNonNull(cluster.raftServer(1).leadership())
+                            .leadershipTransfer()
+                            .isPending())
                     .isFalse();
         }
         assertThat(cluster.leader()).isEqualTo(1);

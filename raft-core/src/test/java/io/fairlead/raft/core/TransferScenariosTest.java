@@ -61,7 +61,7 @@ class TransferScenariosTest {
     void transfer_succeeds_to_a_target_that_needed_a_snapshot() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).isolate(3).propose(1).propose(1).runUntilIdle();
-        cluster.member(1).compact(3);
+        cluster.member(1).snapshotAndCompactLog(3);
         cluster.healNetwork().runFor(ScriptedCluster.HEARTBEAT);
         cluster.transferLeadership(1, 3).runFor(2 * ScriptedCluster.HEARTBEAT);
         assertThat(cluster.leader()).isEqualTo(3);
@@ -190,14 +190,14 @@ class TransferScenariosTest {
                 .propose(1)
                 .runFor(ScriptedCluster.HEARTBEAT)
                 .transferLeadership(1, 3);
-        long last = cluster.core(1).lastIndex();
+        long last = cluster.raftServer(1).lastIndex();
         cluster.propose(1).propose(2).runUntilIdle();
-        assertThat(cluster.core(1).lastIndex()).isEqualTo(last);
+        assertThat(cluster.raftServer(1).lastIndex()).isEqualTo(last);
         assertThat(cluster.member(1).rejectedProposals).containsValue(Refusal.TRANSFER_IN_PROGRESS);
         assertThat(cluster.member(2).rejectedProposals).containsValue(Refusal.TRANSFER_IN_PROGRESS);
 
         cluster.runFor(ScriptedCluster.TIMEOUT).propose(1).runUntilIdle();
-        assertThat(cluster.core(1).lastIndex()).isEqualTo(last + 1);
+        assertThat(cluster.raftServer(1).lastIndex()).isEqualTo(last + 1);
     }
 
     @Test
@@ -264,7 +264,7 @@ class TransferScenariosTest {
             cluster.runUntilIdle();
         }
 
-        assertThat(cluster.core(1).configuration().voters()).doesNotContain(3L);
+        assertThat(cluster.raftServer(1).configuration().voters()).doesNotContain(3L);
         assertThat(transferResult(cluster, 3)).startsWith("REMOVED");
     }
 
@@ -272,16 +272,16 @@ class TransferScenariosTest {
     void timeout_now_is_ignored_if_it_is_stale_or_the_member_was_removed() {
         ScriptedCluster cluster =
                 ScriptedCluster.withLeader(3).transferLeadership(1, 2).runUntilIdle();
-        long term = cluster.core(3).term();
+        long term = cluster.raftServer(3).term();
         cluster.deliver(new TimeoutNow(1, 3, term - 1)).runUntilIdle();
-        assertThat(cluster.core(3).term()).isEqualTo(term);
+        assertThat(cluster.raftServer(3).term()).isEqualTo(term);
 
         cluster.changeMembership(2, 1, parseMembers("1 2"))
                 .runUntilIdle()
                 .deliver(new TimeoutNow(2, 3, term))
                 .runUntilIdle();
         assertThat(cluster.role(3)).isEqualTo("FOLLOWER");
-        assertThat(cluster.core(3).term()).isEqualTo(term);
+        assertThat(cluster.raftServer(3).term()).isEqualTo(term);
     }
 
     @Test

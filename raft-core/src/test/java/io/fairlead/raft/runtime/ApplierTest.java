@@ -51,115 +51,118 @@ class ApplierTest {
                 new ConfigurationAt(EntryId.ZERO, SINGLE_VOTER),
                 worker,
                 new Recorder(),
-                (what, cause) -> failures.add(cause),
+                (description, cause) -> failures.add(cause),
                 worker,
                 event -> {});
     }
 
-    private void givenStateUpTo(long index) {
-        machine = new ValueList(new ValueList.SavedState(index, ValueList.range(1, index)));
+    private void givenStateMachineAppliedUpTo(long index) {
+        machine = new ValueList(new ValueList.SavedState(index, ValueList.rangeClosed(1, index)));
         applier = newApplier();
     }
 
     /** Returns command entries whose values equal their indexes. */
-    private static List<Entry> entries(long from, long to) {
+    private static List<Entry> commandEntries(long from, long to) {
         return LongStream.rangeClosed(from, to)
-                .mapToObj(index -> Entry.proposal(EntryKind.COMMAND, 0, 0, TestCluster.addCommand(index))
+                .mapToObj(index -> Entry.proposal(EntryKind.COMMAND, 0, 0, TestCluster.incrementCommand(index))
                         .stamp(1, index))
                 .toList();
     }
 
-    private static ApplierTask apply(long from, long to) {
-        return new ApplierTask.Apply(from, to, entries(from, to), 0);
+    private static ApplierTask newApplyTask(long from, long to) {
+        return new ApplierTask.Apply(from, to, commandEntries(from, to), 0);
     }
 
-    private static ApplierTask applyFromLog(long from, long to) {
+    private static ApplierTask newApplyFromLogTask(long from, long to) {
         return new ApplierTask.Apply(from, to, List.of(), 0);
     }
 
-    private ApplierTask restore(long index) throws IOException {
+    private ApplierTask newRestoreTask(long index) throws IOException {
         try (SnapshotStore.Draft draft =
                 snapshots.create(new SnapshotMeta(index, new EntryId(1, index), SINGLE_VOTER, 0, 0, 0))) {
-            new ValueList(new ValueList.SavedState(index, ValueList.range(1, index)))
+            new ValueList(new ValueList.SavedState(index, ValueList.rangeClosed(1, index)))
                     .snapshot()
                     .writeTo(draft.stream());
             return new ApplierTask.Restore(draft.publish());
         }
     }
 
-    private void run(ApplierTask... tasks) {
-        List.of(tasks).forEach(applier::offer);
+    private void runApplierTasks(ApplierTask... tasks) {
+        List.of(tasks).forEach(applier::queueTask);
         worker.advanceTime(0);
     }
 
     @Test
     void entries_before_a_snapshot_are_not_applied_after_it() throws IOException {
-        run(apply(1, 2), restore(4), apply(3, 6));
+        runApplierTasks(newApplyTask(1, 2), newRestoreTask(4), newApplyTask(3, 6));
 
-        assertThat(machine.values).isEqualTo(ValueList.range(1, 6));
+        assertThat(machine.values).isEqualTo(ValueList.rangeClosed(1, 6));
         assertThat(reports).containsExactly("applied 2", "restored 4", "applied 6");
     }
 
     @ParameterizedTest(name = "snapshot at index {0}")
     @ValueSource(longs = {2, 3})
     void snapshot_that_is_not_ahead_of_the_applied_entries_stops_the_group(long index) throws IOException {
-        run(apply(1, 3), restore(index));
+        runApplierTasks(newApplyTask(1, 3), newRestoreTask(index));
 
         assertThat(failures).hasSize(1);
-        assertThat(machine.values).isEqualTo(ValueList.range(1, 3));
+        assertThat(machine.values).isEqualTo(ValueList.rangeClosed(1, 3));
     }
 
     @Test
     void snapshot_does_not_replace_a_state_machine_that_is_ahead_of_it() throws IOException {
-        givenStateUpTo(5);
+        givenStateMachineAppliedUpTo(5);
 
-        run(restore(3));
-        assertThat(machine.values).isEqualTo(ValueList.range(1, 5));
+        runApplierTasks(newRestoreTask(3));
+        assertThat(machine.values).isEqualTo(ValueList.rangeClosed(1, 5));
 
-        run(apply(4, 6));
-        assertThat(machine.values).isEqualTo(ValueList.range(1, 6));
+        runApplierTasks(newApplyTask(4, 6));
+        assertThat(machine.values).isEqualTo(ValueList.rangeClosed(1, 6));
     }
 
     @Test
     void snapshot_after_a_replay_has_the_term_of_its_last_entry() {
-        givenStateUpTo(3);
+        givenStateMachineAppliedUpTo(3);
 
-        run(apply(1, 3), new ApplierTask.TakeSnapshot(7));
+        runApplierTasks(newApplyTask(1, 3), new ApplierTask.TakeSnapshot(7));
 
         assertThat(reports).containsExactly("frozen " + new EntryId(1, 3));
     }
 
     @Test
     void snapshot_contains_the_entries_before_its_request_and_none_after_it() {
-        run(apply(1, 2), new ApplierTask.TakeSnapshot(7), apply(3, 3));
+        runApplierTasks(newApplyTask(1, 2), new ApplierTask.TakeSnapshot(7), newApplyTask(3, 3));
 
         assertThat(reports).containsExactly("applied 2", "frozen " + new EntryId(1, 2), "applied 3");
     }
 
     @Test
     void entries_that_are_not_in_memory_are_read_from_the_log() throws IOException {
-        log.append(new LogStore.Write(null, 0, entries(1, 5), null));
+        log.append(new LogStore.Write(null, 0, commandEntries(1, 5), null));
 
-        run(applyFromLog(1, 3), applyFromLog(4, 4));
+        runApplierTasks(newApplyFromLogTask(1, 3), newApplyFromLogTask(4, 4));
 
-        assertThat(machine.values).isEqualTo(ValueList.range(1, 4));
+        assertThat(machine.values).isEqualTo(ValueList.rangeClosed(1, 4));
         assertThat(failures).isEmpty();
     }
 
     @Test
     void committed_entry_that_is_missing_from_the_log_stops_the_group() {
-        run(applyFromLog(1, 1));
+        runApplierTasks(newApplyFromLogTask(1, 1));
 
         assertThat(failures).singleElement().isInstanceOf(IOException.class);
     }
 
     @Test
     void gap_between_entries_stops_the_group_and_nothing_is_applied_or_read_afterwards() {
-        run(apply(1, 1));
+        runApplierTasks(newApplyTask(1, 1));
         List<Boolean> readsFailed = new ArrayList<>();
 
-        run(apply(3, 3), apply(2, 2), new ApplierTask.Read(failure -> readsFailed.add(failure != null)));
-        applier.read(failure -> readsFailed.add(failure != null));
+        runApplierTasks(
+                newApplyTask(3, 3),
+                newApplyTask(2, 2),
+                new ApplierTask.Read(failure -> readsFailed.add(failure != null)));
+        applier.runOrQueueRead(failure -> readsFailed.add(failure != null));
 
         assertThat(failures).hasSize(1);
         assertThat(machine.values).containsExactly(1L);
@@ -167,18 +170,20 @@ class ApplierTest {
     }
 
     @Test
-    void reader_runs_once_after_the_batch() {
+    void state_machine_read_runs_once_after_the_apply_batch() {
         List<Integer> sizes = new ArrayList<>();
 
-        run(apply(1, 2), new ApplierTask.Read(failure -> sizes.add(failure == null ? machine.values.size() : -1)));
-        run(apply(3, 3));
+        runApplierTasks(
+                newApplyTask(1, 2),
+                new ApplierTask.Read(failure -> sizes.add(failure == null ? machine.values.size() : -1)));
+        runApplierTasks(newApplyTask(3, 3));
 
         assertThat(sizes).containsExactly(2);
     }
 
     @Test
     void close_applies_the_entries_before_it_and_none_after_it() {
-        run(apply(1, 2), new ApplierTask.Close(error -> reports.add("closed")), apply(3, 3));
+        runApplierTasks(newApplyTask(1, 2), new ApplierTask.Close(error -> reports.add("closed")), newApplyTask(3, 3));
 
         assertThat(reports).containsExactly("applied 2", "closed");
         assertThat(machine.isClosed).isTrue();

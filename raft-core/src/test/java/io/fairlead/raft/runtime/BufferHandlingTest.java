@@ -24,13 +24,13 @@ class BufferHandlingTest {
     @ParameterizedTest
     @EnumSource(BufferLayout.class)
     void retried_proposal_contains_the_remaining_bytes_of_its_buffer(BufferLayout layout) {
-        ByteBuffer command = layout.copyOf(TestCluster.addCommand(7));
+        ByteBuffer command = layout.copyOf(TestCluster.incrementCommand(7));
         cluster.isolate(1);
 
         CompletionStage<Long> result = follower.propose(command);
 
         assertThat(cluster.awaitResult(result)).isEqualTo(7);
-        assertThat(command).isEqualTo(TestCluster.addCommand(7));
+        assertThat(command).isEqualTo(TestCluster.incrementCommand(7));
     }
 
     @ParameterizedTest
@@ -40,7 +40,7 @@ class BufferHandlingTest {
         ByteBuffer tooLarge = layout.copyOf(ByteBuffer.allocate(MAX_ENTRY_BYTES + 1));
 
         assertThat(cluster.awaitResult(leader.propose(largest))).isZero();
-        assertThat(cluster.failureOf(leader.propose(tooLarge))).hasMessageContaining("1025 bytes");
+        assertThat(cluster.awaitFailure(leader.propose(tooLarge))).hasMessageContaining("1025 bytes");
     }
 
     @ParameterizedTest
@@ -57,14 +57,14 @@ class BufferHandlingTest {
     @Test
     void caller_may_reuse_its_buffer_as_soon_as_the_call_returns() {
         leader.answerAsLeader(CompletableFuture::completedFuture);
-        ByteBuffer buffer = TestCluster.addCommand(7);
+        ByteBuffer buffer = TestCluster.incrementCommand(7);
         CompletionStage<Long> result = follower.propose(buffer);
         CompletionStage<ByteBuffer> response = follower.askLeader(buffer);
 
         buffer.putLong(0, 99);
 
         assertThat(cluster.awaitResult(result)).isEqualTo(7);
-        assertThat(cluster.awaitResult(response)).isEqualTo(TestCluster.addCommand(7));
+        assertThat(cluster.awaitResult(response)).isEqualTo(TestCluster.incrementCommand(7));
     }
 
     @ParameterizedTest
@@ -72,12 +72,12 @@ class BufferHandlingTest {
     void snapshot_is_assembled_from_reordered_chunks_in_any_buffer_layout(BufferLayout layout) {
         int values = 1_200; // The snapshot needs three chunks.
         cluster.isolate(2);
-        cluster.write(1, 1, values);
+        cluster.writeValues(1, 1, values);
         cluster.awaitResult(leader.takeSnapshot());
         cluster.advanceTime(Duration.ofSeconds(4));
         cluster.heal();
         cluster.holdMessages(SnapshotChunk.class::isInstance);
-        cluster.await("the first two chunks", () -> cluster.held.size() == 2);
+        cluster.advanceTimeUntil("the first two chunks", () -> cluster.held.size() == 2);
 
         for (int i = 0; i < 3; i++) {
             SnapshotChunk chunk = (SnapshotChunk) cluster.held.remove(cluster.held.size() - 1);
@@ -91,6 +91,6 @@ class BufferHandlingTest {
             cluster.runDueTasks();
         }
 
-        assertThat(cluster.node(2).values()).isEqualTo(ValueList.range(1, values));
+        assertThat(cluster.node(2).appliedValues()).isEqualTo(ValueList.rangeClosed(1, values));
     }
 }

@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.addCommand;
 import static io.fairlead.raft.runtime.TestCluster.awaitResult;
+import static io.fairlead.raft.runtime.TestCluster.incrementCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,22 +22,22 @@ import org.junit.jupiter.api.Test;
 /** Checks which requests wait while the leader's apply thread is blocked. */
 class BusyApplierTest {
     private final TestCluster cluster =
-            TestCluster.startCluster(3, TestCluster.quickConfig().build());
-    private final RaftGroup<Long> leader = cluster.group(cluster.leader());
-    private final RaftGroup<Long> follower = cluster.group(cluster.follower());
+            TestCluster.startCluster(3, TestCluster.testConfigBuilder().build());
+    private final RaftGroup<Long> leader = cluster.group(cluster.awaitLeader());
+    private final RaftGroup<Long> follower = cluster.group(cluster.anyFollowerId());
     private final ExecutorService executor = Executors.newSingleThreadExecutor(task -> new Thread(task, "own"));
     private final CompletableFuture<Boolean> unblock = new CompletableFuture<>();
 
     @BeforeEach
     void blockApplier() {
         CompletableFuture<Boolean> busy = new CompletableFuture<>();
-        awaitResult(leader.propose(addCommand(1)));
+        awaitResult(leader.propose(incrementCommand(1)));
         var unused = leader.read(Consistency.LINEARIZABLE, () -> busy.complete(true) && unblock.join());
         awaitResult(busy);
     }
 
     @AfterEach
-    void stop() {
+    void stopCluster() {
         unblock.complete(true);
         cluster.close();
         executor.shutdown();
@@ -60,7 +60,7 @@ class BusyApplierTest {
 
     @Test
     void read_barrier_waits_for_a_write_that_another_member_acknowledged() {
-        awaitResult(follower.propose(addCommand(10)));
+        awaitResult(follower.propose(incrementCommand(10)));
         Counter counter = cluster.counter(leader.memberId());
 
         CompletionStage<Long> sum =
@@ -76,10 +76,11 @@ class BusyApplierTest {
 
     @Test
     void read_timeout_message_names_the_blocked_apply_thread() {
-        RaftConfig config =
-                TestCluster.quickConfig().requestTimeout(Duration.ofSeconds(1)).build();
+        RaftConfig config = TestCluster.testConfigBuilder()
+                .requestTimeout(Duration.ofSeconds(1))
+                .build();
         try (TestCluster singleMember = TestCluster.startCluster(1, config)) {
-            RaftGroup<Long> group = singleMember.group(singleMember.leader());
+            RaftGroup<Long> group = singleMember.group(singleMember.awaitLeader());
             CompletableFuture<Boolean> busy = new CompletableFuture<>();
             var unused = group.read(Consistency.LOCAL, () -> busy.complete(true) && unblock.join());
             awaitResult(busy);
@@ -97,9 +98,9 @@ class BusyApplierTest {
         long before = leader.status().commitIndex();
         List<CompletionStage<Long>> atLeader = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
-            atLeader.add(leader.propose(addCommand(1)));
+            atLeader.add(leader.propose(incrementCommand(1)));
             long committed = before + 2L * (i + 1);
-            awaitResult(follower.propose(addCommand(1)));
+            awaitResult(follower.propose(incrementCommand(1)));
             cluster.await(() -> leader.status().commitIndex() == committed);
         }
         unblock.complete(true);

@@ -1,6 +1,6 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.addCommand;
+import static io.fairlead.raft.runtime.TestCluster.incrementCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.Membership;
@@ -33,10 +33,10 @@ class CallbackThreadTest {
         try (RaftNode node = RaftNode.builder()
                 .clusterId(1)
                 .memberId(1)
-                .config(TestCluster.quickConfig().build())
+                .config(TestCluster.testConfigBuilder().build())
                 .disk(new MemoryDisk())
                 .stores(new MemoryStores())
-                .transport(new MemoryNetwork().transport(1))
+                .transport(new MemoryNetwork().newTransport(1))
                 .build()) {
             RaftGroup<Long> group = node.openGroup(Membership.of(Member.of(1, "a")), counter);
             node.start();
@@ -53,7 +53,7 @@ class CallbackThreadTest {
         if (proposed.incrementAndGet() > TOTAL_PROPOSALS) {
             return;
         }
-        group.propose(group.newProposal(addCommand(1)), new RaftGroup.ProposalCallback<Long>() {
+        group.propose(group.newProposal(incrementCommand(1)), new RaftGroup.ProposalCallback<Long>() {
             @Override
             public void onApplied(long index, Long result) {
                 threads.add(Thread.currentThread().getName());

@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.addCommand;
 import static io.fairlead.raft.runtime.TestCluster.awaitResult;
+import static io.fairlead.raft.runtime.TestCluster.incrementCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.RaftConfig;
@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that a slow snapshot does not block writes. */
 class ConcurrentSnapshotTest {
-    private static final RaftConfig EVERY_50 = TestCluster.quickConfig()
+    private static final RaftConfig EVERY_50 = TestCluster.testConfigBuilder()
             .snapshotEveryEntries(50)
             .retainedEntries(5)
             .build();
@@ -22,11 +22,13 @@ class ConcurrentSnapshotTest {
             CountDownLatch gate = new CountDownLatch(1);
             counter.snapshotLatch = gate;
             for (int i = 1; i <= 60; i++) {
-                assertThat(awaitResult(cluster.group(1).propose(addCommand(1)))).isEqualTo(i);
+                assertThat(awaitResult(cluster.group(1).propose(incrementCommand(1))))
+                        .isEqualTo(i);
             }
             cluster.await(() -> counter.snapshotsBegun.get() == 1);
             for (int i = 61; i <= 400; i++) {
-                assertThat(awaitResult(cluster.group(1).propose(addCommand(1)))).isEqualTo(i);
+                assertThat(awaitResult(cluster.group(1).propose(incrementCommand(1))))
+                        .isEqualTo(i);
             }
             assertThat(counter.snapshotsBegun).as("one at a time").hasValue(1);
             assertThat(cluster.group(1).status().firstIndex())
@@ -34,8 +36,8 @@ class ConcurrentSnapshotTest {
                     .isEqualTo(1);
             gate.countDown();
             cluster.await(() -> cluster.group(1).status().firstIndex() > 350);
-            cluster.stop(1);
-            assertThat(cluster.start(1).counter().count).isEqualTo(400);
+            cluster.stopMember(1);
+            assertThat(cluster.startMember(1).counter().count).isEqualTo(400);
         }
     }
 }

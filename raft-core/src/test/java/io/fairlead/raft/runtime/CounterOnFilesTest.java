@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.addCommand;
 import static io.fairlead.raft.runtime.TestCluster.awaitResult;
+import static io.fairlead.raft.runtime.TestCluster.incrementCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the whole runtime with the log and the snapshots in real files. */
 class CounterOnFilesTest {
-    private static final RaftConfig SMALL = TestCluster.quickConfig()
+    private static final RaftConfig SMALL = TestCluster.testConfigBuilder()
             .segmentBytes(64 << 10)
             .snapshotEveryEntries(500)
             .retainedEntries(10)
@@ -40,7 +40,7 @@ class CounterOnFilesTest {
                 for (int round = 0; round < 4; round++) {
                     List<CompletionStage<Long>> results = new ArrayList<>();
                     for (int i = 0; i < 500; i++) {
-                        results.add(cluster.group(1 + i % 3).propose(addCommand(1)));
+                        results.add(cluster.group(1 + i % 3).propose(incrementCommand(1)));
                     }
                     results.forEach(TestCluster::awaitResult);
                 }
@@ -59,10 +59,10 @@ class CounterOnFilesTest {
     @Test
     void new_member_receives_a_snapshot_and_the_later_entries() {
         try (TestCluster cluster = TestCluster.startCluster(3, SMALL, directory)) {
-            long leader = cluster.leader();
+            long leader = cluster.awaitLeader();
             List<CompletionStage<Long>> results = new ArrayList<>();
             for (int i = 0; i < 3000; i++) {
-                results.add(cluster.group(leader).propose(addCommand(1)));
+                results.add(cluster.group(leader).propose(incrementCommand(1)));
             }
             results.forEach(TestCluster::awaitResult);
             for (long id = 1; id <= 3; id++) {
@@ -70,18 +70,20 @@ class CounterOnFilesTest {
                 cluster.await(() -> cluster.group(member).status().firstIndex() > 1);
             }
             int paddingBytes = 2 * SnapshotSender.MAX_CHUNK_BYTES;
-            TestCluster.RunningMember joined = cluster.start(4, new Membership(List.of(), List.of()), paddingBytes);
+            TestCluster.RunningMember joined =
+                    cluster.startMember(4, new Membership(List.of(), List.of()), paddingBytes);
             Membership four = Membership.of(
                             Member.of(1, "member-1"), Member.of(2, "member-2"), Member.of(3, "member-3"))
                     .withVoter(4, "member-4");
             cluster.callLeader(group -> group.changeMembership(four, -1));
             assertThat(awaitResult(joined.group().read(Consistency.LINEARIZABLE, () -> joined.counter().count)))
                     .isEqualTo(3000);
-            assertThat(awaitResult(joined.group().propose(addCommand(1)))).isEqualTo(3001);
+            assertThat(awaitResult(joined.group().propose(incrementCommand(1)))).isEqualTo(3001);
             cluster.await(() -> joined.group().status().firstIndex() > 1);
-            cluster.stop(4);
-            TestCluster.RunningMember again = cluster.start(4, new Membership(List.of(), List.of()), paddingBytes);
-            assertThat(awaitResult(again.group().propose(addCommand(1)))).isEqualTo(3002);
+            cluster.stopMember(4);
+            TestCluster.RunningMember again =
+                    cluster.startMember(4, new Membership(List.of(), List.of()), paddingBytes);
+            assertThat(awaitResult(again.group().propose(incrementCommand(1)))).isEqualTo(3002);
             assertThat(again.group().configuration().voters()).containsExactly(1L, 2L, 3L, 4L);
         }
     }
@@ -92,7 +94,7 @@ class CounterOnFilesTest {
                 .clusterId(1)
                 .memberId(1)
                 .dataDirectory(directory)
-                .transport(new MemoryNetwork().transport(1));
+                .transport(new MemoryNetwork().newTransport(1));
         RaftNode first = builder.build();
         assertThatThrownBy(builder::build)
                 .isInstanceOf(UncheckedIOException.class)

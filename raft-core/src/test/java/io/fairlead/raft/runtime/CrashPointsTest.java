@@ -35,8 +35,8 @@ class CrashPointsTest {
         return cluster.start();
     }
 
-    private static void addLearner(SteppedCluster cluster, long id) {
-        RaftGroup<Long> leader = cluster.node(cluster.leader()).group();
+    private static void setOnlyLearner(SteppedCluster cluster, long id) {
+        RaftGroup<Long> leader = cluster.node(cluster.findLeaderId()).group();
         cluster.awaitResult(leader.changeMembership(
                 new Membership(cluster.initial.voters(), List.of(Member.of(id, "member-" + id))), -1));
     }
@@ -46,10 +46,10 @@ class CrashPointsTest {
     void compaction_keeps_the_state_and_the_configuration(boolean persistent) {
         int count = persistent ? DURABLE_CHECK : 12;
         List<String> writes = crashAtEveryWrite(2, () -> clusterWithFrequentCompaction(persistent), cluster -> {
-            addLearner(cluster, 4);
-            cluster.write(1, 1, count);
-            addLearner(cluster, 5);
-            cluster.write(1, count + 1, 2L * count);
+            setOnlyLearner(cluster, 4);
+            cluster.writeValues(1, 1, count);
+            setOnlyLearner(cluster, 5);
+            cluster.writeValues(1, count + 1, 2L * count);
         });
 
         assertThat(writes).containsSubsequence("write configuration", "compact", "write configuration", "compact");
@@ -67,9 +67,9 @@ class CrashPointsTest {
                     .toList();
             cluster.runDueTasks();
             cluster.node(1).restart(); // Restart the old leader, so that it does not retry its proposals.
-            long leader = cluster.replaceLeader().id;
-            addLearner(cluster, 4);
-            cluster.write(leader, 1, 20);
+            long leader = cluster.isolateLeaderAndAwaitNext().id;
+            setOnlyLearner(cluster, 4);
+            cluster.writeValues(leader, 1, 20);
             cluster.advanceTime(Duration.ofSeconds(3));
             assertThat(cluster.node(leader).status().firstIndex()).isGreaterThan(10);
             return cluster;
@@ -88,7 +88,7 @@ class CrashPointsTest {
             var unused = cluster.node(1).group().changeMembership(cluster.initial.without(3), -1);
             cluster.runDueTasks();
             assertThat(cluster.node(1).group().configuration().isVoter(3)).isFalse();
-            cluster.write(cluster.replaceLeader().id, 1, 3);
+            cluster.writeValues(cluster.isolateLeaderAndAwaitNext().id, 1, 3);
             return cluster;
         };
 
@@ -99,7 +99,7 @@ class CrashPointsTest {
     void voter_keeps_its_term_and_vote_after_a_crash_at_any_write() {
         List<String> writes = crashAtEveryWrite(2, SteppedCluster::startThreeMembers, cluster -> {
             cluster.awaitResult(cluster.node(1).group().transferLeadership(3));
-            cluster.write(3, 1, 2);
+            cluster.writeValues(3, 1, 2);
         });
 
         assertThat(writes).contains("sync");
@@ -110,11 +110,11 @@ class CrashPointsTest {
     void member_stays_in_repair_mode_until_it_has_recovered_what_it_lost(String loss) {
         Supplier<SteppedCluster> withDataLoss = () -> {
             SteppedCluster cluster = clusterWithFrequentCompaction(false);
-            cluster.write(1, 1, 12);
-            cluster.write(1, 13, 15);
+            cluster.writeValues(1, 1, 12);
+            cluster.writeValues(1, 13, 15);
             switch (loss) {
                 case "log" -> cluster.node(2).loseLog();
-                case "state" -> cluster.node(2).loseState();
+                case "state" -> cluster.node(2).loseSnapshotsAndState();
                 default -> cluster.node(2).loseDisk();
             }
             return cluster;
@@ -142,7 +142,7 @@ class CrashPointsTest {
             List<String> writes = List.copyOf(node.writes);
             boolean hasCrashed = !node.isUp();
             try {
-                checkRestart(cluster, node);
+                restartAndAssertRecovery(cluster, node);
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("after a crash that followed the writes " + writes, e);
             }
@@ -152,7 +152,7 @@ class CrashPointsTest {
         }
     }
 
-    private static void checkRestart(SteppedCluster cluster, SteppedNode node) {
+    private static void restartAndAssertRecovery(SteppedCluster cluster, SteppedNode node) {
         cluster.isolate(node.id);
         node.crash();
         for (int point = 1; !node.isUp(); point++) {
@@ -173,9 +173,9 @@ class CrashPointsTest {
         cluster.heal();
         cluster.awaitConvergence();
         SteppedNode other = cluster.node(node.id % 3 + 1);
-        assertThat(node.values())
-                .isEqualTo(other.values())
-                .isEqualTo(ValueList.range(1, other.values().size()));
+        assertThat(node.appliedValues())
+                .isEqualTo(other.appliedValues())
+                .isEqualTo(ValueList.rangeClosed(1, other.appliedValues().size()));
         assertThat(node.group().configuration()).isEqualTo(other.group().configuration());
     }
 

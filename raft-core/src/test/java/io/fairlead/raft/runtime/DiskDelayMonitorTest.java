@@ -19,10 +19,10 @@ class DiskDelayMonitorTest {
         disk.onWriteQueued(2, 1050);
         disk.onWriteSynced(1, 1090);
         assertThat(disk.deadlineNanos()).isEqualTo(1100);
-        disk.checkForDelay(1100);
+        disk.reportDelayIfDue(1100);
         assertThat(disk.deadlineNanos()).as("the deadline of the second write").isEqualTo(1150);
         disk.onWriteSynced(2, 1140);
-        disk.checkForDelay(2000);
+        disk.reportDelayIfDue(2000);
         assertThat(reports).isEmpty();
         assertThat(disk.deadlineNanos()).isEqualTo(Long.MAX_VALUE);
     }
@@ -31,10 +31,10 @@ class DiskDelayMonitorTest {
     void slow_write_is_reported_until_all_writes_complete() {
         disk.onWriteQueued(1, 1000);
         disk.onWriteQueued(2, 1080);
-        disk.checkForDelay(1099);
-        disk.checkForDelay(1100);
-        disk.checkForDelay(1150);
-        disk.checkForDelay(1200);
+        disk.reportDelayIfDue(1099);
+        disk.reportDelayIfDue(1100);
+        disk.reportDelayIfDue(1150);
+        disk.reportDelayIfDue(1200);
         disk.onWriteSynced(1, 1210);
         disk.onWriteSynced(2, 1220);
         assertThat(reports).containsExactly("100 at 1100", "200 at 1200", "0 at 1220");

@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.addCommand;
 import static io.fairlead.raft.runtime.TestCluster.awaitResult;
+import static io.fairlead.raft.runtime.TestCluster.incrementCommand;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -36,13 +36,13 @@ class EmbeddingTest {
     private static final SessionConfig<Long> SESSIONS = SessionConfig.of(ResultCodec.LONG);
 
     private final MemoryNetwork network = new MemoryNetwork();
-    private RaftConfig config = TestCluster.quickConfig().build();
+    private RaftConfig config = TestCluster.testConfigBuilder().build();
 
-    private RaftNode node(long id, MemoryDisk disk, MemoryStores stores) {
+    private RaftNode newNode(long id, MemoryDisk disk, MemoryStores stores) {
         return RaftNode.builder()
                 .clusterId(7)
                 .memberId(id)
-                .transport(network.transport(id))
+                .transport(network.newTransport(id))
                 .config(config)
                 .disk(disk)
                 .stores(stores)
@@ -50,7 +50,7 @@ class EmbeddingTest {
                 .build();
     }
 
-    private static RaftGroup<Long> open(RaftNode node, boolean sessions, Membership members) {
+    private static RaftGroup<Long> openGroupAndStartNode(RaftNode node, boolean sessions, Membership members) {
         RaftGroup<Long> group = sessions
                 ? node.openGroup(1, members, new Counter(), SESSIONS)
                 : node.openGroup(1, members, new Counter());
@@ -64,34 +64,37 @@ class EmbeddingTest {
         MemoryDisk disk = new MemoryDisk();
         MemoryStores stores = new MemoryStores();
         Membership singleVoter = Membership.of(Member.of(1, "one"));
-        try (RaftNode node = node(1, disk, stores)) {
-            awaitResult(open(node, first, singleVoter).propose(addCommand(5)));
+        try (RaftNode node = newNode(1, disk, stores)) {
+            awaitResult(openGroupAndStartNode(node, first, singleVoter).propose(incrementCommand(5)));
         }
-        try (RaftNode node = node(1, disk, stores)) {
-            assertThatThrownBy(() -> open(node, !first, singleVoter))
+        try (RaftNode node = newNode(1, disk, stores)) {
+            assertThatThrownBy(() -> openGroupAndStartNode(node, !first, singleVoter))
                     .isInstanceOf(InvalidConfigException.class)
                     .hasMessageContaining(first ? "created with sessions" : "created without sessions");
         }
-        try (RaftNode node = node(1, disk, stores)) {
-            assertThat(awaitResult(open(node, first, singleVoter).propose(addCommand(5))))
+        try (RaftNode node = newNode(1, disk, stores)) {
+            assertThat(awaitResult(
+                            openGroupAndStartNode(node, first, singleVoter).propose(incrementCommand(5))))
                     .isEqualTo(10);
         }
     }
 
     @Test
     void bootstrap_with_mixed_session_modes_fails_with_an_explanation() {
-        config = TestCluster.quickConfig().requestTimeout(Duration.ofSeconds(2)).build();
+        config = TestCluster.testConfigBuilder()
+                .requestTimeout(Duration.ofSeconds(2))
+                .build();
         Membership members = Membership.of(Member.of(1, "one"), Member.of(2, "two"), Member.of(3, "three"));
         List<RaftNode> nodes = new ArrayList<>();
         List<RaftGroup<Long>> groups = new ArrayList<>();
         for (long id = 1; id <= 3; id++) {
-            nodes.add(node(id, new MemoryDisk(), new MemoryStores()));
-            groups.add(open(nodes.get(nodes.size() - 1), id < 3, members));
+            nodes.add(newNode(id, new MemoryDisk(), new MemoryStores()));
+            groups.add(openGroupAndStartNode(nodes.get(nodes.size() - 1), id < 3, members));
         }
 
         TestCluster.pollUntil(() ->
                 awaitResult(groups.get(0).explain()).stream().anyMatch(line -> line.contains("without sessions")));
-        assertThatThrownBy(() -> awaitResult(groups.get(0).propose(addCommand(5))))
+        assertThatThrownBy(() -> awaitResult(groups.get(0).propose(incrementCommand(5))))
                 .isInstanceOf(NotAcceptedException.class)
                 .hasMessageContaining("member 3")
                 .hasMessageContaining("was opened without sessions, but this member with sessions");
@@ -101,11 +104,11 @@ class EmbeddingTest {
 
     @Test
     void new_member_with_a_different_session_mode_stops_before_applying_entries() {
-        RaftNode initialMember = node(1, new MemoryDisk(), new MemoryStores());
-        RaftGroup<Long> group = open(initialMember, true, Membership.of(Member.of(1, "one")));
-        awaitResult(group.propose(addCommand(5)));
-        RaftNode other = node(2, new MemoryDisk(), new MemoryStores());
-        RaftGroup<Long> newMember = open(other, false, Membership.of());
+        RaftNode initialMember = newNode(1, new MemoryDisk(), new MemoryStores());
+        RaftGroup<Long> group = openGroupAndStartNode(initialMember, true, Membership.of(Member.of(1, "one")));
+        awaitResult(group.propose(incrementCommand(5)));
+        RaftNode other = newNode(2, new MemoryDisk(), new MemoryStores());
+        RaftGroup<Long> newMember = openGroupAndStartNode(other, false, Membership.of());
         group.changeMembership(Membership.of(Member.of(1, "one"), Member.of(2, "two")), -1);
 
         assertThatThrownBy(() -> awaitResult(newMember.stopped()))
@@ -120,12 +123,12 @@ class EmbeddingTest {
     @Test
     void reads_run_on_the_apply_thread() {
         try (TestCluster cluster =
-                TestCluster.startCluster(1, TestCluster.quickConfig().build())) {
+                TestCluster.startCluster(1, TestCluster.testConfigBuilder().build())) {
             RaftGroup<Long> group = cluster.group(1);
             Set<String> threads = ConcurrentHashMap.newKeySet();
             List<CompletableFuture<?>> reads = new ArrayList<>();
             for (int i = 0; i < 200; i++) {
-                group.propose(addCommand(1));
+                group.propose(incrementCommand(1));
                 for (Consistency consistency : List.of(Consistency.LOCAL, Consistency.LINEARIZABLE)) {
                     reads.add(group.read(
                                     consistency,
@@ -146,9 +149,9 @@ class EmbeddingTest {
     @Test
     void removed_member_notifies_its_listeners_and_stops() {
         try (TestCluster cluster =
-                TestCluster.startCluster(3, TestCluster.quickConfig().build())) {
-            long leader = cluster.leader();
-            long removed = cluster.follower();
+                TestCluster.startCluster(3, TestCluster.testConfigBuilder().build())) {
+            long leader = cluster.awaitLeader();
+            long removed = cluster.anyFollowerId();
             CompletableFuture<Throwable> stopCause = new CompletableFuture<>();
             cluster.group(removed).addListener(new RaftListener() {
                 @Override
@@ -170,10 +173,10 @@ class EmbeddingTest {
                     .singleElement()
                     .asString()
                     .contains("was removed");
-            assertThatThrownBy(() -> awaitResult(cluster.group(removed).propose(addCommand(1))))
+            assertThatThrownBy(() -> awaitResult(cluster.group(removed).propose(incrementCommand(1))))
                     .isInstanceOf(GroupStoppedException.class)
                     .hasMessageContaining("was removed");
-            assertThat(awaitResult(cluster.group(leader).propose(addCommand(1))))
+            assertThat(awaitResult(cluster.group(leader).propose(incrementCommand(1))))
                     .isEqualTo(1);
         }
     }
@@ -181,9 +184,9 @@ class EmbeddingTest {
     @Test
     void removed_member_that_is_configured_to_keep_running_can_be_added_again() {
         try (TestCluster cluster = TestCluster.startCluster(
-                3, TestCluster.quickConfig().stopsWhenRemoved(false).build())) {
-            cluster.leader();
-            long removed = cluster.follower();
+                3, TestCluster.testConfigBuilder().stopsWhenRemoved(false).build())) {
+            cluster.awaitLeader();
+            long removed = cluster.anyFollowerId();
             Membership remaining = new Membership(
                     cluster.initialMembers.voters().stream()
                             .filter(member -> member.id() != removed)
@@ -193,13 +196,13 @@ class EmbeddingTest {
             cluster.callLeader(group -> group.changeMembership(remaining, -1));
             cluster.await(
                     () -> awaitResult(cluster.group(removed).explain()).get(0).contains("was removed"));
-            assertThatThrownBy(() -> awaitResult(cluster.group(removed).propose(addCommand(1))))
+            assertThatThrownBy(() -> awaitResult(cluster.group(removed).propose(incrementCommand(1))))
                     .isInstanceOfSatisfying(
                             NotAcceptedException.class,
                             refused -> assertThat(refused.reason()).isEqualTo(Refusal.REMOVED));
 
             cluster.callLeader(group -> group.changeMembership(cluster.initialMembers, -1));
-            assertThat(awaitResult(cluster.group(removed).propose(addCommand(1))))
+            assertThat(awaitResult(cluster.group(removed).propose(incrementCommand(1))))
                     .isEqualTo(1);
         }
     }
@@ -207,8 +210,8 @@ class EmbeddingTest {
     @Test
     void old_leader_no_longer_reports_the_leader_role_when_the_transfer_completes() {
         try (TestCluster cluster =
-                TestCluster.startCluster(3, TestCluster.quickConfig().build())) {
-            awaitResult(cluster.group(1).propose(addCommand(1)));
+                TestCluster.startCluster(3, TestCluster.testConfigBuilder().build())) {
+            awaitResult(cluster.group(1).propose(incrementCommand(1)));
             for (int i = 0; i < 10; i++) {
                 Role after = cluster.callLeader(group -> group.transferLeadership(0)
                         .thenApply(done -> group.status().role()));
@@ -223,16 +226,16 @@ class EmbeddingTest {
         Counter counter = new Counter();
         MemoryDisk disk = new MemoryDisk();
         Membership singleVoter = Membership.of(Member.of(1, "one"));
-        try (RaftNode node = node(1, disk, new MemoryStores())) {
+        try (RaftNode node = newNode(1, disk, new MemoryStores())) {
             RaftGroup<Long> group = sessions
                     ? node.openGroup(1, singleVoter, counter, SESSIONS)
                     : node.openGroup(1, singleVoter, counter);
             node.start();
-            awaitResult(group.propose(addCommand(1)));
+            awaitResult(group.propose(incrementCommand(1)));
             long last = group.status().lastIndex();
             counter.fail = true;
 
-            assertThatThrownBy(() -> awaitResult(group.propose(addCommand(1))))
+            assertThatThrownBy(() -> awaitResult(group.propose(incrementCommand(1))))
                     .hasMessageContaining("failed at entry " + (last + 1) + " of term ")
                     .hasMessageContaining("asked to fail")
                     .hasMessageContaining("restart the members");

@@ -35,13 +35,13 @@ class FailedSnapshotsTest {
                 objects.writeObject("state");
             }
         };
-        try (RaftNode node = node()) {
-            RaftGroup<Long> group = start(node);
+        try (RaftNode node = newNode()) {
+            RaftGroup<Long> group = startGroupAndWriteEntry(node);
             assertThat(TestCluster.awaitResult(group.takeSnapshot())).isPositive();
         }
 
-        try (RaftNode node = node()) {
-            start(node);
+        try (RaftNode node = newNode()) {
+            startGroupAndWriteEntry(node);
             assertThat(restored).isEqualTo("state");
         }
     }
@@ -49,12 +49,12 @@ class FailedSnapshotsTest {
     @Test
     void startup_error_names_the_incomplete_snapshot() {
         snapshot = out -> out.write(1);
-        try (RaftNode node = node()) {
-            TestCluster.awaitResult(start(node).takeSnapshot());
+        try (RaftNode node = newNode()) {
+            TestCluster.awaitResult(startGroupAndWriteEntry(node).takeSnapshot());
         }
 
-        try (RaftNode node = node()) {
-            assertThatThrownBy(() -> start(node))
+        try (RaftNode node = newNode()) {
+            assertThatThrownBy(() -> startGroupAndWriteEntry(node))
                     .hasMessageContaining("cannot restore the snapshot at index")
                     .hasMessageContaining("EOFException");
         }
@@ -65,8 +65,8 @@ class FailedSnapshotsTest {
         snapshot = out -> {
             throw new IOException("no space\nleft");
         };
-        try (RaftNode node = node()) {
-            RaftGroup<Long> group = start(node);
+        try (RaftNode node = newNode()) {
+            RaftGroup<Long> group = startGroupAndWriteEntry(node);
             for (int attempt = 1; attempt <= 2; attempt++) {
                 assertThatThrownBy(() -> TestCluster.awaitResult(group.takeSnapshot()))
                         .hasMessageContaining("no space");
@@ -86,12 +86,12 @@ class FailedSnapshotsTest {
         }
     }
 
-    private RaftNode node() {
+    private RaftNode newNode() {
         return RaftNode.builder()
                 .clusterId(7)
                 .memberId(1)
-                .transport(new MemoryNetwork().transport(1))
-                .config(TestCluster.quickConfig().build())
+                .transport(new MemoryNetwork().newTransport(1))
+                .config(TestCluster.testConfigBuilder().build())
                 .dataDirectory(directory)
                 .metrics((groupId, source) -> {
                     gauges = source;
@@ -100,7 +100,7 @@ class FailedSnapshotsTest {
                 .build();
     }
 
-    private RaftGroup<Long> start(RaftNode node) {
+    private RaftGroup<Long> startGroupAndWriteEntry(RaftNode node) {
         RaftGroup<Long> group = node.openGroup(1, Membership.at("one"), new StateMachine<Long>() {
             @Override
             public Long apply(Command command) {
@@ -122,7 +122,7 @@ class FailedSnapshotsTest {
             }
         });
         node.start();
-        TestCluster.awaitResult(group.propose(TestCluster.addCommand(1)));
+        TestCluster.awaitResult(group.propose(TestCluster.incrementCommand(1)));
         return group;
     }
 }

@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.addCommand;
 import static io.fairlead.raft.runtime.TestCluster.awaitResult;
+import static io.fairlead.raft.runtime.TestCluster.incrementCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -31,20 +31,20 @@ class FlightRecorderListenerTest {
     void elections_step_downs_and_snapshots_are_recorded() throws Exception {
         try (Recording recording = new Recording();
                 TestCluster cluster =
-                        new TestCluster(3, TestCluster.quickConfig().build())) {
+                        new TestCluster(3, TestCluster.testConfigBuilder().build())) {
             recording.start();
             for (long id = 1; id <= 3; id++) {
-                cluster.start(id);
+                cluster.startMember(id);
             }
-            long first = cluster.leader();
+            long first = cluster.awaitLeader();
             // Apply a command on this member, so that it has state to snapshot.
-            awaitResult(cluster.group(first).propose(addCommand(1)));
+            awaitResult(cluster.group(first).propose(incrementCommand(1)));
             long firstTerm = cluster.group(first).status().term();
             long index = awaitResult(cluster.group(first).takeSnapshot());
-            long successor = cluster.follower();
+            long successor = cluster.anyFollowerId();
             awaitResult(cluster.group(first).transferLeadership(successor));
-            cluster.await(() -> cluster.leader() == successor);
-            awaitResult(cluster.group(successor).propose(addCommand(1)));
+            cluster.await(() -> cluster.awaitLeader() == successor);
+            awaitResult(cluster.group(successor).propose(incrementCommand(1)));
 
             assertThat(recordedEvents(recording, "Election")).anySatisfy(event -> {
                 assertThat(event.getBoolean("won")).isTrue();

@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.addCommand;
 import static io.fairlead.raft.runtime.TestCluster.awaitResult;
+import static io.fairlead.raft.runtime.TestCluster.incrementCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,11 +22,11 @@ class GroupLifecycleTest {
     @Test
     void leader_is_announced_after_applying_the_first_entry_of_its_term() {
         try (TestCluster cluster =
-                TestCluster.startCluster(3, TestCluster.quickConfig().build())) {
+                TestCluster.startCluster(3, TestCluster.testConfigBuilder().build())) {
             for (int i = 0; i < 10; i++) {
-                awaitResult(cluster.group(1).propose(addCommand(1)));
+                awaitResult(cluster.group(1).propose(incrementCommand(1)));
             }
-            long firstTerm = cluster.group(cluster.leader()).status().term();
+            long firstTerm = cluster.group(cluster.awaitLeader()).status().term();
             CompletableFuture<Long> appliedWhenReady = new CompletableFuture<>();
             for (long id = 1; id <= 3; id++) {
                 RaftGroup<Long> group = cluster.group(id);
@@ -39,7 +39,7 @@ class GroupLifecycleTest {
                     }
                 });
             }
-            cluster.network.isolate(cluster.leader());
+            cluster.network.isolate(cluster.awaitLeader());
             assertThat(awaitResult(appliedWhenReady))
                     .as("11 entries of the first term, and its own")
                     .isGreaterThanOrEqualTo(12);
@@ -49,8 +49,8 @@ class GroupLifecycleTest {
     @Test
     void membership_change_enables_the_leader_lease_and_explain_reports_it() {
         try (TestCluster cluster =
-                TestCluster.startCluster(3, TestCluster.quickConfig().build())) {
-            awaitResult(cluster.group(1).propose(addCommand(5)));
+                TestCluster.startCluster(3, TestCluster.testConfigBuilder().build())) {
+            awaitResult(cluster.group(1).propose(incrementCommand(5)));
             Membership leased =
                     new Membership(cluster.group(1).configuration().members(), List.of()).withLeaderLease(true);
 
@@ -69,12 +69,12 @@ class GroupLifecycleTest {
     @Test
     void proposal_that_the_transport_never_sent_is_retried() {
         try (TestCluster cluster =
-                TestCluster.startCluster(3, TestCluster.quickConfig().build())) {
-            cluster.leader();
-            long follower = cluster.follower();
-            awaitResult(cluster.group(follower).propose(addCommand(1)));
+                TestCluster.startCluster(3, TestCluster.testConfigBuilder().build())) {
+            cluster.awaitLeader();
+            long follower = cluster.anyFollowerId();
+            awaitResult(cluster.group(follower).propose(incrementCommand(1)));
             cluster.network.failSendsFrom(follower);
-            CompletionStage<Long> result = cluster.group(follower).propose(addCommand(2));
+            CompletionStage<Long> result = cluster.group(follower).propose(incrementCommand(2));
             // explain() runs on the loop, so two calls ensure that the first attempt to send has been made.
             awaitResult(cluster.group(follower).explain());
             awaitResult(cluster.group(follower).explain());
@@ -88,17 +88,17 @@ class GroupLifecycleTest {
     void isolated_member_rejects_requests_after_the_no_leader_timeout() {
         try (TestCluster cluster = TestCluster.startCluster(
                 3,
-                TestCluster.quickConfig()
+                TestCluster.testConfigBuilder()
                         .leaderPatience(Duration.ofMillis(500))
                         .requestTimeout(Duration.ofMinutes(5))
                         .build())) {
-            cluster.leader();
-            long follower = cluster.follower();
-            awaitResult(cluster.group(follower).propose(addCommand(1)));
+            cluster.awaitLeader();
+            long follower = cluster.anyFollowerId();
+            awaitResult(cluster.group(follower).propose(incrementCommand(1)));
             cluster.network.isolate(follower);
             cluster.await(() -> cluster.group(follower).status().leader() == 0);
 
-            assertThatThrownBy(() -> awaitResult(cluster.group(follower).propose(addCommand(1))))
+            assertThatThrownBy(() -> awaitResult(cluster.group(follower).propose(incrementCommand(1))))
                     .isInstanceOf(NotAcceptedException.class)
                     .hasMessageContaining("no leader is known");
             assertThatThrownBy(() -> awaitResult(cluster.group(follower).readBarrier(Consistency.LINEARIZABLE)))

@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.addCommand;
 import static io.fairlead.raft.runtime.TestCluster.awaitResult;
+import static io.fairlead.raft.runtime.TestCluster.incrementCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.Membership;
@@ -34,24 +34,24 @@ class GroupTurnoverTest {
                 .memberId(1)
                 .disk(new MemoryDisk())
                 .stores(new MemoryStores())
-                .transport(new MemoryNetwork().transport(1))
+                .transport(new MemoryNetwork().newTransport(1))
                 .workers(new ThreadWorkers(THREAD_PREFIX))
-                .config(TestCluster.quickConfig().build())
+                .config(TestCluster.testConfigBuilder().build())
                 .loops(2)
                 .build()) {
             node.start();
-            openAndClose(node, 0);
+            openAndCloseGroups(node, 0);
             long threads = countThreads();
             for (int batch = 1; batch < BATCHES; batch++) {
-                openAndClose(node, batch);
+                openAndCloseGroups(node, batch);
             }
             assertThat(machines).hasSize(BATCHES * GROUPS_PER_BATCH);
             assertThat(countThreads()).isLessThanOrEqualTo(threads);
-            awaitAllCollected();
+            awaitStateMachinesGarbageCollected();
         }
     }
 
-    private void openAndClose(RaftNode node, int batch) {
+    private void openAndCloseGroups(RaftNode node, int batch) {
         List<RaftGroup<Long>> groups = new ArrayList<>();
         for (int i = 0; i < GROUPS_PER_BATCH; i++) {
             Counter machine = new Counter();
@@ -59,13 +59,14 @@ class GroupTurnoverTest {
             long id = 1 + (long) batch * GROUPS_PER_BATCH + i;
             groups.add(node.openGroup(id, Membership.of(Member.of(1, "only")), machine));
         }
-        var sums = groups.stream().map(group -> group.propose(addCommand(7))).toList();
+        var sums =
+                groups.stream().map(group -> group.propose(incrementCommand(7))).toList();
         sums.forEach(sum -> assertThat(awaitResult(sum)).isEqualTo(7));
         groups.forEach(group -> group.close(Duration.ofSeconds(30)));
     }
 
     /** Waits until all state machines are garbage collected, which proves that nothing references them. */
-    private void awaitAllCollected() {
+    private void awaitStateMachinesGarbageCollected() {
         while (machines.stream().anyMatch(machine -> machine.get() != null)) {
             TestCluster.failIfInterrupted();
             System.gc();

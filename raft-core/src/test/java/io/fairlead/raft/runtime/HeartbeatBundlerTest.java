@@ -25,12 +25,12 @@ class HeartbeatBundlerTest {
 
     @Test
     void group_and_node_heartbeats_share_one_frame_per_destination() {
-        bundler.offer(10, heartbeat(2));
-        bundler.offer(11, heartbeat(3));
-        bundler.offer(12, heartbeat(2));
-        bundler.offer(13, new HeartbeatReply(1, 2, 5, 0, 7, 0));
+        bundler.sendOrQueueHeartbeat(10, newHeartbeat(2));
+        bundler.sendOrQueueHeartbeat(11, newHeartbeat(3));
+        bundler.sendOrQueueHeartbeat(12, newHeartbeat(2));
+        bundler.sendOrQueueHeartbeat(13, new HeartbeatReply(1, 2, 5, 0, 7, 0));
         bundler.offerNodeHeartbeat(2, 99, 4);
-        runAll();
+        runQueuedTasks();
 
         assertThat(sent)
                 .containsExactly(
@@ -40,30 +40,30 @@ class HeartbeatBundlerTest {
                                 99,
                                 4,
                                 List.of(
-                                        new Part(10, heartbeat(2)),
-                                        new Part(12, heartbeat(2)),
+                                        new Part(10, newHeartbeat(2)),
+                                        new Part(12, newHeartbeat(2)),
                                         new Part(13, new HeartbeatReply(1, 2, 5, 0, 7, 0)))),
-                        heartbeat(3));
+                        newHeartbeat(3));
         assertThat(sentGroupIds).containsExactly(0L, 11L);
     }
 
     @Test
     void node_with_one_group_sends_heartbeats_without_bundling() {
         hasSeveralGroups = false;
-        bundler.offer(10, heartbeat(2));
+        bundler.sendOrQueueHeartbeat(10, newHeartbeat(2));
 
-        assertThat(sent).containsExactly(heartbeat(2));
+        assertThat(sent).containsExactly(newHeartbeat(2));
         assertThat(tasks).isEmpty();
     }
 
     @Test
     void heartbeats_beyond_the_frame_limit_are_split_into_several_frames() {
         for (int i = 0; i < HeartbeatBundle.MAX_PARTS; i++) {
-            bundler.offer(i, heartbeat(2));
+            bundler.sendOrQueueHeartbeat(i, newHeartbeat(2));
         }
         bundler.offerNodeHeartbeat(2, 99, 4);
         tasks.removeFirst().run();
-        runAll();
+        runQueuedTasks();
 
         assertThat(sent).hasSize(2);
         assertThat(((HeartbeatBundle) sent.get(0)).parts()).hasSize(HeartbeatBundle.MAX_PARTS);
@@ -71,17 +71,17 @@ class HeartbeatBundlerTest {
 
     @Test
     void only_periodic_heartbeats_are_bundled() {
-        assertThat(HeartbeatBundle.takes(heartbeat(2))).isTrue();
+        assertThat(HeartbeatBundle.takes(newHeartbeat(2))).isTrue();
         assertThat(HeartbeatBundle.takes(new Heartbeat(1, 2, 5, 0, 3, 7))).isFalse();
         assertThat(HeartbeatBundle.takes(new Heartbeat(1, 2, 5, 9, 0, 0))).isFalse();
         assertThat(HeartbeatBundle.takes(new HeartbeatReply(1, 2, 5, 3, 7, 0))).isFalse();
     }
 
-    private static Heartbeat heartbeat(long to) {
+    private static Heartbeat newHeartbeat(long to) {
         return new Heartbeat(1, to, 5, 0, 0, 7);
     }
 
-    private void runAll() {
+    private void runQueuedTasks() {
         while (!tasks.isEmpty()) {
             tasks.removeFirst().run();
         }

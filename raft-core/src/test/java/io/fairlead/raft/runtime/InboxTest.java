@@ -23,7 +23,7 @@ class InboxTest {
 
     private final Inbox inbox = new Inbox(1, 1, worker, inputs -> steps.add(inputs.size()));
 
-    private static Proposal<String> proposal() {
+    private static Proposal<String> newProposal() {
         Entry entry = Entry.proposal(EntryKind.COMMAND, 1, 1, ByteBuffer.allocate(0));
         return new Proposal<>(entry, new NoOpCallback(), 0, 1000);
     }
@@ -39,29 +39,29 @@ class InboxTest {
     @Test
     void messages_are_dropped_when_the_inbox_is_full() {
         int accepted = 0;
-        while (inbox.receive(MESSAGE)) {
+        while (inbox.tryQueueMessage(MESSAGE)) {
             accepted++;
         }
         assertThat(accepted).isEqualTo(16_384);
         inbox.onMessagesProcessed(1);
-        assertThat(inbox.receive(MESSAGE)).isTrue();
-        assertThat(inbox.receive(MESSAGE)).isFalse();
+        assertThat(inbox.tryQueueMessage(MESSAGE)).isTrue();
+        assertThat(inbox.tryQueueMessage(MESSAGE)).isFalse();
     }
 
     @Test
     void progress_report_wakes_the_loop_only_if_the_loop_awaits_it() {
         inbox.setWakeOnReports(false, false);
-        inbox.offerPersisted(REPORT);
-        inbox.offerApplied(REPORT);
+        inbox.queuePersistedReport(REPORT);
+        inbox.queueAppliedReport(REPORT);
         worker.advanceTime(1);
         assertThat(steps).isEmpty();
-        inbox.receive(MESSAGE);
+        inbox.tryQueueMessage(MESSAGE);
         worker.advanceTime(1);
         assertThat(steps).containsExactly(3);
 
         inbox.setWakeOnReports(true, false);
-        inbox.offerApplied(REPORT);
-        inbox.offerPersisted(REPORT);
+        inbox.queueAppliedReport(REPORT);
+        inbox.queuePersistedReport(REPORT);
         worker.advanceTime(1);
         assertThat(steps).containsExactly(3, 2);
     }
@@ -69,12 +69,12 @@ class InboxTest {
     @Test
     void proposals_wake_the_loop_only_when_the_batch_is_full() {
         inbox.setWakeOnRequests(2, true);
-        inbox.propose(proposal(), false);
-        inbox.propose(proposal(), false);
+        inbox.queueProposal(newProposal(), false);
+        inbox.queueProposal(newProposal(), false);
         worker.advanceTime(1);
         assertThat(steps).isEmpty();
 
-        inbox.propose(proposal(), false);
+        inbox.queueProposal(newProposal(), false);
         worker.advanceTime(1);
         assertThat(steps).containsExactly(3);
     }
@@ -82,12 +82,12 @@ class InboxTest {
     @Test
     void deferred_proposals_and_reads_are_delivered_with_the_next_message() {
         inbox.setWakeOnRequests(2, false);
-        inbox.propose(proposal(), false);
+        inbox.queueProposal(newProposal(), false);
         inbox.offerRead(new ReadFuture(false, () -> {}));
         worker.advanceTime(1);
         assertThat(steps).isEmpty();
 
-        inbox.receive(MESSAGE);
+        inbox.tryQueueMessage(MESSAGE);
         worker.advanceTime(1);
         assertThat(steps).containsExactly(3);
     }
@@ -95,14 +95,14 @@ class InboxTest {
     @Test
     void proposals_from_callbacks_wake_the_loop_after_the_apply_batch() {
         inbox.setWakeOnReports(false, false);
-        inbox.propose(proposal(), true);
-        inbox.propose(proposal(), true);
+        inbox.queueProposal(newProposal(), true);
+        inbox.queueProposal(newProposal(), true);
         worker.advanceTime(1);
         assertThat(steps).isEmpty();
-        inbox.offerApplied(REPORT);
+        inbox.queueAppliedReport(REPORT);
         worker.advanceTime(1);
         assertThat(steps).containsExactly(3);
-        inbox.offerApplied(REPORT);
+        inbox.queueAppliedReport(REPORT);
         worker.advanceTime(1);
         assertThat(steps).as("no wake-up without new proposals").containsExactly(3);
     }
@@ -110,7 +110,7 @@ class InboxTest {
     @Test
     void full_batch_of_proposals_from_callbacks_wakes_the_loop_immediately() {
         for (int i = 0; i < ProposalBatcher.TARGET_BATCH_SIZE; i++) {
-            inbox.propose(proposal(), true);
+            inbox.queueProposal(newProposal(), true);
         }
         worker.advanceTime(1);
         assertThat(steps).containsExactly(ProposalBatcher.TARGET_BATCH_SIZE);

@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.addCommand;
 import static io.fairlead.raft.runtime.TestCluster.awaitResult;
+import static io.fairlead.raft.runtime.TestCluster.incrementCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.Membership;
@@ -13,18 +13,20 @@ import org.junit.jupiter.api.Test;
 class InitialMembersTest {
     @Test
     void initial_members_can_be_changed_before_the_bootstrap_completes() {
-        try (TestCluster cluster = new TestCluster(3, TestCluster.quickConfig().build())) {
+        try (TestCluster cluster =
+                new TestCluster(3, TestCluster.testConfigBuilder().build())) {
             for (long id = 1; id <= 2; id++) {
-                cluster.start(id);
-                cluster.stop(id);
+                cluster.startMember(id);
+                cluster.stopMember(id);
             }
             Membership others = new Membership(
                     List.of(Member.of(1, "member-1"), Member.of(2, "member-2"), Member.of(4, "member-4")), List.of());
             for (long id : new long[] {1, 2, 4}) {
-                cluster.start(id, others, 0);
+                cluster.startMember(id, others, 0);
             }
 
-            assertThat(awaitResult(cluster.group(4).propose(addCommand(7)))).isEqualTo(7);
+            assertThat(awaitResult(cluster.group(4).propose(incrementCommand(7))))
+                    .isEqualTo(7);
             assertThat(cluster.group(1).configuration().voters()).containsExactly(1L, 2L, 4L);
         }
     }
@@ -32,12 +34,13 @@ class InitialMembersTest {
     @Test
     void bootstrapped_group_ignores_a_different_initial_membership() {
         try (TestCluster cluster =
-                TestCluster.startCluster(3, TestCluster.quickConfig().build())) {
-            awaitResult(cluster.group(1).propose(addCommand(7)));
-            cluster.stop(1);
-            cluster.start(1, new Membership(List.of(Member.of(1, "member-1")), List.of()), 0);
+                TestCluster.startCluster(3, TestCluster.testConfigBuilder().build())) {
+            awaitResult(cluster.group(1).propose(incrementCommand(7)));
+            cluster.stopMember(1);
+            cluster.startMember(1, new Membership(List.of(Member.of(1, "member-1")), List.of()), 0);
 
-            assertThat(awaitResult(cluster.group(1).propose(addCommand(1)))).isEqualTo(8);
+            assertThat(awaitResult(cluster.group(1).propose(incrementCommand(1))))
+                    .isEqualTo(8);
             assertThat(cluster.group(1).configuration().voters()).containsExactly(1L, 2L, 3L);
         }
     }

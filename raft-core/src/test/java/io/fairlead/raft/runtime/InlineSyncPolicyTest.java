@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.addCommand;
 import static io.fairlead.raft.runtime.TestCluster.awaitResult;
+import static io.fairlead.raft.runtime.TestCluster.incrementCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.Membership;
@@ -27,8 +27,9 @@ class InlineSyncPolicyTest {
     private static final String LOOP = "raft-loop";
     private static final String WRITER = "raft-log";
     /** With this election timeout, the paced clock cannot advance enough during a sync to make the disk seem slow. */
-    private static final RaftConfig LONG_ELECTION_TIMEOUT =
-            TestCluster.quickConfig().electionTimeout(Duration.ofSeconds(2)).build();
+    private static final RaftConfig LONG_ELECTION_TIMEOUT = TestCluster.testConfigBuilder()
+            .electionTimeout(Duration.ofSeconds(2))
+            .build();
 
     private final MemoryNetwork network = new MemoryNetwork();
     private final PacedClock clock = new PacedClock();
@@ -64,7 +65,7 @@ class InlineSyncPolicyTest {
         }
     }
 
-    private RaftGroup<Long> start(long id, WatchedMember member, Membership initialMembers, RaftConfig config) {
+    private RaftGroup<Long> startMember(long id, WatchedMember member, Membership initialMembers, RaftConfig config) {
         RaftNode node = RaftNode.builder()
                 .clusterId(1)
                 .memberId(id)
@@ -72,7 +73,7 @@ class InlineSyncPolicyTest {
                 .stores(member.stores)
                 .clock(member)
                 .workers(clock)
-                .transport(network.transport(id))
+                .transport(network.newTransport(id))
                 .config(config)
                 .loops(1)
                 .build();
@@ -88,36 +89,36 @@ class InlineSyncPolicyTest {
     }
 
     /** Proposes commands one at a time until a sync runs on the given thread. */
-    private static void writeUntilSyncedOn(RaftGroup<Long> group, WatchedMember member, String thread) {
+    private static void writeUntilSyncedOnThread(RaftGroup<Long> group, WatchedMember member, String thread) {
         do {
-            awaitResult(group.propose(addCommand(1)));
+            awaitResult(group.propose(incrementCommand(1)));
         } while (!member.syncedOn.equals(thread));
     }
 
     @Test
     void sole_voter_syncs_on_the_loop_thread_only_while_the_disk_is_fast() {
         WatchedMember member = new WatchedMember();
-        RaftGroup<Long> group = start(1, member, Membership.of(Member.of(1, "a")), LONG_ELECTION_TIMEOUT);
+        RaftGroup<Long> group = startMember(1, member, Membership.of(Member.of(1, "a")), LONG_ELECTION_TIMEOUT);
 
-        writeUntilSyncedOn(group, member, LOOP);
+        writeUntilSyncedOnThread(group, member, LOOP);
 
         member.syncNanos = LONG_ELECTION_TIMEOUT.electionTimeout().toNanos();
-        awaitResult(group.propose(addCommand(1)));
+        awaitResult(group.propose(incrementCommand(1)));
         assertThat(member.syncedOn).as("thread of the first slow sync").isEqualTo(LOOP);
         for (int i = 0; i < 10; i++) {
-            awaitResult(group.propose(addCommand(1)));
+            awaitResult(group.propose(incrementCommand(1)));
             assertThat(member.syncedOn).as("thread of later syncs").isEqualTo(WRITER);
         }
 
         member.syncNanos = 0;
-        writeUntilSyncedOn(group, member, LOOP);
+        writeUntilSyncedOnThread(group, member, LOOP);
     }
 
     @Test
     void large_write_is_synced_on_the_log_writer_thread() {
         WatchedMember member = new WatchedMember();
-        RaftGroup<Long> group = start(1, member, Membership.of(Member.of(1, "a")), LONG_ELECTION_TIMEOUT);
-        writeUntilSyncedOn(group, member, LOOP);
+        RaftGroup<Long> group = startMember(1, member, Membership.of(Member.of(1, "a")), LONG_ELECTION_TIMEOUT);
+        writeUntilSyncedOnThread(group, member, LOOP);
         ByteBuffer large = ByteBuffer.allocate(8 << 10).putLong(0, 1);
         awaitResult(group.propose(large));
         assertThat(member.syncedOn).isEqualTo(WRITER);
@@ -135,18 +136,18 @@ class InlineSyncPolicyTest {
 
     private List<WatchedMember> writeToThreeVoters(boolean loopWaits) {
         RaftConfig config =
-                TestCluster.quickConfig().loopWaitsForDisk(loopWaits).build();
+                TestCluster.testConfigBuilder().loopWaitsForDisk(loopWaits).build();
         Membership initialMembers = Membership.of(Member.of(1, "a"), Member.of(2, "b"), Member.of(3, "c"));
         List<WatchedMember> members = new ArrayList<>();
         List<RaftGroup<Long>> groups = new ArrayList<>();
         for (long id = 1; id <= 3; id++) {
             members.add(new WatchedMember());
-            groups.add(start(id, members.get((int) id - 1), initialMembers, config));
+            groups.add(startMember(id, members.get((int) id - 1), initialMembers, config));
         }
         for (int i = 0; i < 300; i++) {
-            awaitResult(groups.get(0).propose(addCommand(1)));
+            awaitResult(groups.get(0).propose(incrementCommand(1)));
         }
-        members.forEach(member -> writeUntilSyncedOn(groups.get(0), member, loopWaits ? LOOP : WRITER));
+        members.forEach(member -> writeUntilSyncedOnThread(groups.get(0), member, loopWaits ? LOOP : WRITER));
         return members;
     }
 
@@ -155,23 +156,23 @@ class InlineSyncPolicyTest {
         AtomicBoolean inlineSyncActive = new AtomicBoolean();
         InlineSyncPolicy first = policyWithFastDisk(inlineSyncActive);
         InlineSyncPolicy second = policyWithFastDisk(inlineSyncActive);
-        assertThat(first.tryAcquire(batch(null))).isTrue();
-        assertThat(second.tryAcquire(batch(null))).isFalse();
+        assertThat(first.tryAcquire(newPersistBatch(null))).isTrue();
+        assertThat(second.tryAcquire(newPersistBatch(null))).isFalse();
         first.release();
-        assertThat(second.tryAcquire(batch(null))).isTrue();
+        assertThat(second.tryAcquire(newPersistBatch(null))).isTrue();
     }
 
     @Test
     void inline_sync_is_denied_for_a_log_reset_or_without_a_preallocated_segment() {
         InlineSyncPolicy policy = policyWithFastDisk(new AtomicBoolean());
-        assertThat(policy.tryAcquire(batch(new EntryId(3, 7)))).isFalse();
+        assertThat(policy.tryAcquire(newPersistBatch(new EntryId(3, 7)))).isFalse();
         policy.onSynced(0, true);
-        assertThat(policy.tryAcquire(batch(null))).isFalse();
+        assertThat(policy.tryAcquire(newPersistBatch(null))).isFalse();
     }
 
     private static InlineSyncPolicy policyWithFastDisk(AtomicBoolean inlineSyncActive) {
         InlineSyncPolicy policy = new InlineSyncPolicy(inlineSyncActive, 150_000_000);
-        assertThat(policy.tryAcquire(batch(null)))
+        assertThat(policy.tryAcquire(newPersistBatch(null)))
                 .as("before any sync is measured")
                 .isFalse();
         for (int i = 0; i < 20; i++) {
@@ -180,7 +181,7 @@ class InlineSyncPolicyTest {
         return policy;
     }
 
-    private static PersistBatch batch(@Nullable EntryId reset) {
+    private static PersistBatch newPersistBatch(@Nullable EntryId reset) {
         return new PersistBatch(1, reset, 0, List.of(Entry.noOp()), null, false, true, List.of());
     }
 }

@@ -29,7 +29,7 @@ class LaggingApplierTest {
     private final SteppedNode lagging = cluster.node(2);
 
     LaggingApplierTest() {
-        lagging.pause(SteppedNode.APPLIER);
+        lagging.pauseWorker(SteppedNode.APPLIER);
     }
 
     private void awaitCommitOnFollower() {
@@ -37,9 +37,9 @@ class LaggingApplierTest {
         assertThat(lagging.status().commitIndex()).isEqualTo(leader.status().lastIndex());
     }
 
-    private void applyBacklog() {
+    private void resumeApplierAndCatchUp() {
         awaitCommitOnFollower();
-        lagging.resume(SteppedNode.APPLIER);
+        lagging.resumeWorker(SteppedNode.APPLIER);
         cluster.runDueTasks();
     }
 
@@ -52,7 +52,7 @@ class LaggingApplierTest {
     /** Proposes a value on the lagging member, with a callback that records the result by index and then throws. */
     private void proposeWithThrowingCallback(long value, Map<Long, Long> results) {
         RaftGroup<Long> group = lagging.group();
-        group.propose(group.newProposal(TestCluster.addCommand(value)), new RaftGroup.ProposalCallback<Long>() {
+        group.propose(group.newProposal(TestCluster.incrementCommand(value)), new RaftGroup.ProposalCallback<Long>() {
             @Override
             public void onApplied(long index, Long result) {
                 results.put(index, result);
@@ -70,18 +70,18 @@ class LaggingApplierTest {
     @Test
     void each_callback_in_a_mixed_batch_gets_its_own_index_and_result_even_if_one_throws() {
         Map<Long, Long> results = new TreeMap<>();
-        cluster.write(1, 1, 1);
+        cluster.writeValues(1, 1, 1);
         proposeWithThrowingCallback(2, results);
         long firstIndex = leader.status().lastIndex();
         replaceLearner(4);
         proposeWithThrowingCallback(3, results);
         long secondIndex = leader.status().lastIndex();
-        cluster.write(3, 4, 4);
+        cluster.writeValues(3, 4, 4);
 
-        applyBacklog();
+        resumeApplierAndCatchUp();
 
         assertThat(results).isEqualTo(Map.of(firstIndex, 2L, secondIndex, 3L));
-        assertThat(lagging.values()).isEqualTo(ValueList.range(1, 4));
+        assertThat(lagging.appliedValues()).isEqualTo(ValueList.rangeClosed(1, 4));
     }
 
     @ParameterizedTest(name = "{0} commands")
@@ -90,27 +90,27 @@ class LaggingApplierTest {
         List<CompletableFuture<Long>> results =
                 LongStream.rangeClosed(1, count).mapToObj(lagging::propose).toList();
 
-        applyBacklog();
+        resumeApplierAndCatchUp();
 
-        assertThat(results.stream().map(cluster::awaitResult).toList()).isEqualTo(ValueList.range(1, count));
-        assertThat(lagging.values()).isEqualTo(ValueList.range(1, count));
+        assertThat(results.stream().map(cluster::awaitResult).toList()).isEqualTo(ValueList.rangeClosed(1, count));
+        assertThat(lagging.appliedValues()).isEqualTo(ValueList.rangeClosed(1, count));
     }
 
     @Test
     void failure_in_the_middle_of_a_batch_names_its_entry_and_fails_all_proposals() {
         long failingIndex = leader.status().lastIndex() + 2;
         List<CompletableFuture<Long>> results = List.of(lagging.propose(1), lagging.propose(2), lagging.propose(3));
-        lagging.machine().beforeApply = () -> {
-            if (lagging.values().size() == 1) {
+        lagging.stateMachine().beforeApply = () -> {
+            if (lagging.appliedValues().size() == 1) {
                 throw new IllegalStateException("injected error");
             }
         };
 
-        applyBacklog();
+        resumeApplierAndCatchUp();
 
         for (CompletableFuture<Long> result : results) {
-            assertThat(cluster.failureOf(result)).hasMessageContaining("failed at entry " + failingIndex + " ");
-            assertThat(cluster.failureOf(result).effect()).isEqualTo(Effect.UNKNOWN);
+            assertThat(cluster.awaitFailure(result)).hasMessageContaining("failed at entry " + failingIndex + " ");
+            assertThat(cluster.awaitFailure(result).effect()).isEqualTo(Effect.UNKNOWN);
         }
     }
 
@@ -119,7 +119,7 @@ class LaggingApplierTest {
         replaceLearner(4);
         Configuration last = replaceLearner(5);
         cluster.awaitResult(leader.group().transferLeadership(3));
-        applyBacklog();
+        resumeApplierAndCatchUp();
 
         cluster.awaitResult(lagging.group().takeSnapshot());
 
@@ -132,7 +132,7 @@ class LaggingApplierTest {
 
     @Test
     void read_that_waits_for_a_later_index_does_not_block_other_reads() {
-        cluster.write(1, 1, 2);
+        cluster.writeValues(1, 1, 2);
         long committed = leader.status().commitIndex();
         CompletionStage<Long> ahead =
                 lagging.group().readBarrier(Consistency.bounded(Duration.ofHours(1), committed + 1));
@@ -141,7 +141,7 @@ class LaggingApplierTest {
         awaitCommitOnFollower();
         assertThat(current).isNotDone();
 
-        applyBacklog();
+        resumeApplierAndCatchUp();
 
         assertThat(current).isCompletedWithValue(committed);
         assertThat(ahead).isNotDone();
@@ -154,7 +154,7 @@ class LaggingApplierTest {
         cluster.runDueTasks();
         assertThat(plain).isNotDone();
 
-        applyBacklog();
+        resumeApplierAndCatchUp();
 
         assertThat(onExecutor).isCompleted();
         assertThat(plain).isCompleted();
@@ -162,22 +162,23 @@ class LaggingApplierTest {
 
     @Test
     void read_waits_until_a_downloaded_snapshot_is_restored() {
-        cluster.write(1, 1, 2);
+        cluster.writeValues(1, 1, 2);
         awaitCommitOnFollower();
         cluster.isolate(2);
-        cluster.write(1, 3, 5);
+        cluster.writeValues(1, 3, 5);
         cluster.awaitResult(leader.group().takeSnapshot());
         cluster.advanceTime(Duration.ofSeconds(4));
         cluster.heal();
-        cluster.await("the download", () -> lagging.snapshotStore().latest().isPresent());
+        cluster.advanceTimeUntil(
+                "the download", () -> lagging.snapshotStore().latest().isPresent());
         CompletionStage<List<Long>> read = lagging.group()
                 .readBarrier(Consistency.LINEARIZABLE, Runnable::run)
-                .thenApply(index -> lagging.values());
+                .thenApply(index -> lagging.appliedValues());
         cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT);
         assertThat(read).isNotDone();
 
-        lagging.resume(SteppedNode.APPLIER);
+        lagging.resumeWorker(SteppedNode.APPLIER);
 
-        assertThat(cluster.awaitResult(read)).isEqualTo(ValueList.range(1, 5));
+        assertThat(cluster.awaitResult(read)).isEqualTo(ValueList.rangeClosed(1, 5));
     }
 }

@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.addCommand;
 import static io.fairlead.raft.runtime.TestCluster.awaitResult;
+import static io.fairlead.raft.runtime.TestCluster.incrementCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.Consistency;
@@ -38,7 +38,7 @@ class LeaderChangesTest {
             if (stopRequested.get()) {
                 ended.countDown();
             } else {
-                group.propose(group.newProposal(addCommand(1)), this);
+                group.propose(group.newProposal(incrementCommand(1)), this);
             }
         }
 
@@ -58,13 +58,13 @@ class LeaderChangesTest {
     @Test
     void no_proposal_is_applied_twice_or_lost_across_leader_changes() throws InterruptedException {
         try (TestCluster cluster =
-                TestCluster.startCluster(3, TestCluster.quickConfig().build())) {
-            cluster.leader();
+                TestCluster.startCluster(3, TestCluster.testConfigBuilder().build())) {
+            cluster.awaitLeader();
             for (int i = 0; i < CLIENTS; i++) {
                 new Client(cluster.group(1 + i % 3)).proposeNext();
             }
             for (int change = 0; change < 8; change++) {
-                long leader = cluster.leader();
+                long leader = cluster.awaitLeader();
                 long term = cluster.group(leader).status().term();
                 long before = applied.get();
                 if (change % 2 == 1) {
@@ -73,7 +73,7 @@ class LeaderChangesTest {
                             cluster.group(leader).transferLeadership(0).handle((done, failure) -> true));
                     assertThat(ended).isTrue();
                 }
-                if (cluster.leader()
+                if (cluster.awaitLeader()
                         // Isolate only a leader: an isolated follower would lose its forwarded proposals without
                         // noticing.
                         == leader) {
@@ -122,15 +122,15 @@ class LeaderChangesTest {
     @Test
     void proposal_canceled_without_a_leader_is_not_sent_to_the_next_leader() {
         try (TestCluster cluster =
-                TestCluster.startCluster(3, TestCluster.quickConfig().build())) {
-            cluster.leader();
-            long member = cluster.follower();
+                TestCluster.startCluster(3, TestCluster.testConfigBuilder().build())) {
+            cluster.awaitLeader();
+            long member = cluster.anyFollowerId();
             RaftGroup<Long> group = cluster.group(member);
             cluster.network.isolate(member);
             cluster.await(() -> group.status().leader() == 0);
             CancelableCallback canceled = new CancelableCallback();
-            group.propose(group.newProposal(addCommand(1)), canceled);
-            CompletionStage<Long> active = group.propose(addCommand(10));
+            group.propose(group.newProposal(incrementCommand(1)), canceled);
+            CompletionStage<Long> active = group.propose(incrementCommand(10));
 
             canceled.isCanceled = true;
             cluster.network.heal(member);

@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Test;
 
 /** Tests {@code askLeader} requests, which go to the leader without passing through the log. */
 class LeaderRequestsTest {
-    private static final RaftConfig CONFIG = TestCluster.quickConfig().build();
+    private static final RaftConfig CONFIG = TestCluster.testConfigBuilder().build();
 
-    private static ByteBuffer bytes(String text) {
+    private static ByteBuffer encodeUtf8(String text) {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static String text(ByteBuffer bytes) {
+    private static String decodeUtf8(ByteBuffer bytes) {
         return StandardCharsets.UTF_8.decode(bytes).toString();
     }
 
@@ -40,16 +40,16 @@ class LeaderRequestsTest {
     /** Registers a handler on every member that passes a read barrier and then responds with the member's ID. */
     private static void registerHandlers(TestCluster cluster) {
         cluster.running.forEach((id, each) -> each.group().answerAsLeader(request -> {
-            String requestText = text(request);
+            String requestText = decodeUtf8(request);
             return each.group()
                     .readBarrier(Consistency.LINEARIZABLE)
-                    .thenApply(index -> bytes(requestText + " says " + id));
+                    .thenApply(index -> encodeUtf8(requestText + " says " + id));
         }));
     }
 
     /** Waits until {@code member} knows the current leader, and returns its group. */
     private static RaftGroup<Long> awaitLeaderKnown(TestCluster cluster, long member) {
-        long leader = cluster.leader();
+        long leader = cluster.awaitLeader();
         cluster.await(() -> cluster.group(member).status().leader() == leader);
         return cluster.group(member);
     }
@@ -64,13 +64,13 @@ class LeaderRequestsTest {
     void leader_responds_to_requests_from_all_members_including_itself() {
         try (TestCluster cluster = TestCluster.startCluster(3, CONFIG)) {
             registerHandlers(cluster);
-            long leader = cluster.leader();
+            long leader = cluster.awaitLeader();
             List<CompletionStage<ByteBuffer>> responses = new ArrayList<>();
             for (int i = 0; i < 3_000; i++) {
-                responses.add(awaitLeaderKnown(cluster, 1 + i % 3).askLeader(bytes("q" + i)));
+                responses.add(awaitLeaderKnown(cluster, 1 + i % 3).askLeader(encodeUtf8("q" + i)));
             }
             for (int i = 0; i < 3_000; i++) {
-                assertThat(text(awaitResult(responses.get(i)))).isEqualTo("q" + i + " says " + leader);
+                assertThat(decodeUtf8(awaitResult(responses.get(i)))).isEqualTo("q" + i + " says " + leader);
             }
         }
     }
@@ -78,10 +78,10 @@ class LeaderRequestsTest {
     @Test
     void request_is_rejected_immediately_without_a_leader() {
         try (TestCluster cluster = new TestCluster(3, CONFIG)) {
-            cluster.start(1);
+            cluster.startMember(1);
 
             NotAcceptedException refused =
-                    awaitFailure(NotAcceptedException.class, cluster.group(1).askLeader(bytes("?")));
+                    awaitFailure(NotAcceptedException.class, cluster.group(1).askLeader(encodeUtf8("?")));
 
             assertThat(refused.reason()).isEqualTo(Refusal.NOT_LEADER);
             assertThat(refused.leader()).isZero();
@@ -94,7 +94,7 @@ class LeaderRequestsTest {
             for (long id = 1; id <= 3; id++) {
                 assertThat(awaitFailure(
                                 NotAcceptedException.class,
-                                awaitLeaderKnown(cluster, id).askLeader(bytes("?"))))
+                                awaitLeaderKnown(cluster, id).askLeader(encodeUtf8("?"))))
                         .hasMessageContaining("it has not registered a handler with answerAsLeader yet");
             }
         }
@@ -103,39 +103,40 @@ class LeaderRequestsTest {
     @Test
     void handler_failure_is_returned_to_the_requesting_member() {
         try (TestCluster cluster = TestCluster.startCluster(3, CONFIG)) {
-            RaftGroup<Long> leader = cluster.group(cluster.leader());
-            RaftGroup<Long> follower = awaitLeaderKnown(cluster, cluster.follower());
+            RaftGroup<Long> leader = cluster.group(cluster.awaitLeader());
+            RaftGroup<Long> follower = awaitLeaderKnown(cluster, cluster.anyFollowerId());
 
             leader.answerAsLeader(request -> {
                 throw new IllegalStateException("no such lease");
             });
-            assertThat(awaitFailure(OutcomeUnknownException.class, follower.askLeader(bytes("?"))))
+            assertThat(awaitFailure(OutcomeUnknownException.class, follower.askLeader(encodeUtf8("?"))))
                     .hasMessageContaining("no such lease");
 
             leader.answerAsLeader(request -> CompletableFuture.failedFuture(
                     new NotAcceptedException(Refusal.OVERLOADED, leader.memberId(), "too many leases")));
-            assertThat(awaitFailure(NotAcceptedException.class, follower.askLeader(bytes("?"))))
+            assertThat(awaitFailure(NotAcceptedException.class, follower.askLeader(encodeUtf8("?"))))
                     .hasMessageContaining("too many leases")
                     .extracting(NotAcceptedException::reason)
                     .isEqualTo(Refusal.OVERLOADED);
 
             leader.answerAsLeader(request ->
                     CompletableFuture.completedFuture(ByteBuffer.allocate(RaftGroup.MAX_QUESTION_BYTES + 1)));
-            assertThat(awaitFailure(OutcomeUnknownException.class, leader.askLeader(bytes("?"))))
+            assertThat(awaitFailure(OutcomeUnknownException.class, leader.askLeader(encodeUtf8("?"))))
                     .hasMessageContaining("65537 bytes");
         }
     }
 
     @Test
     void request_without_a_response_times_out() {
-        RaftConfig config =
-                TestCluster.quickConfig().requestTimeout(Duration.ofSeconds(2)).build();
+        RaftConfig config = TestCluster.testConfigBuilder()
+                .requestTimeout(Duration.ofSeconds(2))
+                .build();
         try (TestCluster cluster = TestCluster.startCluster(3, config)) {
-            cluster.group(cluster.leader()).answerAsLeader(LeaderRequestsTest::neverRespond);
+            cluster.group(cluster.awaitLeader()).answerAsLeader(LeaderRequestsTest::neverRespond);
             for (long id = 1; id <= 3; id++) {
                 assertThat(awaitFailure(
                                 OutcomeUnknownException.class,
-                                awaitLeaderKnown(cluster, id).askLeader(bytes("?"))))
+                                awaitLeaderKnown(cluster, id).askLeader(encodeUtf8("?"))))
                         .hasMessageContaining("in time");
             }
         }
@@ -143,22 +144,23 @@ class LeaderRequestsTest {
 
     @Test
     void requests_in_flight_fail_when_the_leader_changes_or_the_group_stops() {
-        RaftConfig config =
-                TestCluster.quickConfig().requestTimeout(Duration.ofHours(1)).build();
+        RaftConfig config = TestCluster.testConfigBuilder()
+                .requestTimeout(Duration.ofHours(1))
+                .build();
         try (TestCluster cluster = TestCluster.startCluster(3, config)) {
-            long leader = cluster.leader();
+            long leader = cluster.awaitLeader();
             long term = cluster.group(leader).status().term();
             cluster.running.values().forEach(each -> each.group().answerAsLeader(LeaderRequestsTest::neverRespond));
-            long follower = cluster.follower();
+            long follower = cluster.anyFollowerId();
             CompletionStage<ByteBuffer> first =
-                    awaitLeaderKnown(cluster, follower).askLeader(bytes("?"));
+                    awaitLeaderKnown(cluster, follower).askLeader(encodeUtf8("?"));
 
             cluster.network.isolate(leader);
             assertThat(awaitFailure(OutcomeUnknownException.class, first)).hasMessageContaining("leader changed");
 
             cluster.awaitLeaderAfterTerm(term);
             cluster.await(() -> cluster.group(follower).status().leader() != 0);
-            CompletionStage<ByteBuffer> second = cluster.group(follower).askLeader(bytes("?"));
+            CompletionStage<ByteBuffer> second = cluster.group(follower).askLeader(encodeUtf8("?"));
             cluster.group(follower).close(Duration.ZERO);
             assertThat(awaitFailure(GroupStoppedException.class, second)).hasMessageContaining("has stopped");
         }
@@ -167,7 +169,7 @@ class LeaderRequestsTest {
     @Test
     void requests_above_the_single_or_total_size_limit_are_rejected() {
         try (TestCluster cluster = TestCluster.startCluster(1, CONFIG)) {
-            RaftGroup<Long> group = cluster.group(cluster.leader());
+            RaftGroup<Long> group = cluster.group(cluster.awaitLeader());
             CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
             group.answerAsLeader(request -> response);
 
@@ -186,11 +188,11 @@ class LeaderRequestsTest {
                             .reason())
                     .isEqualTo(Refusal.OVERLOADED);
 
-            response.complete(bytes("done"));
+            response.complete(encodeUtf8("done"));
             for (CompletionStage<ByteBuffer> each : pending) {
-                assertThat(text(awaitResult(each))).isEqualTo("done");
+                assertThat(decodeUtf8(awaitResult(each))).isEqualTo("done");
             }
-            assertThat(text(awaitResult(group.askLeader(largest)))).isEqualTo("done");
+            assertThat(decodeUtf8(awaitResult(group.askLeader(largest)))).isEqualTo("done");
         }
     }
 }

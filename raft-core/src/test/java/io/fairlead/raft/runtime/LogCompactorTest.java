@@ -23,7 +23,7 @@ class LogCompactorTest {
     private final SteppedNode leader = cluster.node(1);
     private final SteppedNode node = cluster.node(2);
 
-    private Configuration addLearner(long id) {
+    private Configuration setOnlyLearner(long id) {
         return cluster.awaitResult(leader.group()
                 .changeMembership(
                         new Membership(cluster.initial.voters(), List.of(Member.of(id, "member-" + id))), -1));
@@ -38,51 +38,51 @@ class LogCompactorTest {
 
     @Test
     void log_is_kept_until_the_snapshot_is_written() {
-        cluster.write(1, 1, 5);
+        cluster.writeValues(1, 1, 5);
         cluster.awaitConvergence();
-        node.pause(SteppedNode.SNAPSHOT_WRITER);
+        node.pauseWorker(SteppedNode.SNAPSHOT_WRITER);
         CompletionStage<Long> snapshot = node.group().takeSnapshot();
         cluster.runDueTasks();
-        cluster.write(1, 6, 8);
+        cluster.writeValues(1, 6, 8);
         cluster.awaitConvergence();
         assertThat(node.syncedLog().firstIndex()).isEqualTo(1);
 
-        node.resume(SteppedNode.SNAPSHOT_WRITER);
+        node.resumeWorker(SteppedNode.SNAPSHOT_WRITER);
         long index = cluster.awaitResult(snapshot);
 
         assertThat(index).isEqualTo(node.status().appliedIndex() - 3);
         assertThat(node.syncedLog().firstIndex()).isEqualTo(index + 1);
         assertThat(node.status().firstIndex()).isEqualTo(index + 1);
         node.restart();
-        assertThat(node.values()).isEqualTo(ValueList.range(1, 5));
+        assertThat(node.appliedValues()).isEqualTo(ValueList.rangeClosed(1, 5));
     }
 
     @Test
     void log_is_compacted_to_the_durable_index_and_not_to_the_applied_index() {
-        cluster.write(1, 1, 5);
+        cluster.writeValues(1, 1, 5);
         cluster.awaitConvergence();
-        node.machine().save();
+        node.stateMachine().makeStateDurable();
         long durable = node.status().appliedIndex();
 
-        cluster.write(1, 6, DURABLE_CHECK);
+        cluster.writeValues(1, 6, DURABLE_CHECK);
         cluster.awaitConvergence();
 
         assertThat(node.syncedLog().firstIndex()).isEqualTo(durable + 1);
         node.restart();
         cluster.awaitConvergence();
-        assertThat(node.values()).isEqualTo(ValueList.range(1, DURABLE_CHECK));
+        assertThat(node.appliedValues()).isEqualTo(ValueList.rangeClosed(1, DURABLE_CHECK));
     }
 
     @Test
     void log_is_kept_if_its_configuration_cannot_be_written() {
-        addLearner(4);
+        setOnlyLearner(4);
         node.failingWrites = "write configuration"::equals;
         takeSnapshot(node);
         assertThat(node.syncedLog().firstIndex()).isEqualTo(1);
 
         node.failingWrites = write -> false;
         node.writes.clear();
-        cluster.write(1, 1, 1);
+        cluster.writeValues(1, 1, 1);
         long index = takeSnapshot(node);
 
         assertThat(node.writes).containsSubsequence("write configuration", "compact");
@@ -91,12 +91,12 @@ class LogCompactorTest {
 
     @Test
     void configuration_at_the_compaction_point_is_written_and_not_a_later_one() {
-        Configuration first = addLearner(4);
-        cluster.write(1, 1, 1);
+        Configuration first = setOnlyLearner(4);
+        cluster.writeValues(1, 1, 1);
         cluster.awaitConvergence();
-        node.machine().save();
-        addLearner(5);
-        cluster.write(1, 2, DURABLE_CHECK);
+        node.stateMachine().makeStateDurable();
+        setOnlyLearner(5);
+        cluster.writeValues(1, 2, DURABLE_CHECK);
         cluster.awaitConvergence();
         assertThat(node.syncedLog().firstIndex()).isGreaterThan(1);
 
@@ -105,7 +105,7 @@ class LogCompactorTest {
 
     @Test
     void configuration_is_written_if_it_is_the_last_compacted_entry() {
-        Configuration changed = addLearner(4);
+        Configuration changed = setOnlyLearner(4);
 
         assertThat(takeSnapshot(node)).isEqualTo(node.status().configurationIndex());
 
@@ -114,8 +114,8 @@ class LogCompactorTest {
 
     @Test
     void configuration_from_before_a_restart_is_written_by_the_next_compaction() {
-        Configuration changed = addLearner(4);
-        cluster.write(1, 1, 1);
+        Configuration changed = setOnlyLearner(4);
+        cluster.writeValues(1, 1, 1);
         node.restart();
 
         takeSnapshot(node);
@@ -126,9 +126,9 @@ class LogCompactorTest {
     @Test
     void snapshot_taken_after_an_installed_snapshot_keeps_its_configuration() {
         cluster.isolate(2);
-        Configuration changed = addLearner(4);
+        Configuration changed = setOnlyLearner(4);
         long configurationIndex = leader.status().configurationIndex();
-        cluster.write(1, 1, 5);
+        cluster.writeValues(1, 1, 5);
         cluster.advanceTime(Duration.ofSeconds(2));
         cluster.awaitResult(leader.group().takeSnapshot());
         cluster.advanceTime(Duration.ofSeconds(2));
@@ -136,25 +136,25 @@ class LogCompactorTest {
         cluster.awaitConvergence();
         assertThat(cluster.messagesSent(InstallSnapshot.class, 1)).anyMatch(offer -> offer.to() == 2);
 
-        cluster.write(1, 6, 6);
+        cluster.writeValues(1, 6, 6);
         takeSnapshot(node);
 
         SnapshotMeta own = node.snapshotStore().latest().orElseThrow();
         assertThat(own.lastIncluded()).isEqualTo(leader.syncedLog().recovered().last());
         assertThat(own.configuration()).isEqualTo(changed);
         assertThat(own.configurationIndex()).isEqualTo(configurationIndex);
-        assertThat(node.values()).isEqualTo(ValueList.range(1, 6));
+        assertThat(node.appliedValues()).isEqualTo(ValueList.rangeClosed(1, 6));
     }
 
     @Test
     void older_snapshot_that_is_written_late_does_not_replace_an_installed_one() {
-        cluster.write(1, 1, 2);
+        cluster.writeValues(1, 1, 2);
         cluster.awaitConvergence();
-        node.pause(SteppedNode.SNAPSHOT_WRITER);
+        node.pauseWorker(SteppedNode.SNAPSHOT_WRITER);
         CompletionStage<Long> late = node.group().takeSnapshot();
         cluster.runDueTasks();
         cluster.isolate(2);
-        cluster.write(1, 3, 6);
+        cluster.writeValues(1, 3, 6);
         cluster.advanceTime(Duration.ofSeconds(2));
         long installed = cluster.awaitResult(leader.group().takeSnapshot());
         cluster.advanceTime(Duration.ofSeconds(2));
@@ -162,7 +162,7 @@ class LogCompactorTest {
         cluster.awaitConvergence();
         SnapshotMeta newest = node.snapshotStore().latest().orElseThrow();
 
-        node.resume(SteppedNode.SNAPSHOT_WRITER);
+        node.resumeWorker(SteppedNode.SNAPSHOT_WRITER);
 
         assertThat(cluster.awaitResult(late)).isLessThan(installed);
         assertThat(newest.lastIncluded().index()).isEqualTo(installed);
@@ -173,9 +173,9 @@ class LogCompactorTest {
 
     @Test
     void leader_with_a_persistent_state_machine_takes_a_snapshot_when_a_follower_needs_one() {
-        leader.machine().savesAlways = true;
+        leader.stateMachine().savesAlways = true;
         cluster.isolate(2);
-        cluster.write(1, 1, DURABLE_CHECK);
+        cluster.writeValues(1, 1, DURABLE_CHECK);
         cluster.advanceTime(Duration.ofSeconds(3));
         assertThat(leader.syncedLog().firstIndex()).isGreaterThan(DURABLE_CHECK / 2);
         assertThat(leader.snapshotStore().latest()).isEmpty();
@@ -183,18 +183,18 @@ class LogCompactorTest {
         cluster.heal();
         cluster.awaitConvergence();
 
-        assertThat(node.values()).isEqualTo(ValueList.range(1, DURABLE_CHECK));
+        assertThat(node.appliedValues()).isEqualTo(ValueList.rangeClosed(1, DURABLE_CHECK));
     }
 
     @Test
     void configuration_of_an_older_snapshot_does_not_replace_the_compacted_one_at_a_restart() {
-        cluster.write(1, 1, 1);
+        cluster.writeValues(1, 1, 1);
         takeSnapshot(node);
-        Configuration changed = addLearner(4);
-        cluster.write(1, 2, 2);
+        Configuration changed = setOnlyLearner(4);
+        cluster.writeValues(1, 2, 2);
         cluster.awaitConvergence();
-        node.machine().save();
-        cluster.write(1, 3, DURABLE_CHECK + 2);
+        node.stateMachine().makeStateDurable();
+        cluster.writeValues(1, 3, DURABLE_CHECK + 2);
         cluster.awaitConvergence();
         assertThat(node.configurationOnDisk()).isEqualTo(changed);
 

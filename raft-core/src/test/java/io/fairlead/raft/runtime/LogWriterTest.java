@@ -24,7 +24,7 @@ class LogWriterTest {
     private final LogWriter writer = new LogWriter(
             1,
             log,
-            new MemoryNetwork().transport(1),
+            new MemoryNetwork().newTransport(1),
             new GroupWorkers(worker, worker, worker, worker, worker, worker),
             new InlineSyncPolicy(new AtomicBoolean(), 1_000_000),
             1 << 20,
@@ -41,8 +41,8 @@ class LogWriterTest {
             },
             true);
 
-    private void write(long number, long term) {
-        writer.offer(
+    private void writeHardStateBatch(long number, long term) {
+        writer.queueBatch(
                 new PersistBatch(number, null, 0, List.of(), new HardState(term, 0, 0), false, true, List.of()), false);
         worker.advanceTime(0);
     }
@@ -50,12 +50,12 @@ class LogWriterTest {
     /** A later sync can succeed although the operating system has dropped the data of the failed one. */
     @Test
     void nothing_is_written_after_a_failed_sync() {
-        write(1, 1);
+        writeHardStateBatch(1, 1);
         stores.failSyncs = true;
-        write(2, 2);
+        writeHardStateBatch(2, 2);
         stores.failSyncs = false;
 
-        write(3, 3);
+        writeHardStateBatch(3, 3);
 
         assertThat(persisted).containsExactly(1L);
         assertThat(failures).singleElement().isInstanceOf(IOException.class);
@@ -64,9 +64,9 @@ class LogWriterTest {
 
     @Test
     void repeated_batch_number_stops_the_group() {
-        write(1, 1);
+        writeHardStateBatch(1, 1);
 
-        write(1, 2);
+        writeHardStateBatch(1, 2);
 
         assertThat(persisted).containsExactly(1L);
         assertThat(failures).singleElement().isInstanceOf(IllegalStateException.class);

@@ -1,6 +1,6 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.addCommand;
+import static io.fairlead.raft.runtime.TestCluster.incrementCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.Membership;
@@ -36,7 +36,7 @@ class ManyGroupsTest {
     @Test
     void thousand_groups_elect_write_quiesce_and_fail_over_on_few_threads() {
         for (int id = 1; id <= MEMBERS; id++) {
-            start(id);
+            startNodeWithAllGroups(id);
         }
         assertThat(incrementAllGroups(0)).hasSize(GROUPS).containsOnly(1L);
         assertThat(countThreads()).isLessThanOrEqualTo(MEMBERS * THREADS_PER_NODE);
@@ -51,13 +51,13 @@ class ManyGroupsTest {
         assertThat(countThreads()).isLessThanOrEqualTo(MEMBERS * THREADS_PER_NODE);
     }
 
-    private void start(int id) {
+    private void startNodeWithAllGroups(int id) {
         RaftNode node = RaftNode.builder()
                 .clusterId(1)
                 .memberId(id)
                 .disk(new MemoryDisk())
                 .stores(new MemoryStores())
-                .transport(network.transport(id))
+                .transport(network.newTransport(id))
                 .config(RaftConfig.builder()
                         .electionTimeout(Duration.ofSeconds(2))
                         .heartbeatInterval(Duration.ofMillis(200))
@@ -81,7 +81,7 @@ class ManyGroupsTest {
     /** Increments the counter of every group through one node, and returns the new values. */
     private List<Long> incrementAllGroups(int node) {
         List<CompletionStage<Long>> results = new ArrayList<>();
-        groups.get(node).forEach(group -> results.add(group.propose(addCommand(1))));
+        groups.get(node).forEach(group -> results.add(group.propose(incrementCommand(1))));
         List<Long> sums = new ArrayList<>();
         results.forEach(result -> sums.add(result.toCompletableFuture().join()));
         return sums;
@@ -91,10 +91,10 @@ class ManyGroupsTest {
     private void awaitQuiescence() {
         long frames = -1;
         long heartbeats = 0;
-        while (network.nodeHeartbeatFrames() - heartbeats < 5 * PAIRS) {
-            if (network.groupFrames() != frames) {
-                frames = network.groupFrames();
-                heartbeats = network.nodeHeartbeatFrames();
+        while (network.nodeHeartbeatFrameCount() - heartbeats < 5 * PAIRS) {
+            if (network.groupFrameCount() != frames) {
+                frames = network.groupFrameCount();
+                heartbeats = network.nodeHeartbeatFrameCount();
             }
             TestCluster.failIfInterrupted();
             LockSupport.parkNanos(1_000_000);

@@ -21,7 +21,7 @@ final class MemoryNetwork {
     private final LongAdder groupFrames = new LongAdder();
 
     /** Returns a new transport for a member. When started, it replaces the member's previous one. */
-    Transport transport(long memberId) {
+    Transport newTransport(long memberId) {
         return new MemoryTransport(memberId);
     }
 
@@ -41,12 +41,12 @@ final class MemoryNetwork {
     }
 
     /** Returns the number of frames that contained only a node heartbeat. */
-    long nodeHeartbeatFrames() {
+    long nodeHeartbeatFrameCount() {
         return nodeHeartbeatFrames.sum();
     }
 
     /** Returns the number of frames that contained messages of groups. */
-    long groupFrames() {
+    long groupFrameCount() {
         return groupFrames.sum();
     }
 

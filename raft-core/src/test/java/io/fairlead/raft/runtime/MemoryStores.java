@@ -142,7 +142,7 @@ final class MemoryStores implements Stores {
             return Optional.ofNullable(latest);
         }
 
-        private synchronized void publish(SnapshotMeta meta, byte[] bytes) throws IOException {
+        private synchronized void verifyAndStoreSnapshot(SnapshotMeta meta, byte[] bytes) throws IOException {
             if (bytes.length != meta.sizeBytes() || crc(bytes) != meta.crc32c()) {
                 throw new IOException("corrupt snapshot");
             }
@@ -174,7 +174,7 @@ final class MemoryStores implements Stores {
                             draft.configurationIndex(),
                             bytes.size(),
                             crc(bytes.toByteArray()));
-                    Snapshots.this.publish(meta, bytes.toByteArray());
+                    Snapshots.this.verifyAndStoreSnapshot(meta, bytes.toByteArray());
                     return meta;
                 }
 
@@ -201,7 +201,7 @@ final class MemoryStores implements Stores {
 
                 @Override
                 public void publish() throws IOException {
-                    Snapshots.this.publish(meta, bytes.toByteArray());
+                    Snapshots.this.verifyAndStoreSnapshot(meta, bytes.toByteArray());
                 }
 
                 @Override

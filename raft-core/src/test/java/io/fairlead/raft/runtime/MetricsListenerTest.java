@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.addCommand;
 import static io.fairlead.raft.runtime.TestCluster.awaitResult;
+import static io.fairlead.raft.runtime.TestCluster.incrementCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.Metric;
@@ -52,7 +52,7 @@ class MetricsListenerTest {
             };
         }
 
-        long sum(Metric distribution) {
+        long sumOfRecordedValues(Metric distribution) {
             return distributions.getOrDefault(distribution, new ConcurrentLinkedQueue<>()).stream()
                     .mapToLong(Long::longValue)
                     .sum();
@@ -62,15 +62,15 @@ class MetricsListenerTest {
     @Test
     void group_reports_counters_gauges_and_latencies() throws Exception {
         RecordingMetrics metrics = new RecordingMetrics();
-        TestCluster cluster = new TestCluster(1, TestCluster.quickConfig().build());
+        TestCluster cluster = new TestCluster(1, TestCluster.testConfigBuilder().build());
         cluster.metrics = metrics;
         try (cluster) {
-            cluster.start(1);
+            cluster.startMember(1);
             for (int i = 0; i < 200; i++) {
-                awaitResult(cluster.group(1).propose(addCommand(1)));
+                awaitResult(cluster.group(1).propose(incrementCommand(1)));
             }
             long snapshot = awaitResult(cluster.group(1).takeSnapshot());
-            cluster.await(() -> metrics.sum(Metric.APPLY_BATCH) == 200);
+            cluster.await(() -> metrics.sumOfRecordedValues(Metric.APPLY_BATCH) == 200);
 
             assertThat(metrics.gauges.applyAsLong(Metric.APPLIED_INDEX)).isEqualTo(snapshot);
             assertThat(metrics.gauges.applyAsLong(Metric.IS_LEADER)).isEqualTo(1);
@@ -109,13 +109,13 @@ class MetricsListenerTest {
         Queue<ProposalTimes> timed = new ConcurrentLinkedQueue<>();
         TestCluster cluster = new TestCluster(
                 3,
-                TestCluster.quickConfig()
+                TestCluster.testConfigBuilder()
                         .shutdownPatience(Duration.ofMillis(100))
                         .build());
         cluster.metrics = metrics;
         try (cluster) {
             for (long id = 1; id <= 3; id++) {
-                cluster.start(id).group().addListener(new RaftListener() {
+                cluster.startMember(id).group().addListener(new RaftListener() {
                     @Override
                     public void onProposalTimed(ProposalTimes times) {
                         timed.add(times);
@@ -124,8 +124,8 @@ class MetricsListenerTest {
             }
             long startNanos = System.nanoTime();
             do { // Use two members, so that at least one of them is a follower.
-                awaitResult(cluster.group(1).propose(addCommand(1)));
-                awaitResult(cluster.group(2).propose(addCommand(1)));
+                awaitResult(cluster.group(1).propose(incrementCommand(1)));
+                awaitResult(cluster.group(2).propose(incrementCommand(1)));
             } while (timed.size() < 2);
             long ended = System.nanoTime();
 
@@ -144,13 +144,13 @@ class MetricsListenerTest {
     void proposals_rejected_for_overload_are_counted() {
         RecordingMetrics metrics = new RecordingMetrics();
         TestCluster cluster = new TestCluster(
-                3, TestCluster.quickConfig().maxPendingProposals(1).build());
+                3, TestCluster.testConfigBuilder().maxPendingProposals(1).build());
         cluster.metrics = metrics;
         try (cluster) {
-            cluster.start(1); // One member of three cannot commit, so the first proposal stays pending.
-            cluster.group(1).propose(addCommand(1));
+            cluster.startMember(1); // One member of three cannot commit, so the first proposal stays pending.
+            cluster.group(1).propose(incrementCommand(1));
             for (int i = 0; i < 10; i++) {
-                assertThat(cluster.group(1).propose(addCommand(1)))
+                assertThat(cluster.group(1).propose(incrementCommand(1)))
                         .failsWithin(Duration.ofSeconds(60))
                         .withThrowableThat()
                         .withCauseInstanceOf(NotAcceptedException.class);

@@ -12,12 +12,12 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class NewestConfigurationStoreTest {
-    private static final ConfigurationAt SINGLE_VOTER = configurationAt(0, 0, 1);
-    private static final ConfigurationAt THREE = configurationAt(2, 9, 3);
+    private static final ConfigurationAt SINGLE_VOTER = newConfigurationAt(0, 0, 1);
+    private static final ConfigurationAt THREE = newConfigurationAt(2, 9, 3);
 
     private final MemoryDisk disk = new MemoryDisk();
 
-    private static ConfigurationAt configurationAt(long term, long index, long voters) {
+    private static ConfigurationAt newConfigurationAt(long term, long index, long voters) {
         List<Member> members = LongStream.rangeClosed(1, voters)
                 .mapToObj(id -> Member.of(id, "n" + id + ":1"))
                 .toList();
@@ -33,19 +33,19 @@ class NewestConfigurationStoreTest {
         assertThat(reopenStore().pickNewer(SINGLE_VOTER)).isEqualTo(SINGLE_VOTER);
         reopenStore().storeIfNewer(THREE);
         assertThat(reopenStore().pickNewer(SINGLE_VOTER)).isEqualTo(THREE);
-        assertThat(reopenStore().pickNewer(configurationAt(3, 7, 5)))
+        assertThat(reopenStore().pickNewer(newConfigurationAt(3, 7, 5)))
                 .as("a newer configuration in the log takes precedence")
-                .isEqualTo(configurationAt(3, 7, 5));
+                .isEqualTo(newConfigurationAt(3, 7, 5));
     }
 
     @Test
     void older_configurations_replayed_during_repair_do_not_replace_the_newest() throws IOException {
         reopenStore().storeIfNewer(THREE);
         NewestConfigurationStore store = reopenStore();
-        store.storeIfNewer(configurationAt(1, 5, 1));
-        store.storeIfNewer(configurationAt(2, 8, 2));
+        store.storeIfNewer(newConfigurationAt(1, 5, 1));
+        store.storeIfNewer(newConfigurationAt(2, 8, 2));
         assertThat(reopenStore().pickNewer(SINGLE_VOTER)).isEqualTo(THREE);
-        store.storeIfNewer(configurationAt(3, 8, 4));
-        assertThat(reopenStore().pickNewer(SINGLE_VOTER)).isEqualTo(configurationAt(3, 8, 4));
+        store.storeIfNewer(newConfigurationAt(3, 8, 4));
+        assertThat(reopenStore().pickNewer(SINGLE_VOTER)).isEqualTo(newConfigurationAt(3, 8, 4));
     }
 }

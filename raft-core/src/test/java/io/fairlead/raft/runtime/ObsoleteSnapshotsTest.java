@@ -58,7 +58,7 @@ class ObsoleteSnapshotsTest {
     void nothing_is_deleted_while_a_snapshot_is_being_taken() throws IOException {
         SnapshotMeta older = storeSnapshot(10);
         snapshots.onWritten(storeSnapshot(20), 20, 0);
-        snapshots.requestForFollower(30, 30);
+        snapshots.requestSnapshotForFollower(30, 30);
 
         deleteObsoleteSnapshots();
 

@@ -45,21 +45,21 @@ final class PacedClock implements Clock, Workers {
         if (!name.startsWith("raft-loop") && !name.startsWith("raft-log")) {
             return thread; // Tests block the other workers on purpose, and time must pass meanwhile.
         }
-        register(thread);
+        registerWorker(thread);
         return new PacingWorker(thread);
     }
 
-    private synchronized void register(Worker thread) {
+    private synchronized void registerWorker(Worker thread) {
         lastCheckIns.put(thread, nanoTime());
-        checkIn(thread);
+        recordWorkerProgress(thread);
     }
 
-    private synchronized void checkIn(Worker thread) {
+    private synchronized void recordWorkerProgress(Worker thread) {
         lastCheckIns.replace(thread, nanoTime());
-        thread.schedule(CHECK_IN_INTERVAL_NANOS, () -> checkIn(thread));
+        thread.schedule(CHECK_IN_INTERVAL_NANOS, () -> recordWorkerProgress(thread));
     }
 
-    private synchronized void unregister(Worker thread) {
+    private synchronized void unregisterWorker(Worker thread) {
         lastCheckIns.remove(thread);
     }
 
@@ -88,7 +88,7 @@ final class PacedClock implements Clock, Workers {
 
         @Override
         public void close() {
-            unregister(thread);
+            unregisterWorker(thread);
             thread.close();
         }
     }

@@ -19,11 +19,11 @@ class PendingProposalsTest {
 
     private final PendingProposals<String> pending = new PendingProposals<>(5000, 1 << 20);
 
-    private static Proposal<String> proposal(long sequence, long deadline) {
-        return proposal(sequence, deadline, 0);
+    private static Proposal<String> newProposal(long sequence, long deadline) {
+        return newProposal(sequence, deadline, 0);
     }
 
-    private static Proposal<String> proposal(long sequence, long deadline, int bytes) {
+    private static Proposal<String> newProposal(long sequence, long deadline, int bytes) {
         Entry entry = Entry.proposal(EntryKind.COMMAND, 1, sequence, ByteBuffer.allocate(bytes));
         return new Proposal<>(
                 entry,
@@ -39,7 +39,7 @@ class PendingProposalsTest {
     }
 
     private Proposal<String> addProposal(long sequence) {
-        Proposal<String> proposal = proposal(sequence, sequence);
+        Proposal<String> proposal = newProposal(sequence, sequence);
         assertThat(pending.add(proposal)).isTrue();
         return proposal;
     }
@@ -65,7 +65,7 @@ class PendingProposalsTest {
         assertThat(pending.sortedBySequence())
                 .extracting(proposal -> proposal.sequence)
                 .containsExactly(1L, 2L, 3L, 1L + SAME_SLOT_DISTANCE, 3L + SAME_SLOT_DISTANCE);
-        assertThat(pending.expiredAt(2))
+        assertThat(pending.findExpiredProposals(2))
                 .extracting(proposal -> proposal.sequence)
                 .containsExactly(1L, 2L);
     }
@@ -84,28 +84,28 @@ class PendingProposalsTest {
     @Test
     void duplicate_sequence_number_is_rejected() {
         addProposal(4);
-        assertThatThrownBy(() -> pending.add(proposal(4, 0))).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> pending.add(newProposal(4, 0))).isInstanceOf(IllegalArgumentException.class);
         assertThat(pending.size()).isEqualTo(1);
     }
 
     @Test
     void proposals_beyond_the_count_limit_are_rejected() {
         PendingProposals<String> limited = new PendingProposals<>(2, 1 << 20);
-        assertThat(limited.add(proposal(1, 0))).isTrue();
-        assertThat(limited.add(proposal(3, 0))).isTrue();
-        assertThat(limited.add(proposal(5, 0))).isFalse();
+        assertThat(limited.add(newProposal(1, 0))).isTrue();
+        assertThat(limited.add(newProposal(3, 0))).isTrue();
+        assertThat(limited.add(newProposal(5, 0))).isFalse();
         assertThat(limited.size()).isEqualTo(2);
     }
 
     @Test
     void proposals_beyond_the_byte_limit_are_rejected_unless_none_is_pending() {
         PendingProposals<String> small = new PendingProposals<>(10, 1000);
-        assertThat(small.add(proposal(1, 0, 2000))).isTrue();
-        assertThat(small.add(proposal(2, 0, 1))).isFalse();
+        assertThat(small.add(newProposal(1, 0, 2000))).isTrue();
+        assertThat(small.add(newProposal(2, 0, 1))).isFalse();
         small.remove(1);
-        assertThat(small.add(proposal(3, 0, 400))).isTrue();
-        assertThat(small.add(proposal(4, 0, 400))).isTrue();
-        assertThat(small.add(proposal(5, 0, 400))).isFalse();
+        assertThat(small.add(newProposal(3, 0, 400))).isTrue();
+        assertThat(small.add(newProposal(4, 0, 400))).isTrue();
+        assertThat(small.add(newProposal(5, 0, 400))).isFalse();
         assertThat(small.rejectionCount()).isEqualTo(2);
     }
 

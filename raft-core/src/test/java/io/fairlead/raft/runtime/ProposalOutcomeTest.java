@@ -29,7 +29,8 @@ class ProposalOutcomeTest {
         cluster.heal();
         cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT.multipliedBy(4));
         cluster.awaitConvergence();
-        assertThat(cluster.nodes()).allSatisfy(node -> assertThat(node.values()).containsExactly(values));
+        assertThat(cluster.nodes())
+                .allSatisfy(node -> assertThat(node.appliedValues()).containsExactly(values));
     }
 
     private void stopReplicationToFollower() {
@@ -38,13 +39,13 @@ class ProposalOutcomeTest {
 
     @Test
     void proposal_completes_only_when_a_majority_has_synced_it() {
-        follower.pause(SteppedNode.LOG_WRITER);
-        cluster.node(3).pause(SteppedNode.LOG_WRITER);
+        follower.pauseWorker(SteppedNode.LOG_WRITER);
+        cluster.node(3).pauseWorker(SteppedNode.LOG_WRITER);
         CompletableFuture<Long> proposal = leader.propose(1);
         cluster.runDueTasks();
         assertThat(proposal).isNotDone();
 
-        follower.resume(SteppedNode.LOG_WRITER);
+        follower.resumeWorker(SteppedNode.LOG_WRITER);
 
         assertThat(cluster.awaitResult(proposal)).isEqualTo(1);
         assertThat(follower.syncedLog().recovered().last().index())
@@ -62,7 +63,7 @@ class ProposalOutcomeTest {
         follower.writes.clear();
         cluster.sent.clear();
 
-        RaftException failure = cluster.failureOf(leader.propose(1));
+        RaftException failure = cluster.awaitFailure(leader.propose(1));
 
         assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN);
         assertThat(cluster.messagesSent(AppendEntriesReply.class, 2)).isEmpty();
@@ -73,11 +74,11 @@ class ProposalOutcomeTest {
     @Test
     void entries_are_synced_when_a_later_write_of_the_same_batch_needs_no_sync() {
         cluster.dropMessages(message -> message.from() == 2 && message instanceof HeartbeatReply);
-        follower.pause(SteppedNode.LOG_WRITER);
-        cluster.write(1, 1, 1);
+        follower.pauseWorker(SteppedNode.LOG_WRITER);
+        cluster.writeValues(1, 1, 1);
         cluster.advanceTime(Duration.ofMillis(100));
 
-        follower.resume(SteppedNode.LOG_WRITER);
+        follower.resumeWorker(SteppedNode.LOG_WRITER);
         cluster.runDueTasks();
 
         assertThat(follower.syncedLog().recovered().last().index())
@@ -86,31 +87,31 @@ class ProposalOutcomeTest {
 
     @Test
     void proposal_that_times_out_while_it_waits_for_a_batch_never_takes_effect() {
-        leader.pause(SteppedNode.APPLIER);
+        leader.pauseWorker(SteppedNode.APPLIER);
         var first = leader.propose(1);
         var second = leader.propose(2);
         cluster.runDueTasks();
 
-        assertThat(cluster.failureOf(leader.propose(3)).effect()).isEqualTo(Effect.NONE);
+        assertThat(cluster.awaitFailure(leader.propose(3)).effect()).isEqualTo(Effect.NONE);
 
         assertThat(List.of(first, second))
-                .allMatch(proposal -> cluster.failureOf(proposal).effect() == Effect.UNKNOWN);
-        leader.resume(SteppedNode.APPLIER);
+                .allMatch(proposal -> cluster.awaitFailure(proposal).effect() == Effect.UNKNOWN);
+        leader.resumeWorker(SteppedNode.APPLIER);
         assertThat(cluster.awaitResult(leader.propose(4))).isEqualTo(4);
         assertAllMembersApplied(1L, 2L, 4L);
     }
 
     @Test
     void state_machine_that_omits_an_awaited_result_stops_its_member() {
-        follower.machine().omitsResults = true;
-        cluster.write(1, 1, 1);
+        follower.stateMachine().omitsResults = true;
+        cluster.writeValues(1, 1, 1);
         assertThat(follower.group().isStopped()).isFalse();
 
-        RaftException failure = cluster.failureOf(follower.propose(2));
+        RaftException failure = cluster.awaitFailure(follower.propose(2));
 
         assertThat(failure).hasMessageContaining("returned no result");
         assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN);
-        cluster.await("the member to stop", follower.group()::isStopped);
+        cluster.advanceTimeUntil("the member to stop", follower.group()::isStopped);
     }
 
     @Test
@@ -142,7 +143,7 @@ class ProposalOutcomeTest {
     void proposals_that_a_new_leader_has_overwritten_are_retried_once_and_in_order() {
         cluster.isolate(1);
         List<CompletableFuture<Long>> proposals = List.of(leader.propose(1), leader.propose(2));
-        cluster.replaceLeader();
+        cluster.isolateLeaderAndAwaitNext();
 
         cluster.heal();
 
@@ -164,13 +165,13 @@ class ProposalOutcomeTest {
 
     @Test
     void committed_proposal_is_not_retried_when_the_leader_changes_before_it_is_applied() {
-        follower.pause(SteppedNode.APPLIER);
+        follower.pauseWorker(SteppedNode.APPLIER);
         CompletableFuture<Long> proposal = follower.propose(1);
         cluster.runDueTasks();
         cluster.awaitResult(leader.group().transferLeadership(3));
         cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT);
 
-        follower.resume(SteppedNode.APPLIER);
+        follower.resumeWorker(SteppedNode.APPLIER);
 
         assertThat(cluster.awaitResult(proposal)).isEqualTo(1);
         assertAllMembersApplied(1L);
@@ -178,14 +179,14 @@ class ProposalOutcomeTest {
 
     @Test
     void proposal_for_the_new_leader_is_not_retried_when_the_first_entry_of_its_term_is_applied() {
-        follower.pause(SteppedNode.APPLIER);
+        follower.pauseWorker(SteppedNode.APPLIER);
         cluster.awaitResult(leader.group().transferLeadership(3));
         cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT);
         stopReplicationToFollower();
         CompletableFuture<Long> proposal = follower.propose(1);
         cluster.runDueTasks();
 
-        follower.resume(SteppedNode.APPLIER);
+        follower.resumeWorker(SteppedNode.APPLIER);
         cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT);
 
         assertAllMembersApplied(1L);
@@ -204,7 +205,7 @@ class ProposalOutcomeTest {
 
         cluster.heal();
 
-        assertThat(cluster.failureOf(proposal))
+        assertThat(cluster.awaitFailure(proposal))
                 .isInstanceOf(OutcomeUnknownException.class)
                 .hasMessageContaining("snapshot");
         assertAllMembersApplied(1L);
@@ -213,9 +214,9 @@ class ProposalOutcomeTest {
     @Test
     void proposal_that_timed_out_without_a_leader_never_takes_effect() {
         cluster.isolate(2);
-        cluster.await("no leader", () -> follower.status().leader() == 0);
+        cluster.advanceTimeUntil("no leader", () -> follower.status().leader() == 0);
 
-        assertThat(cluster.failureOf(follower.propose(1)).effect()).isEqualTo(Effect.NONE);
+        assertThat(cluster.awaitFailure(follower.propose(1)).effect()).isEqualTo(Effect.NONE);
 
         assertAllMembersApplied();
     }
@@ -224,7 +225,7 @@ class ProposalOutcomeTest {
     void forwarded_proposal_that_timed_out_has_an_unknown_outcome() {
         stopReplicationToFollower();
 
-        assertThat(cluster.failureOf(follower.propose(1)).effect()).isEqualTo(Effect.UNKNOWN);
+        assertThat(cluster.awaitFailure(follower.propose(1)).effect()).isEqualTo(Effect.UNKNOWN);
 
         assertAllMembersApplied(1L);
     }
@@ -232,15 +233,15 @@ class ProposalOutcomeTest {
     @Test
     void proposals_that_waited_for_a_leader_precede_later_ones() {
         cluster.isolate(2);
-        cluster.await("no leader", () -> follower.status().leader() == 0);
+        cluster.advanceTimeUntil("no leader", () -> follower.status().leader() == 0);
         CompletableFuture<Long> first = follower.propose(1);
         cluster.runDueTasks();
-        follower.pause(SteppedNode.LOOP);
+        follower.pauseWorker(SteppedNode.LOOP);
         cluster.heal();
         cluster.advanceTime(Duration.ofMillis(100));
         CompletableFuture<Long> second = follower.propose(2);
 
-        follower.resume(SteppedNode.LOOP);
+        follower.resumeWorker(SteppedNode.LOOP);
 
         assertThat(List.of(cluster.awaitResult(first), cluster.awaitResult(second)))
                 .containsExactly(1L, 2L);
@@ -251,49 +252,49 @@ class ProposalOutcomeTest {
     void stop_reports_an_unknown_outcome_only_for_proposals_that_were_sent() {
         cluster.isolate(2);
         CompletableFuture<Long> sent = follower.propose(1);
-        cluster.await("no leader", () -> follower.status().leader() == 0);
+        cluster.advanceTimeUntil("no leader", () -> follower.status().leader() == 0);
         CompletableFuture<Long> waiting = follower.propose(2);
         cluster.runDueTasks();
 
         ((Group<Long>) follower.group()).beginClose(Duration.ZERO);
 
-        assertThat(cluster.failureOf(sent).effect()).isEqualTo(Effect.UNKNOWN);
-        assertThat(cluster.failureOf(waiting).effect()).isEqualTo(Effect.NONE);
-        assertThat(cluster.failureOf(follower.propose(3)).effect()).isEqualTo(Effect.NONE);
+        assertThat(cluster.awaitFailure(sent).effect()).isEqualTo(Effect.UNKNOWN);
+        assertThat(cluster.awaitFailure(waiting).effect()).isEqualTo(Effect.NONE);
+        assertThat(cluster.awaitFailure(follower.propose(3)).effect()).isEqualTo(Effect.NONE);
         assertThat(follower.group().stopped()).isCompleted();
     }
 
     @Test
     void proposal_whose_command_fails_in_the_state_machine_has_an_unknown_outcome() {
-        leader.machine().beforeApply = () -> {
+        leader.stateMachine().beforeApply = () -> {
             throw new IllegalStateException("injected error");
         };
 
-        assertThat(cluster.failureOf(leader.propose(1)).effect()).isEqualTo(Effect.UNKNOWN);
+        assertThat(cluster.awaitFailure(leader.propose(1)).effect()).isEqualTo(Effect.UNKNOWN);
 
-        assertThat(cluster.awaitResult(follower.read())).containsExactly(1L);
+        assertThat(cluster.awaitResult(follower.readValuesLinearizably())).containsExactly(1L);
     }
 
     @Test
     void committed_entries_that_are_not_cached_are_applied_from_the_log() {
         SteppedCluster uncached = SteppedCluster.startThreeMembers(settings -> settings.logCacheBytes(0));
         uncached.isolate(2);
-        uncached.write(1, 1, 5);
+        uncached.writeValues(1, 1, 5);
         uncached.heal();
         uncached.awaitConvergence();
 
         uncached.node(2).restart();
         uncached.awaitConvergence();
 
-        assertThat(uncached.node(2).values()).isEqualTo(ValueList.range(1, 5));
+        assertThat(uncached.node(2).appliedValues()).isEqualTo(ValueList.rangeClosed(1, 5));
     }
 
     @Test
     void proposal_that_timed_out_is_not_sent_when_a_leader_appears() {
         cluster.isolate(2);
-        cluster.await("no leader", () -> follower.status().leader() == 0);
+        cluster.advanceTimeUntil("no leader", () -> follower.status().leader() == 0);
         CompletableFuture<Long> expired = follower.propose(1);
-        assertThat(cluster.failureOf(expired).effect()).isEqualTo(Effect.NONE);
+        assertThat(cluster.awaitFailure(expired).effect()).isEqualTo(Effect.NONE);
         CompletableFuture<Long> later = follower.propose(2);
         cluster.runDueTasks();
 
@@ -328,7 +329,7 @@ class ProposalOutcomeTest {
                 .get(0);
         cluster.holdMessages(message -> message instanceof ForwardProposals);
         cluster.awaitResult(leader.group().transferLeadership(3));
-        cluster.await("the retry", () -> !cluster.held.isEmpty());
+        cluster.advanceTimeUntil("the retry", () -> !cluster.held.isEmpty());
 
         cluster.deliver(new ForwardProposalsReply(1, 2, first.source(), List.of(first.sequence()), Refusal.NOT_LEADER));
         cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT);
@@ -340,31 +341,33 @@ class ProposalOutcomeTest {
     @Test
     void proposal_that_is_cancelled_while_it_waits_for_a_leader_never_takes_effect() {
         cluster.isolate(2);
-        cluster.await("no leader", () -> follower.status().leader() == 0);
+        cluster.advanceTimeUntil("no leader", () -> follower.status().leader() == 0);
         CompletableFuture<Long> outcome = new CompletableFuture<>();
         boolean[] isCancelled = {false};
         follower.group()
-                .propose(follower.group().newProposal(TestCluster.addCommand(1)), new RaftGroup.ProposalCallback<>() {
-                    @Override
-                    public boolean hasGivenUp() {
-                        return isCancelled[0];
-                    }
+                .propose(
+                        follower.group().newProposal(TestCluster.incrementCommand(1)),
+                        new RaftGroup.ProposalCallback<>() {
+                            @Override
+                            public boolean hasGivenUp() {
+                                return isCancelled[0];
+                            }
 
-                    @Override
-                    public void onApplied(long index, Long result) {
-                        outcome.complete(result);
-                    }
+                            @Override
+                            public void onApplied(long index, Long result) {
+                                outcome.complete(result);
+                            }
 
-                    @Override
-                    public void onFailed(RaftException failure) {
-                        outcome.completeExceptionally(failure);
-                    }
-                });
+                            @Override
+                            public void onFailed(RaftException failure) {
+                                outcome.completeExceptionally(failure);
+                            }
+                        });
         cluster.runDueTasks();
 
         isCancelled[0] = true;
 
         assertAllMembersApplied();
-        assertThat(cluster.failureOf(outcome).effect()).isEqualTo(Effect.NONE);
+        assertThat(cluster.awaitFailure(outcome).effect()).isEqualTo(Effect.NONE);
     }
 }

@@ -64,7 +64,7 @@ class ProposalTrackerTest {
         }
     }
 
-    private Proposal<String> proposal(RecordingCallback caller, long deadline) {
+    private Proposal<String> addPendingProposal(RecordingCallback caller, long deadline) {
         Entry entry = Entry.proposal(EntryKind.COMMAND, SOURCE, pending.newSequence(), ByteBuffer.allocate(0));
         Proposal<String> proposal = new Proposal<>(entry, caller, 0, deadline);
         assertThat(pending.add(proposal)).isTrue();
@@ -72,8 +72,8 @@ class ProposalTrackerTest {
     }
 
     /** Creates a proposal that was submitted to the leader of {@code term} and has no outcome yet. */
-    private Proposal<String> submittedProposal(RecordingCallback caller, long term, long submission) {
-        Proposal<String> proposal = proposal(caller, 1_000);
+    private Proposal<String> addSubmittedProposal(RecordingCallback caller, long term, long submission) {
+        Proposal<String> proposal = addPendingProposal(caller, 1_000);
         proposal.wasSubmitted = true;
         proposal.inDoubt = true;
         proposal.submittedTerm = term;
@@ -84,7 +84,7 @@ class ProposalTrackerTest {
     @Test
     void unsubmitted_proposal_times_out_as_not_accepted() {
         RecordingCallback caller = new RecordingCallback();
-        proposal(caller, 1_000);
+        addPendingProposal(caller, 1_000);
         proposals.expireProposals(LEADER, 999, RefusalMessages::describe);
         assertThat(caller.failure).isNull();
         proposals.expireProposals(LEADER, 1_000, RefusalMessages::describe);
@@ -94,7 +94,7 @@ class ProposalTrackerTest {
     @Test
     void submitted_proposal_times_out_with_an_unknown_outcome() {
         RecordingCallback caller = new RecordingCallback();
-        submittedProposal(caller, 1, 1);
+        addSubmittedProposal(caller, 1, 1);
         proposals.expireProposals(LEADER, 1_000, RefusalMessages::describe);
         assertThat(caller.failure).isInstanceOf(OutcomeUnknownException.class);
     }
@@ -103,8 +103,8 @@ class ProposalTrackerTest {
     void not_leader_rejection_is_retried_and_overload_is_reported() {
         RecordingCallback retried = new RecordingCallback();
         RecordingCallback refused = new RecordingCallback();
-        Proposal<String> first = submittedProposal(retried, 1, 1);
-        Proposal<String> second = submittedProposal(refused, 1, 2);
+        Proposal<String> first = addSubmittedProposal(retried, 1, 1);
+        Proposal<String> second = addSubmittedProposal(refused, 1, 2);
         proposals.onRejected(SOURCE, first.sequence, Refusal.NOT_LEADER, 0);
         proposals.onRejected(SOURCE, second.sequence, Refusal.OVERLOADED, LEADER);
         proposals.onRejected(SOURCE + 1, first.sequence, Refusal.OVERLOADED, LEADER);
@@ -119,8 +119,8 @@ class ProposalTrackerTest {
     @Test
     void applying_a_later_term_retries_only_proposals_of_earlier_terms() {
         RecordingCallback caller = new RecordingCallback();
-        Proposal<String> earlier = submittedProposal(caller, 1, 1);
-        Proposal<String> same = submittedProposal(caller, 2, 2);
+        Proposal<String> earlier = addSubmittedProposal(caller, 1, 1);
+        Proposal<String> same = addSubmittedProposal(caller, 2, 2);
         proposals.onApplied(2);
         assertThat(earlier.inDoubt).isFalse();
         assertThat(earlier.awaitsRetry).isTrue();
@@ -133,9 +133,9 @@ class ProposalTrackerTest {
         RecordingCallback before = new RecordingCallback();
         RecordingCallback after = new RecordingCallback();
         RecordingCallback held = new RecordingCallback();
-        submittedProposal(before, 1, 1);
-        submittedProposal(after, 3, 2);
-        proposal(held, 1_000);
+        addSubmittedProposal(before, 1, 1);
+        addSubmittedProposal(after, 3, 2);
+        addPendingProposal(held, 1_000);
         proposals.onSnapshotRestored(3, 1);
         assertThat(before.failure).isInstanceOf(OutcomeUnknownException.class);
         assertThat(after.failure).isNull();
@@ -146,8 +146,8 @@ class ProposalTrackerTest {
     void stop_reports_an_unknown_effect_only_for_submitted_proposals() {
         RecordingCallback inDoubt = new RecordingCallback();
         RecordingCallback unsubmitted = new RecordingCallback();
-        submittedProposal(inDoubt, 1, 1);
-        proposal(unsubmitted, 1_000);
+        addSubmittedProposal(inDoubt, 1, 1);
+        addPendingProposal(unsubmitted, 1_000);
         proposals.failAll("the group has stopped", null);
         assertThat(inDoubt.failure)
                 .isInstanceOfSatisfying(

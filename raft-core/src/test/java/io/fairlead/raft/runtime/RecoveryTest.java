@@ -40,7 +40,7 @@ class RecoveryTest {
         List<Entry> entries = new ArrayList<>();
         for (long term : terms) {
             long index = entries.size() + 1L;
-            entries.add(Entry.proposal(EntryKind.COMMAND, 0, 0, TestCluster.addCommand(-index))
+            entries.add(Entry.proposal(EntryKind.COMMAND, 0, 0, TestCluster.incrementCommand(-index))
                     .stamp(term, index));
         }
         node.syncedLog().append(new LogStore.Write(null, 0, entries, hardState));
@@ -62,7 +62,7 @@ class RecoveryTest {
         node.corruption = new Damage("log", 0, 3, lastIndex, openEnded, hardStateInDoubt, "injected corruption");
     }
 
-    private boolean requestVote(long term, EntryId last) {
+    private boolean tryObtainVote(long term, EntryId last) {
         cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT);
         cluster.sent.clear();
         cluster.deliver(new RequestVote(3, 2, term, last, false));
@@ -78,7 +78,7 @@ class RecoveryTest {
 
         node.start();
 
-        assertThat(node.values()).containsExactly(7L);
+        assertThat(node.appliedValues()).containsExactly(7L);
         assertThat(node.status().appliedIndex()).isEqualTo(index);
         assertThat(node.status().firstIndex()).isEqualTo(index + 1);
         assertThat(node.status().lastIndex()).isEqualTo(index);
@@ -96,7 +96,7 @@ class RecoveryTest {
         node.start();
         cluster.runDueTasks();
 
-        assertThat(node.values()).containsExactly(7L);
+        assertThat(node.appliedValues()).containsExactly(7L);
         assertThat(node.status().commitIndex()).isEqualTo(index);
         assertThat(node.status().lastIndex()).isEqualTo(5);
         assertThat(node.syncedLog().recovered().tail()).hasSize(5);
@@ -127,7 +127,7 @@ class RecoveryTest {
 
         assertThat(node.status().standing()).isEqualTo(Standing.WHOLE);
         assertThat(node.status().lastIndex()).isEqualTo(5);
-        assertThat(node.values()).containsExactly(-1L, -2L, -3L, -4L);
+        assertThat(node.appliedValues()).containsExactly(-1L, -2L, -3L, -4L);
     }
 
     @Test
@@ -171,7 +171,7 @@ class RecoveryTest {
         node.start();
         cluster.runDueTasks();
 
-        assertThat(node.values()).containsExactly(7L, -3L, -4L);
+        assertThat(node.appliedValues()).containsExactly(7L, -3L, -4L);
     }
 
     @Test
@@ -180,8 +180,8 @@ class RecoveryTest {
 
         node.start();
 
-        assertThat(requestVote(2, new EntryId(1, 1))).isFalse();
-        assertThat(requestVote(3, new EntryId(1, 1))).isTrue();
+        assertThat(tryObtainVote(2, new EntryId(1, 1))).isFalse();
+        assertThat(tryObtainVote(3, new EntryId(1, 1))).isTrue();
     }
 
     @Test
@@ -195,7 +195,7 @@ class RecoveryTest {
     }
 
     @Test
-    void member_that_lost_a_known_range_votes_only_for_a_candidate_that_has_it() throws IOException {
+    void member_that_lost_known_entries_votes_only_for_a_candidate_that_has_them() throws IOException {
         givenLog(new HardState(2, 1, 0), 1, 1);
         givenCorruption(9, false, false);
 
@@ -203,14 +203,14 @@ class RecoveryTest {
 
         assertThat(node.status().standing()).isEqualTo(Standing.REFILLING);
         assertThat(node.writes).contains("begin repair");
-        assertThat(requestVote(3, new EntryId(1, 20))).isFalse();
-        assertThat(requestVote(4, new EntryId(2, 8))).isFalse();
-        assertThat(requestVote(5, new EntryId(2, 9))).isTrue();
+        assertThat(tryObtainVote(3, new EntryId(1, 20))).isFalse();
+        assertThat(tryObtainVote(4, new EntryId(2, 8))).isFalse();
+        assertThat(tryObtainVote(5, new EntryId(2, 9))).isTrue();
     }
 
     @ParameterizedTest(name = "open-ended: {0}, hard state in doubt: {1}")
     @CsvSource({"true, false, REFILLING", "false, true, IN_DOUBT"})
-    void member_that_does_not_know_what_it_lost_does_not_vote(boolean openEnded, boolean inDoubt, Standing standing)
+    void member_with_data_loss_of_unknown_extent_does_not_vote(boolean openEnded, boolean inDoubt, Standing standing)
             throws IOException {
         givenLog(new HardState(2, 1, 0), 1, 1);
         givenCorruption(9, openEnded, inDoubt);
@@ -218,12 +218,12 @@ class RecoveryTest {
         node.start();
 
         assertThat(node.status().standing()).isEqualTo(standing);
-        assertThat(requestVote(3, new EntryId(2, 9))).isFalse();
+        assertThat(tryObtainVote(3, new EntryId(2, 9))).isFalse();
     }
 
     @Test
     void log_corruption_does_not_clear_the_marker_for_a_possibly_lost_vote() {
-        cluster.start().write(1, 1, 3);
+        cluster.start().writeValues(1, 1, 3);
         cluster.isolate(2);
         node.loseLog();
         node.start();
@@ -237,7 +237,7 @@ class RecoveryTest {
 
     @Test
     void repair_of_a_corrupt_log_ends_after_the_entries_are_synced() throws IOException {
-        cluster.start().write(1, 1, 5);
+        cluster.start().writeValues(1, 1, 5);
         long last = node.status().lastIndex();
         node.crash();
         node.syncedLog().append(new LogStore.Write(null, 3, List.of(), null));
@@ -247,7 +247,7 @@ class RecoveryTest {
         node.start();
         cluster.awaitConvergence();
 
-        assertThat(node.values()).isEqualTo(ValueList.range(1, 5));
+        assertThat(node.appliedValues()).isEqualTo(ValueList.rangeClosed(1, 5));
         assertThat(node.writes).containsSubsequence("begin repair", "sync", "end repair");
         node.restart();
         assertThat(node.status().standing()).isEqualTo(Standing.WHOLE);
@@ -256,63 +256,63 @@ class RecoveryTest {
     @Test
     void persistent_state_machine_ahead_of_the_snapshot_is_not_restored_or_given_a_command_twice() {
         node.persistent = true;
-        cluster.start().write(1, 1, 3);
+        cluster.start().writeValues(1, 1, 3);
         cluster.awaitResult(node.group().takeSnapshot());
-        cluster.write(1, 4, 6);
+        cluster.writeValues(1, 4, 6);
         cluster.awaitConvergence();
 
         node.restart();
 
-        assertThat(node.values()).isEqualTo(ValueList.range(1, 6));
-        cluster.write(1, 7, 8);
+        assertThat(node.appliedValues()).isEqualTo(ValueList.rangeClosed(1, 6));
+        cluster.writeValues(1, 7, 8);
         cluster.awaitConvergence();
-        assertThat(node.values()).isEqualTo(ValueList.range(1, 8));
+        assertThat(node.appliedValues()).isEqualTo(ValueList.rangeClosed(1, 8));
     }
 
     @Test
     void persistent_state_machine_that_lags_behind_the_snapshot_is_restored() {
-        cluster.start().write(1, 1, 2);
+        cluster.start().writeValues(1, 1, 2);
         cluster.awaitConvergence();
-        node.machine().save();
-        cluster.write(1, 3, 5);
+        node.stateMachine().makeStateDurable();
+        cluster.writeValues(1, 3, 5);
         cluster.awaitConvergence();
         long index = cluster.awaitResult(node.group().takeSnapshot());
 
         node.restart();
 
-        assertThat(node.values()).isEqualTo(ValueList.range(1, 5));
+        assertThat(node.appliedValues()).isEqualTo(ValueList.rangeClosed(1, 5));
         assertThat(node.status().appliedIndex()).isEqualTo(index);
     }
 
     @Test
     void state_machine_ahead_of_a_lost_log_skips_the_entries_that_it_has() throws IOException {
         node.persistent = true;
-        cluster.start().write(1, 1, 2);
+        cluster.start().writeValues(1, 1, 2);
         Configuration changed =
                 cluster.awaitResult(cluster.node(1).group().changeMembership(membershipWithLearner(), -1));
-        cluster.write(1, 3, 5);
+        cluster.writeValues(1, 3, 5);
         cluster.awaitConvergence();
         EntryId last = node.syncedLog().recovered().last();
         node.loseLog();
 
         node.start();
         assertThat(node.status().standing()).isEqualTo(Standing.IN_DOUBT);
-        assertThat(cluster.failureOf(node.group().takeSnapshot())).isInstanceOf(NotAcceptedException.class);
+        assertThat(cluster.awaitFailure(node.group().takeSnapshot())).isInstanceOf(NotAcceptedException.class);
         cluster.awaitConvergence();
         cluster.awaitResult(node.group().takeSnapshot());
 
         SnapshotMeta snapshot = node.snapshotStore().latest().orElseThrow();
         assertThat(snapshot.lastIncluded().term()).isGreaterThanOrEqualTo(last.term());
         assertThat(snapshot.configuration()).isEqualTo(changed);
-        cluster.write(1, 6, 6);
+        cluster.writeValues(1, 6, 6);
         cluster.awaitConvergence();
-        assertThat(node.values()).isEqualTo(ValueList.range(1, 6));
+        assertThat(node.appliedValues()).isEqualTo(ValueList.rangeClosed(1, 6));
     }
 
     @Test
     void log_that_ends_before_the_state_machine_puts_the_member_into_repair_mode() throws IOException {
         node.persistent = true;
-        cluster.start().write(1, 1, 5);
+        cluster.start().writeValues(1, 1, 5);
         cluster.awaitConvergence();
         node.crash();
         node.syncedLog().append(new LogStore.Write(null, node.status().lastIndex(), List.of(), null));
@@ -340,7 +340,7 @@ class RecoveryTest {
         leader.persistent = true;
         cluster.start();
         Configuration committed = cluster.awaitResult(leader.group().changeMembership(membershipWithLearner(), -1));
-        cluster.write(1, 1, 2);
+        cluster.writeValues(1, 1, 2);
         EntryId applied = leader.syncedLog().recovered().last();
         cluster.isolate(1);
         var unused = leader.group().changeMembership(cluster.initial, -1);
@@ -357,7 +357,7 @@ class RecoveryTest {
 
     @Test
     void initial_membership_is_ignored_after_the_member_has_taken_part() {
-        cluster.start().write(1, 1, 1);
+        cluster.start().writeValues(1, 1, 1);
         node.crash();
 
         node.start(Membership.of(Member.of(2, "member-2")));
@@ -381,7 +381,7 @@ class RecoveryTest {
     @Test
     void only_voter_refuses_to_start_without_its_log() {
         SteppedCluster single = new SteppedCluster(1, settings -> settings).start();
-        single.write(1, 1, 2);
+        single.writeValues(1, 1, 2);
         single.node(1).loseLog();
 
         assertThatThrownBy(single.node(1)::start).isInstanceOf(GroupStoppedException.class);
@@ -394,7 +394,7 @@ class RecoveryTest {
         first.start(singleVoter);
         node.start(Membership.of());
         cluster.node(3).start(Membership.of());
-        cluster.write(1, 1, 2);
+        cluster.writeValues(1, 1, 2);
         cluster.awaitResult(first.group().changeMembership(cluster.initial, -1));
         cluster.awaitConvergence();
         first.loseLog();
@@ -403,7 +403,7 @@ class RecoveryTest {
 
         assertThat(first.status().standing()).isEqualTo(Standing.IN_DOUBT);
         cluster.awaitConvergence();
-        assertThat(first.values()).containsExactly(1L, 2L);
+        assertThat(first.appliedValues()).containsExactly(1L, 2L);
     }
 
     @Test

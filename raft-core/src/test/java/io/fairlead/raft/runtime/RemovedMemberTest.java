@@ -24,14 +24,14 @@ class RemovedMemberTest {
         SteppedCluster cluster = SteppedCluster.startThreeMembers(settings -> settings.stopsWhenRemoved(false));
         SteppedNode removed = cluster.node(3);
         changeMembership(cluster, cluster.initial.without(3));
-        cluster.await("no leader", () -> removed.status().leader() == 0);
+        cluster.advanceTimeUntil("no leader", () -> removed.status().leader() == 0);
 
-        List<CompletableFuture<?>> requests = List.of(removed.propose(1), removed.read());
+        List<CompletableFuture<?>> requests = List.of(removed.propose(1), removed.readValuesLinearizably());
         cluster.runDueTasks();
 
         for (CompletableFuture<?> request : requests) {
             assertThat(request).isDone();
-            assertThat(cluster.failureOf(request))
+            assertThat(cluster.awaitFailure(request))
                     .isInstanceOfSatisfying(
                             NotAcceptedException.class,
                             failure -> assertThat(failure.reason()).isEqualTo(Refusal.REMOVED));
@@ -46,7 +46,7 @@ class RemovedMemberTest {
         cluster.advanceTime(LINGER);
 
         assertThat(cluster.node(3).group().stopped()).isDone();
-        assertThat(cluster.node(3).machine().isClosed).isTrue();
+        assertThat(cluster.node(3).stateMachine().isClosed).isTrue();
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.addCommand;
 import static io.fairlead.raft.runtime.TestCluster.awaitResult;
+import static io.fairlead.raft.runtime.TestCluster.incrementCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests how a member recovers from corrupt or missing files. */
 @Tag("extended")
 class RepairOnFilesTest {
-    private static final RaftConfig SMALL = TestCluster.quickConfig()
+    private static final RaftConfig SMALL = TestCluster.testConfigBuilder()
             .segmentBytes(64 << 10)
             .snapshotEveryEntries(100_000)
             .build();
@@ -42,9 +42,9 @@ class RepairOnFilesTest {
     @Test
     void corruption_in_the_middle_of_the_log_is_repaired_from_peers() throws IOException {
         try (TestCluster cluster = startClusterWithEntries(3, 3000)) {
-            cluster.stop(2);
+            cluster.stopMember(2);
             proposeIncrements(cluster, 100);
-            overwrite(segments(2).get(0), 20_000);
+            corruptBytesAt(listLogSegments(2).get(0), 20_000);
             startAndAssertRepaired(cluster, 3100);
         }
     }
@@ -52,8 +52,8 @@ class RepairOnFilesTest {
     @Test
     void deleted_log_is_restored_from_peers() throws IOException {
         try (TestCluster cluster = startClusterWithEntries(3, 500)) {
-            cluster.stop(2);
-            delete(logDirectory(2));
+            cluster.stopMember(2);
+            deleteRecursively(logDirectory(2));
             startAndAssertRepaired(cluster, 500);
         }
     }
@@ -61,15 +61,15 @@ class RepairOnFilesTest {
     /** For an in-memory state machine, the snapshot is the only local copy of the compacted entries' effects. */
     @Test
     void deleted_snapshots_are_restored_from_peers() throws IOException {
-        RaftConfig compacting = TestCluster.quickConfig()
+        RaftConfig compacting = TestCluster.testConfigBuilder()
                 .segmentBytes(64 << 10)
                 .snapshotEveryEntries(500)
                 .retainedEntries(10)
                 .build();
         try (TestCluster cluster = startClusterWithEntries(3, 3000, compacting)) {
             cluster.await(() -> cluster.group(2).status().firstIndex() > 1);
-            cluster.stop(2);
-            delete(directory.resolve("member-2/raft/1/snapshot"));
+            cluster.stopMember(2);
+            deleteRecursively(directory.resolve("member-2/raft/1/snapshot"));
             startAndAssertRepaired(cluster, 3000);
         }
     }
@@ -77,8 +77,8 @@ class RepairOnFilesTest {
     @Test
     void member_with_a_replaced_disk_is_restored_from_peers() throws IOException {
         try (TestCluster cluster = startClusterWithEntries(3, 500)) {
-            cluster.stop(2);
-            delete(directory.resolve("member-2"));
+            cluster.stopMember(2);
+            deleteRecursively(directory.resolve("member-2"));
             startAndAssertRepaired(cluster, 500);
         }
     }
@@ -86,16 +86,16 @@ class RepairOnFilesTest {
     @Test
     void member_stays_in_repair_mode_across_restarts_while_its_peers_are_down() throws IOException {
         try (TestCluster cluster = startClusterWithEntries(3, 500)) {
-            cluster.stop(2);
-            overwrite(segments(2).get(0), 5_000);
-            cluster.stop(1);
-            cluster.stop(3);
+            cluster.stopMember(2);
+            corruptBytesAt(listLogSegments(2).get(0), 5_000);
+            cluster.stopMember(1);
+            cluster.stopMember(3);
             for (int processRun = 0; processRun < 3; processRun++) {
-                assertThat(cluster.start(2).group().status().standing()).isNotEqualTo(Standing.WHOLE);
-                cluster.stop(2);
+                assertThat(cluster.startMember(2).group().status().standing()).isNotEqualTo(Standing.WHOLE);
+                cluster.stopMember(2);
             }
-            cluster.start(1);
-            cluster.start(3);
+            cluster.startMember(1);
+            cluster.startMember(3);
             startAndAssertRepaired(cluster, 500);
         }
     }
@@ -104,18 +104,18 @@ class RepairOnFilesTest {
     void listener_is_notified_when_the_repair_completes() throws IOException {
         try (TestCluster cluster = startClusterWithEntries(3, 500)) {
             for (long member = 1; member <= 3; member++) {
-                cluster.stop(member);
+                cluster.stopMember(member);
             }
-            delete(logDirectory(2));
+            deleteRecursively(logDirectory(2));
             Queue<String> repairEvents = new ConcurrentLinkedQueue<>();
-            cluster.start(2).group().addListener(new RaftListener() {
+            cluster.startMember(2).group().addListener(new RaftListener() {
                 @Override
                 public void onRepaired(String reason) {
                     repairEvents.add(reason);
                 }
             });
-            cluster.start(1);
-            cluster.start(3);
+            cluster.startMember(1);
+            cluster.startMember(3);
 
             cluster.await(() -> repairEvents.size() == 1);
             assertThat(cluster.group(2).status().standing()).isEqualTo(Standing.WHOLE);
@@ -130,16 +130,16 @@ class RepairOnFilesTest {
     void member_that_bootstrapped_alone_restores_its_log_from_later_members() throws IOException {
         try (TestCluster cluster = new TestCluster(3, SMALL, directory)) {
             List<Member> members = cluster.initialMembers.voters();
-            cluster.start(1, new Membership(members.subList(0, 1), List.of()), 0);
-            cluster.leader();
-            cluster.start(2, Membership.of(), 0);
-            cluster.start(3, Membership.of(), 0);
+            cluster.startMember(1, new Membership(members.subList(0, 1), List.of()), 0);
+            cluster.awaitLeader();
+            cluster.startMember(2, Membership.of(), 0);
+            cluster.startMember(3, Membership.of(), 0);
             cluster.callLeader(group -> group.changeMembership(cluster.initialMembers, -1));
             proposeIncrements(cluster, 100);
-            cluster.stop(1);
-            assertThat(cluster.leader()).isNotEqualTo(1);
-            delete(logDirectory(1));
-            TestCluster.RunningMember repaired = cluster.start(1);
+            cluster.stopMember(1);
+            assertThat(cluster.awaitLeader()).isNotEqualTo(1);
+            deleteRecursively(logDirectory(1));
+            TestCluster.RunningMember repaired = cluster.startMember(1);
             assertThat(awaitResult(repaired.group().read(Consistency.LINEARIZABLE, () -> repaired.counter().count)))
                     .isEqualTo(100);
             cluster.await(() -> repaired.group().status().standing() == Standing.WHOLE);
@@ -149,11 +149,11 @@ class RepairOnFilesTest {
     @Test
     void sole_voter_with_a_corrupt_log_refuses_to_start_and_suggests_a_backup() throws IOException {
         startClusterWithEntries(1, 500).close();
-        Path corruptFile = logDirectory(1).resolve(segments(1).get(0).getFileName());
-        overwrite(corruptFile, 5_000);
+        Path corruptFile = logDirectory(1).resolve(listLogSegments(1).get(0).getFileName());
+        corruptBytesAt(corruptFile, 5_000);
         byte[] before = Files.readAllBytes(corruptFile);
         try (TestCluster cluster = new TestCluster(1, SMALL, directory)) {
-            assertThatThrownBy(() -> cluster.start(1))
+            assertThatThrownBy(() -> cluster.startMember(1))
                     .isInstanceOf(GroupStoppedException.class)
                     .hasMessageContaining(corruptFile.getFileName().toString())
                     .hasMessageContaining("offset")
@@ -183,7 +183,7 @@ class RepairOnFilesTest {
     private static void proposeIncrements(TestCluster cluster, int count) {
         long member = cluster.running.keySet().iterator().next();
         for (int i = 1; i <= count; i++) {
-            CompletionStage<Long> added = cluster.group(member).propose(addCommand(1));
+            CompletionStage<Long> added = cluster.group(member).propose(incrementCommand(1));
             if (i % 50 == 0) {
                 awaitResult(added);
             }
@@ -196,24 +196,24 @@ class RepairOnFilesTest {
     }
 
     private void startAndAssertRepaired(TestCluster cluster, long expected) {
-        TestCluster.RunningMember repaired = cluster.start(2);
+        TestCluster.RunningMember repaired = cluster.startMember(2);
         assertThat(awaitResult(repaired.group().read(Consistency.LINEARIZABLE, () -> repaired.counter().count)))
                 .isEqualTo(expected);
         cluster.await(() -> repaired.group().status().standing() == Standing.WHOLE && !hasRepairMarker());
-        cluster.stop(2);
-        TestCluster.RunningMember restarted = cluster.start(2);
+        cluster.stopMember(2);
+        TestCluster.RunningMember restarted = cluster.startMember(2);
         assertThat(restarted.group().status().standing()).isEqualTo(Standing.WHOLE);
-        assertThat(awaitResult(restarted.group().propose(addCommand(1)))).isEqualTo(expected + 1);
+        assertThat(awaitResult(restarted.group().propose(incrementCommand(1)))).isEqualTo(expected + 1);
         // With another member stopped, the quorum depends on the repaired member.
-        cluster.stop(cluster.running.keySet().iterator().next());
-        assertThat(awaitResult(restarted.group().propose(addCommand(1)))).isEqualTo(expected + 2);
+        cluster.stopMember(cluster.running.keySet().iterator().next());
+        assertThat(awaitResult(restarted.group().propose(incrementCommand(1)))).isEqualTo(expected + 2);
     }
 
     private Path logDirectory(long member) {
         return directory.resolve("member-" + member).resolve("raft/1/log");
     }
 
-    private List<Path> segments(long member) throws IOException {
+    private List<Path> listLogSegments(long member) throws IOException {
         try (Stream<Path> files = Files.list(logDirectory(member))) {
             return files.filter(file -> file.toString().endsWith(".log"))
                     .sorted()
@@ -221,13 +221,13 @@ class RepairOnFilesTest {
         }
     }
 
-    private static void overwrite(Path file, long position) throws IOException {
+    private static void corruptBytesAt(Path file, long position) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.write(ByteBuffer.wrap(new byte[] {0x55, 0x55, 0x55, 0x55}), position);
         }
     }
 
-    private static void delete(Path tree) throws IOException {
+    private static void deleteRecursively(Path tree) throws IOException {
         try (Stream<Path> files = Files.walk(tree)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 class RequestsOnFollowerTest {
     @Test
     void membership_changes_and_transfers_on_a_follower_name_the_leader() {
-        RaftConfig config = TestCluster.quickConfig().build();
+        RaftConfig config = TestCluster.testConfigBuilder().build();
 
         try (TestCluster cluster = TestCluster.startCluster(3, config)) {
-            long leader = cluster.leader();
-            RaftGroup<Long> follower = cluster.group(cluster.follower());
-            TestCluster.awaitResult(follower.propose(TestCluster.addCommand(1)));
+            long leader = cluster.awaitLeader();
+            RaftGroup<Long> follower = cluster.group(cluster.anyFollowerId());
+            TestCluster.awaitResult(follower.propose(TestCluster.incrementCommand(1)));
 
             for (CompletionStage<?> request :
                     List.of(follower.transferLeadership(0), follower.changeMembership(cluster.initialMembers, -1))) {

@@ -31,7 +31,7 @@ class RetentionBoundaryTest {
     @Test
     void compaction_retains_exactly_the_configured_number_of_entries() {
         for (long value = 1; value <= 2 * RETAINED_ENTRIES; value++) {
-            cluster.write(1, value, value);
+            cluster.writeValues(1, value, value);
             long lastIndex = snapshotAndCompact().lastIncluded().index();
 
             assertThat(leader.syncedLog().firstIndex()).isEqualTo(Math.max(1, lastIndex - RETAINED_ENTRIES + 1));
@@ -43,28 +43,28 @@ class RetentionBoundaryTest {
     @ParameterizedTest(name = "{0} missed entries")
     @ValueSource(ints = {RETAINED_ENTRIES - 1, RETAINED_ENTRIES, RETAINED_ENTRIES + 1})
     void follower_gets_a_snapshot_only_if_it_missed_more_entries_than_are_retained(int missed) {
-        cluster.write(1, 1, 10);
+        cluster.writeValues(1, 1, 10);
         cluster.awaitConvergence();
         cluster.isolate(2);
-        cluster.write(1, 11, 10L + missed);
+        cluster.writeValues(1, 11, 10L + missed);
         snapshotAndCompact();
 
         cluster.heal();
         cluster.awaitConvergence();
 
         assertThat(cluster.node(2).snapshotStore().latest().isPresent()).isEqualTo(missed > RETAINED_ENTRIES);
-        assertThat(cluster.node(2).values()).isEqualTo(ValueList.range(1, 10L + missed));
+        assertThat(cluster.node(2).appliedValues()).isEqualTo(ValueList.rangeClosed(1, 10L + missed));
     }
 
     @ParameterizedTest(name = "next snapshot after {0} s")
     @ValueSource(ints = {29, 30})
     void old_snapshot_is_kept_for_30_seconds_after_a_peer_fetched_it(int seconds) throws IOException {
         cluster.isolate(2);
-        cluster.write(1, 1, 10);
+        cluster.writeValues(1, 1, 10);
         SnapshotMeta fetched = snapshotAndCompact();
         cluster.heal();
         cluster.awaitConvergence();
-        cluster.write(1, 11, 11);
+        cluster.writeValues(1, 11, 11);
         cluster.advanceTime(Duration.ofSeconds(seconds));
 
         SnapshotMeta newest = snapshotAndCompact();

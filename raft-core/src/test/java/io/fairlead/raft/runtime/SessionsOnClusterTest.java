@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.addCommand;
 import static io.fairlead.raft.runtime.TestCluster.awaitResult;
+import static io.fairlead.raft.runtime.TestCluster.incrementCommand;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -41,12 +41,14 @@ class SessionsOnClusterTest {
     private final Map<Long, RaftNode> nodes = new ConcurrentHashMap<>();
     private final Map<Long, SessionGroup<Long>> groups = new ConcurrentHashMap<>();
 
-    private SessionGroup<Long> start(long id) {
+    private SessionGroup<Long> startMember(long id) {
         RaftNode node = RaftNode.builder()
                 .clusterId(7)
                 .memberId(id)
-                .transport(network.transport(id))
-                .config(TestCluster.quickConfig().snapshotEveryEntries(200).build())
+                .transport(network.newTransport(id))
+                .config(TestCluster.testConfigBuilder()
+                        .snapshotEveryEntries(200)
+                        .build())
                 .disk(disks.computeIfAbsent(id, any -> new MemoryDisk()))
                 .stores(stores.computeIfAbsent(id, any -> new MemoryStores()))
                 .clock(clock)
@@ -75,7 +77,7 @@ class SessionsOnClusterTest {
         return requireNonNull(groups.get(id));
     }
 
-    private long leader() {
+    private long findLeaderId() {
         return groups.entrySet().stream()
                 .filter(each -> each.getValue().status().role() == Role.LEADER)
                 .map(Map.Entry::getKey)
@@ -86,12 +88,12 @@ class SessionsOnClusterTest {
     @Test
     void canceled_proposal_without_a_session_is_not_applied() {
         for (long id = 1; id <= 3; id++) {
-            start(id);
+            startMember(id);
         }
         Session<Long> session = awaitResult(group(1).openSession());
         CompletableFuture<Object> outcome = new CompletableFuture<>();
 
-        group(1).propose(group(1).newProposal(addCommand(5)), new RaftGroup.ProposalCallback<Long>() {
+        group(1).propose(group(1).newProposal(incrementCommand(5)), new RaftGroup.ProposalCallback<Long>() {
             @Override
             public boolean hasGivenUp() {
                 return true;
@@ -109,35 +111,35 @@ class SessionsOnClusterTest {
         });
 
         assertThat(awaitResult(outcome)).isEqualTo(RaftException.Effect.NONE);
-        assertThat(awaitResult(session.propose(addCommand(1)))).isEqualTo(1);
+        assertThat(awaitResult(session.propose(incrementCommand(1)))).isEqualTo(1);
     }
 
     @Test
     void session_commands_are_applied_once_while_leaders_are_isolated() {
         for (long id = 1; id <= 3; id++) {
-            start(id);
+            startMember(id);
         }
         Session<Long> session = awaitResult(group(1).openSession());
         List<CompletionStage<Long>> results = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
-            results.add(session.propose(addCommand(1)));
+            results.add(session.propose(incrementCommand(1)));
             if (i % 100 == 50) {
-                long leader = leader();
+                long leader = findLeaderId();
                 if (leader != 0 && leader != 1) {
                     network.isolate(leader);
-                    awaitResult(session.propose(addCommand(0)));
+                    awaitResult(session.propose(incrementCommand(0)));
                     network.heal(leader);
                 }
             }
         }
         results.forEach(TestCluster::awaitResult);
-        assertThat(awaitResult(group(1).propose(addCommand(0)))).isEqualTo(300);
+        assertThat(awaitResult(group(1).propose(incrementCommand(0)))).isEqualTo(300);
     }
 
     @Test
     void threads_may_share_a_session() throws InterruptedException {
         for (long id = 1; id <= 3; id++) {
-            start(id);
+            startMember(id);
         }
         Session<Long> session = awaitResult(group(3).openSession());
         Set<Long> sums = ConcurrentHashMap.newKeySet();
@@ -145,7 +147,7 @@ class SessionsOnClusterTest {
         for (int i = 0; i < 4; i++) {
             Thread thread = new Thread(() -> {
                 for (int j = 0; j < 250; j++) {
-                    sums.add(awaitResult(session.propose(addCommand(1))));
+                    sums.add(awaitResult(session.propose(incrementCommand(1))));
                 }
             });
             threads.add(thread);
@@ -156,24 +158,24 @@ class SessionsOnClusterTest {
         }
         assertThat(sums).hasSize(1_000);
         assertThat(session.firstUnanswered()).isEqualTo(1_001);
-        assertThat(awaitResult(group(1).propose(addCommand(0)))).isEqualTo(1_000);
+        assertThat(awaitResult(group(1).propose(incrementCommand(0)))).isEqualTo(1_000);
     }
 
     @Test
     void session_can_be_resumed_after_its_original_member_stops() {
         for (long id = 1; id <= 3; id++) {
-            start(id);
+            startMember(id);
         }
         Session<Long> session = awaitResult(group(1).openSession());
         for (int i = 1; i <= 400; i++) {
-            assertThat(awaitResult(session.propose(addCommand(1)))).isEqualTo(i);
+            assertThat(awaitResult(session.propose(incrementCommand(1)))).isEqualTo(i);
         }
         requireNonNull(nodes.remove(1L)).close();
         groups.remove(1L);
         Session<Long> resumed = group(2).resumeSession(session.id(), session.firstUnanswered());
-        assertThat(awaitResult(resumed.propose(addCommand(1)))).isEqualTo(401);
-        Session<Long> again = start(1).resumeSession(session.id(), 401);
-        assertThat(awaitResult(again.propose(addCommand(1)))).isEqualTo(401);
+        assertThat(awaitResult(resumed.propose(incrementCommand(1)))).isEqualTo(401);
+        Session<Long> again = startMember(1).resumeSession(session.id(), 401);
+        assertThat(awaitResult(again.propose(incrementCommand(1)))).isEqualTo(401);
         awaitResult(again.close());
         assertThat(group(1).sessions()).isZero();
     }

@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.addCommand;
 import static io.fairlead.raft.runtime.TestCluster.awaitResult;
+import static io.fairlead.raft.runtime.TestCluster.incrementCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.Membership;
@@ -28,8 +28,8 @@ class SingleThreadWorkersTest {
                     .memberId(id)
                     .disk(new MemoryDisk())
                     .stores(new MemoryStores())
-                    .transport(network.transport(id))
-                    .config(TestCluster.quickConfig().build())
+                    .transport(network.newTransport(id))
+                    .config(TestCluster.testConfigBuilder().build())
                     .onOneThread()
                     .build();
             groups.add(node.openGroup(members, new Counter()));
@@ -37,7 +37,7 @@ class SingleThreadWorkersTest {
             node.start();
         }
         for (long i = 1; i <= 100; i++) {
-            assertThat(awaitResult(groups.get((int) i % 3).propose(addCommand(1))))
+            assertThat(awaitResult(groups.get((int) i % 3).propose(incrementCommand(1))))
                     .isEqualTo(i);
         }
         nodes.forEach(RaftNode::close);

@@ -17,8 +17,8 @@ class SnapshotRequestTest {
             SteppedCluster.startThreeMembers(settings -> settings.snapshotEveryEntries(SNAPSHOT_INTERVAL));
     private final SteppedNode node = cluster.node(2);
 
-    private long write(long from, long to) {
-        cluster.write(1, from, to);
+    private long writeValuesAndAwaitApplied(long from, long to) {
+        cluster.writeValues(1, from, to);
         cluster.awaitConvergence();
         return node.status().appliedIndex();
     }
@@ -35,14 +35,14 @@ class SnapshotRequestTest {
 
     @Test
     void request_during_an_older_snapshot_waits_for_one_that_contains_the_applied_state() {
-        long first = write(1, 2);
-        node.pause(SteppedNode.SNAPSHOT_WRITER);
+        long first = writeValuesAndAwaitApplied(1, 2);
+        node.pauseWorker(SteppedNode.SNAPSHOT_WRITER);
         CompletionStage<Long> older = requestSnapshot();
         CompletionStage<Long> same = requestSnapshot();
-        long second = write(3, 4);
+        long second = writeValuesAndAwaitApplied(3, 4);
         CompletionStage<Long> newer = requestSnapshot();
 
-        node.resume(SteppedNode.SNAPSHOT_WRITER);
+        node.resumeWorker(SteppedNode.SNAPSHOT_WRITER);
 
         assertThat(cluster.awaitResult(older)).isEqualTo(first);
         assertThat(cluster.awaitResult(same)).isEqualTo(first);
@@ -52,7 +52,7 @@ class SnapshotRequestTest {
 
     @Test
     void request_without_new_entries_returns_the_previous_snapshot() {
-        long index = write(1, 2);
+        long index = writeValuesAndAwaitApplied(1, 2);
         cluster.awaitResult(requestSnapshot());
         SnapshotMeta previous = latestSnapshot();
 
@@ -63,24 +63,24 @@ class SnapshotRequestTest {
 
     @Test
     void snapshot_is_taken_at_the_configured_interval() {
-        long applied = write(1, 1);
-        write(2, SNAPSHOT_INTERVAL - applied);
+        long applied = writeValuesAndAwaitApplied(1, 1);
+        writeValuesAndAwaitApplied(2, SNAPSHOT_INTERVAL - applied);
         assertThat(node.snapshotStore().latest()).isEmpty();
 
-        write(100, 100);
+        writeValuesAndAwaitApplied(100, 100);
 
         assertThat(latestSnapshot().lastIncluded().index()).isEqualTo(SNAPSHOT_INTERVAL);
     }
 
     @Test
     void snapshot_that_becomes_due_during_another_is_taken_after_it() {
-        write(1, 1);
-        node.pause(SteppedNode.SNAPSHOT_WRITER);
+        writeValuesAndAwaitApplied(1, 1);
+        node.pauseWorker(SteppedNode.SNAPSHOT_WRITER);
         CompletionStage<Long> first = requestSnapshot();
-        write(2, 2 * SNAPSHOT_INTERVAL);
-        long applied = write(100, 101);
+        writeValuesAndAwaitApplied(2, 2 * SNAPSHOT_INTERVAL);
+        long applied = writeValuesAndAwaitApplied(100, 101);
 
-        node.resume(SteppedNode.SNAPSHOT_WRITER);
+        node.resumeWorker(SteppedNode.SNAPSHOT_WRITER);
         cluster.awaitResult(first);
         cluster.awaitConvergence();
 
@@ -101,14 +101,14 @@ class SnapshotRequestTest {
                 cluster.time,
                 new ObsoleteSnapshotsTest.NoOpListener());
 
-        snapshots.requestForFollower(10, 8);
+        snapshots.requestSnapshotForFollower(10, 8);
         snapshots.onApplied(9, 0);
         assertThat(tasks).isEmpty();
 
         snapshots.onApplied(10, 0);
         assertThat(tasks).hasSize(1);
 
-        snapshots.requestForFollower(10, 11);
+        snapshots.requestSnapshotForFollower(10, 11);
         assertThat(tasks).hasSize(1);
     }
 
@@ -116,10 +116,10 @@ class SnapshotRequestTest {
     void persistent_state_machine_gets_no_periodic_snapshots() {
         node.persistent = true;
         node.restart();
-        write(1, 1);
+        writeValuesAndAwaitApplied(1, 1);
         node.restart();
 
-        write(2, 2 * SNAPSHOT_INTERVAL);
+        writeValuesAndAwaitApplied(2, 2 * SNAPSHOT_INTERVAL);
 
         assertThat(node.snapshotStore().latest()).isEmpty();
     }

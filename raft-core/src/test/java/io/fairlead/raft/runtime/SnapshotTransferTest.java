@@ -160,7 +160,7 @@ class SnapshotTransferTest {
                 reports);
     }
 
-    private void offerSnapshot() {
+    private void startSnapshotFetch() {
         fetcher.start(SENDER, snapshot, 3, () -> {});
     }
 
@@ -179,7 +179,7 @@ class SnapshotTransferTest {
     /** Starts a transfer, and breaks the connection after 90% of the snapshot has been sent. */
     private void disconnectAfter90Percent() {
         wire.stopsAfterBytes = BYTES / 10 * 9;
-        offerSnapshot();
+        startSnapshotFetch();
         worker.advanceTime(3 * ELECTION_TIMEOUT);
         assertThat(received).isEmpty();
         assertThat(wire.transferredBytes).isGreaterThanOrEqualTo(BYTES / 10 * 9);
@@ -193,7 +193,7 @@ class SnapshotTransferTest {
 
     @Test
     void snapshot_is_transferred_with_a_bounded_number_of_chunks_in_flight() throws IOException {
-        offerSnapshot();
+        startSnapshotFetch();
         worker.advanceTime(SECOND);
         assertSnapshotReceivedIntact();
         assertThat(wire.transferredBytes).isEqualTo(BYTES);
@@ -217,7 +217,7 @@ class SnapshotTransferTest {
         assertThat(failed).as("aborted transfers").containsExactly(snapshot);
         failed.clear();
         wire.restoreConnection();
-        offerSnapshot();
+        startSnapshotFetch();
         worker.advanceTime(SECOND);
         assertTransferResumed(4 << 20);
     }
@@ -228,7 +228,7 @@ class SnapshotTransferTest {
         worker.close();
         startReceiver(UNLIMITED);
         wire.restoreConnection();
-        offerSnapshot();
+        startSnapshotFetch();
         worker.advanceTime(SECOND);
         assertTransferResumed(4 << 20);
     }
@@ -250,7 +250,7 @@ class SnapshotTransferTest {
         startSender(UNLIMITED);
         startReceiver(UNLIMITED);
         wire.restoreConnection();
-        offerSnapshot();
+        startSnapshotFetch();
         worker.advanceTime(SECOND);
         assertSnapshotReceivedIntact();
         assertThat(wire.transferredBytes).isEqualTo(BYTES / 2);
@@ -260,7 +260,7 @@ class SnapshotTransferTest {
     void corrupt_chunk_is_fetched_again_without_waiting_for_a_timeout() throws IOException {
         long[] count = {0};
         wire.onChunk = chunk -> ++count[0] % 7 == 0 ? corruptChunk(chunk) : chunk;
-        offerSnapshot();
+        startSnapshotFetch();
         // Advance by less than the chunk timeout, so that no retry is caused by a timeout.
         worker.advanceTime(3 * ELECTION_TIMEOUT);
         assertSnapshotReceivedIntact();
@@ -277,7 +277,7 @@ class SnapshotTransferTest {
     @Test
     void transfer_is_aborted_if_all_chunks_are_corrupt() {
         wire.onChunk = SnapshotTransferTest::corruptChunk;
-        offerSnapshot();
+        startSnapshotFetch();
         worker.advanceTime(60 * SECOND);
         assertThat(failed).containsExactly(snapshot);
         assertThat(wire.transferredBytes).isLessThan(2L * BYTES);
@@ -294,7 +294,7 @@ class SnapshotTransferTest {
     @Test
     void partial_snapshot_corrupted_before_its_first_checkpoint_is_fetched_again() throws IOException {
         wire.stopsAfterBytes = BYTES / 4;
-        offerSnapshot();
+        startSnapshotFetch();
         worker.advanceTime(3 * ELECTION_TIMEOUT);
         corruptPartialFileAndRestart();
         assertSnapshotReceivedIntact();
@@ -309,14 +309,14 @@ class SnapshotTransferTest {
         receiverDisk.open("snapshot/" + part, false).write(ByteBuffer.wrap(new byte[64]), 1000);
         startReceiver(UNLIMITED);
         wire.restoreConnection();
-        offerSnapshot();
+        startSnapshotFetch();
         worker.advanceTime(SECOND);
     }
 
     @Test
     void slow_transfer_is_not_aborted_while_it_makes_progress() throws IOException {
         wire.bytesPerSecond = 10_000; // A full-size chunk takes 26 s at this rate, and the chunk timeout is 0.6 s.
-        offerSnapshot();
+        startSnapshotFetch();
         worker.advanceTime(2 * BYTES / wire.bytesPerSecond * SECOND);
         assertSnapshotReceivedIntact();
         assertThat(wire.transferredBytes).as("bytes sent, including retries").isLessThan(BYTES * 11L / 10);
@@ -325,7 +325,7 @@ class SnapshotTransferTest {
     @Test
     void stalled_transfer_is_aborted() {
         wire.broken = true;
-        offerSnapshot();
+        startSnapshotFetch();
         worker.advanceTime(10 * SECOND);
         assertThat(failed).isEmpty();
         worker.advanceTime(10 * SECOND);
@@ -361,7 +361,7 @@ class SnapshotTransferTest {
     }
 
     private void assertThrottledTo(long bytesPerSecond) throws IOException {
-        offerSnapshot();
+        startSnapshotFetch();
         for (int second = 1; second < BYTES / bytesPerSecond; second++) {
             worker.advanceTime(SECOND);
             assertThat(wire.transferredBytes)

@@ -86,10 +86,10 @@ class StageTest {
         for (int i = 0; i < count; i++) {
             stage.offerWithoutWakeUp(i);
             // The first call always succeeds, because no batch is scheduled yet.
-            if (i % 2 == 0 && stage.scheduleOn(other, ended::incrementAndGet)) {
+            if (i % 2 == 0 && stage.tryScheduleOnWorker(other, ended::incrementAndGet)) {
                 granted++;
             } else {
-                stage.schedule();
+                stage.wakeWorker();
             }
         }
         handled.await();
@@ -154,14 +154,14 @@ class StageTest {
     }
 
     @Test
-    void run_now_calls_the_handler_even_if_the_queue_is_empty() throws InterruptedException {
+    void handler_can_be_run_immediately_even_if_the_queue_is_empty() throws InterruptedException {
         List<List<Object>> batches = new ArrayList<>();
         Stage<Object> stage = new Stage<>(worker, batch -> batches.add(List.copyOf(batch)));
         stage.offerWithoutWakeUp("report");
         CountDownLatch done = new CountDownLatch(1);
         worker.execute(() -> {
-            stage.runNow();
-            stage.runNow();
+            stage.runHandlerNow();
+            stage.runHandlerNow();
             done.countDown();
         });
         done.await();

@@ -41,7 +41,7 @@ final class SteppedCluster {
     final List<RaftMessage> held = new ArrayList<>();
 
     private final MemoryNetwork network = new MemoryNetwork();
-    private final Transport wire = network.transport(0);
+    private final Transport wire = network.newTransport(0);
     private final Map<Long, SteppedNode> nodes = new TreeMap<>();
     private Predicate<RaftMessage> holds = message -> false;
     private Predicate<RaftMessage> drops = message -> false;
@@ -73,10 +73,10 @@ final class SteppedCluster {
     /** Starts all members and makes member 1 the leader. */
     SteppedCluster start() {
         nodes.values().forEach(SteppedNode::start);
-        await("a leader", () -> leader() != 0);
+        advanceTimeUntil("a leader", () -> findLeaderId() != 0);
         advanceTime(ELECTION_TIMEOUT);
-        if (leader() != 1) {
-            awaitResult(node(leader()).group().transferLeadership(1));
+        if (findLeaderId() != 1) {
+            awaitResult(node(findLeaderId()).group().transferLeadership(1));
             advanceTime(ELECTION_TIMEOUT);
         }
         return this;
@@ -91,7 +91,7 @@ final class SteppedCluster {
     }
 
     /** Returns the ID of the running leader with the highest term, or 0 if there is none. */
-    long leader() {
+    long findLeaderId() {
         long leader = 0;
         long term = 0;
         for (SteppedNode node : nodes.values()) {
@@ -106,16 +106,16 @@ final class SteppedCluster {
     }
 
     /** Isolates the leader, and returns the next one after it has committed an entry. */
-    SteppedNode replaceLeader() {
-        long old = leader();
+    SteppedNode isolateLeaderAndAwaitNext() {
+        long old = findLeaderId();
         isolate(old);
-        await("another leader", () -> leader() != 0 && leader() != old);
+        advanceTimeUntil("another leader", () -> findLeaderId() != 0 && findLeaderId() != old);
         advanceTime(ELECTION_TIMEOUT);
-        return node(leader());
+        return node(findLeaderId());
     }
 
     /** Writes the values {@code from} to {@code to} through a member, and waits for the results. */
-    void write(long member, long from, long to) {
+    void writeValues(long member, long from, long to) {
         LongStream.rangeClosed(from, to)
                 .mapToObj(node(member)::propose)
                 .toList()
@@ -125,24 +125,24 @@ final class SteppedCluster {
 
     /** Waits until all members are running, intact, and have applied the leader's whole log. */
     void awaitConvergence() {
-        await(
+        advanceTimeUntil(
                 "equal members",
-                () -> leader() != 0
+                () -> findLeaderId() != 0
                         && nodes.values().stream()
                                 .allMatch(node -> node.isUp()
                                         && node.status().standing() == Standing.WHOLE
                                         && node.status().term()
-                                                == node(leader()).status().term()
+                                                == node(findLeaderId()).status().term()
                                         && node.status().appliedIndex()
-                                                == node(leader()).status().lastIndex()));
+                                                == node(findLeaderId()).status().lastIndex()));
         advanceTime(config.heartbeatInterval()); // An idle loop reads the applier's report with the next heartbeat.
     }
 
-    Transport connect(long member) {
-        return network.transport(member);
+    Transport newTransport(long member) {
+        return network.newTransport(member);
     }
 
-    void send(RaftMessage message) {
+    void deliverHoldOrDrop(RaftMessage message) {
         sent.add(message);
         if (drops.test(message)) {
             return;
@@ -195,7 +195,7 @@ final class SteppedCluster {
         time.advanceTime(duration.toNanos());
     }
 
-    void await(String description, BooleanSupplier condition) {
+    void advanceTimeUntil(String description, BooleanSupplier condition) {
         runDueTasks();
         for (int steps = 0; !condition.getAsBoolean(); steps++) {
             if (steps == 3_000) {
@@ -207,12 +207,12 @@ final class SteppedCluster {
 
     <T> T awaitResult(CompletionStage<T> stage) {
         CompletableFuture<T> future = stage.toCompletableFuture();
-        await("a result", future::isDone);
+        advanceTimeUntil("a result", future::isDone);
         return future.join();
     }
 
     /** Waits for the exception that the stage must end with. */
-    RaftException failureOf(CompletionStage<?> stage) {
+    RaftException awaitFailure(CompletionStage<?> stage) {
         return awaitResult(stage.handle((result, failure) -> {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
             if (cause instanceof RaftException known) {

@@ -101,8 +101,8 @@ final class SteppedNode {
 
     void crash() {
         if (isUp()) {
-            currentRun().isAlive = false;
-            saved = currentRun().machine.savedState();
+            currentProcessRun().isAlive = false;
+            saved = currentProcessRun().machine.savedState();
         }
     }
 
@@ -127,7 +127,7 @@ final class SteppedNode {
     }
 
     /** Crashes the member, and deletes its snapshots and its state machine's persistent state. */
-    void loseState() {
+    void loseSnapshotsAndState() {
         crash();
         snapshots = new MemoryStores();
         saved = ValueList.SavedState.NOTHING;
@@ -135,17 +135,17 @@ final class SteppedNode {
 
     void loseDisk() {
         loseLog();
-        loseState();
+        loseSnapshotsAndState();
         disk = new MemoryDisk();
     }
 
     /** Stops a worker from running tasks until it is resumed. */
-    void pause(String worker) {
-        currentRun().worker(worker).isPaused = true;
+    void pauseWorker(String worker) {
+        currentProcessRun().getOrCreateWorker(worker).isPaused = true;
     }
 
-    void resume(String worker) {
-        currentRun().worker(worker).resume();
+    void resumeWorker(String worker) {
+        currentProcessRun().getOrCreateWorker(worker).resume();
     }
 
     boolean isUp() {
@@ -153,7 +153,7 @@ final class SteppedNode {
     }
 
     RaftGroup<Long> group() {
-        return requireNonNull(currentRun().group);
+        return requireNonNull(currentProcessRun().group);
     }
 
     RaftStatus status() {
@@ -162,24 +162,24 @@ final class SteppedNode {
 
     /** Returns the IDs of the members whose addresses the transport knows. */
     Set<Long> peers() {
-        return currentRun().peers;
+        return currentProcessRun().peers;
     }
 
-    ValueList machine() {
-        return currentRun().machine;
+    ValueList stateMachine() {
+        return currentProcessRun().machine;
     }
 
-    List<Long> values() {
-        return List.copyOf(machine().values);
+    List<Long> appliedValues() {
+        return List.copyOf(stateMachine().values);
     }
 
     CompletableFuture<Long> propose(long value) {
-        return group().propose(TestCluster.addCommand(value)).toCompletableFuture();
+        return group().propose(TestCluster.incrementCommand(value)).toCompletableFuture();
     }
 
     /** Starts a linearizable read of all applied values. */
-    CompletableFuture<List<Long>> read() {
-        return group().read(Consistency.LINEARIZABLE, this::values).toCompletableFuture();
+    CompletableFuture<List<Long>> readValuesLinearizably() {
+        return group().read(Consistency.LINEARIZABLE, this::appliedValues).toCompletableFuture();
     }
 
     /** Returns the synced part of the log, which a test may change while the node is down. */
@@ -203,7 +203,7 @@ final class SteppedNode {
         return snapshots.openSnapshots(disk, DIRECTORY + "/snapshot");
     }
 
-    private ProcessRun currentRun() {
+    private ProcessRun currentProcessRun() {
         return requireNonNull(run);
     }
 
@@ -223,7 +223,7 @@ final class SteppedNode {
         /**
          * Records a durable write, or injects a crash or error instead. Returns whether the write should be performed.
          */
-        private boolean attemptWrite(String description) throws IOException {
+        private boolean recordWriteOrInjectFault(String description) throws IOException {
             if (isAlive && writesUntilCrash > 0 && --writesUntilCrash == 0) {
                 crash();
             }
@@ -236,13 +236,13 @@ final class SteppedNode {
             return isAlive;
         }
 
-        private PausableWorker worker(String name) {
+        private PausableWorker getOrCreateWorker(String name) {
             return workers.computeIfAbsent(name, any -> new PausableWorker());
         }
 
         @Override
         public Worker start(String name) {
-            return worker(name);
+            return getOrCreateWorker(name);
         }
 
         @Override
@@ -262,7 +262,7 @@ final class SteppedNode {
             @Override
             public void execute(Runnable task) {
                 tasks.add(task);
-                cluster.time.execute(this::runNext);
+                cluster.time.execute(this::runNextTask);
             }
 
             @Override
@@ -270,7 +270,7 @@ final class SteppedNode {
                 return cluster.time.schedule(delayNanos, () -> execute(task));
             }
 
-            private void runNext() {
+            private void runNextTask() {
                 if (isAlive && !isPaused && !tasks.isEmpty()) {
                     current = this;
                     tasks.remove().run();
@@ -280,7 +280,7 @@ final class SteppedNode {
 
             void resume() {
                 isPaused = false;
-                tasks.forEach(task -> cluster.time.execute(this::runNext));
+                tasks.forEach(task -> cluster.time.execute(this::runNextTask));
             }
 
             @Override
@@ -297,13 +297,13 @@ final class SteppedNode {
         private final class Connection implements Transport {
             @Override
             public void start(Receiver receiver) {
-                cluster.connect(id).start(receiver);
+                cluster.newTransport(id).start(receiver);
             }
 
             @Override
             public void send(long groupId, RaftMessage message) {
                 if (isAlive) {
-                    cluster.send(message);
+                    cluster.deliverHoldOrDrop(message);
                 }
             }
 
@@ -347,7 +347,7 @@ final class SteppedNode {
 
             @Override
             public void sync() throws IOException {
-                if (attemptWrite("sync")) {
+                if (recordWriteOrInjectFault("sync")) {
                     for (Write write : unsynced) {
                         synced.append(write);
                     }
@@ -357,19 +357,19 @@ final class SteppedNode {
 
             @Override
             public void compact(long firstIndex) throws IOException {
-                if (attemptWrite("compact")) {
+                if (recordWriteOrInjectFault("compact")) {
                     synced.compact(firstIndex);
                 }
             }
 
             @Override
             public void beginRepair() throws IOException {
-                attemptWrite("begin repair");
+                recordWriteOrInjectFault("begin repair");
             }
 
             @Override
             public void endRepair() throws IOException {
-                if (attemptWrite("end repair")) {
+                if (recordWriteOrInjectFault("end repair")) {
                     corruption = null;
                 }
             }
@@ -400,19 +400,19 @@ final class SteppedNode {
         private final class CrashingDisk implements Disk {
             @Override
             public void rename(String from, String to) throws IOException {
-                if (attemptWrite("write " + nameOf(to))) {
+                if (recordWriteOrInjectFault("write " + fileNameOf(to))) {
                     disk.rename(from, to);
                 }
             }
 
             @Override
             public void delete(String path) throws IOException {
-                if (path.endsWith(".tmp") || attemptWrite("delete " + nameOf(path))) {
+                if (path.endsWith(".tmp") || recordWriteOrInjectFault("delete " + fileNameOf(path))) {
                     disk.delete(path);
                 }
             }
 
-            private String nameOf(String path) {
+            private String fileNameOf(String path) {
                 return path.substring(path.lastIndexOf('/') + 1);
             }
 

@@ -60,7 +60,7 @@ final class TestCluster implements AutoCloseable {
         initialMembers = new Membership(voters, List.of());
     }
 
-    static RaftConfig.Builder quickConfig() {
+    static RaftConfig.Builder testConfigBuilder() {
         return RaftConfig.builder()
                 .electionTimeout(Duration.ofMillis(400))
                 .heartbeatInterval(Duration.ofMillis(50))
@@ -75,20 +75,20 @@ final class TestCluster implements AutoCloseable {
     static TestCluster startCluster(int members, RaftConfig config, @Nullable Path directory) {
         TestCluster cluster = new TestCluster(members, config, directory);
         for (long id = 1; id <= members; id++) {
-            cluster.start(id);
+            cluster.startMember(id);
         }
         return cluster;
     }
 
-    RunningMember start(long id) {
-        return start(id, initialMembers, 0);
+    RunningMember startMember(long id) {
+        return startMember(id, initialMembers, 0);
     }
 
-    RunningMember start(long id, Membership initial, int paddingBytes) {
+    RunningMember startMember(long id, Membership initial, int paddingBytes) {
         RaftNode.Builder builder = RaftNode.builder()
                 .clusterId(7)
                 .memberId(id)
-                .transport(network.transport(id))
+                .transport(network.newTransport(id))
                 .config(config)
                 .metrics(metrics)
                 .clock(clock)
@@ -102,7 +102,7 @@ final class TestCluster implements AutoCloseable {
         RaftNode node = builder.build();
         Counter counter = new Counter();
         counter.paddingBytes = paddingBytes;
-        RaftGroup<Long> group = open(node, initial, counter);
+        RaftGroup<Long> group = openGroupOrCloseNode(node, initial, counter);
         node.start();
         RunningMember started = new RunningMember(node, group, counter);
         running.put(id, started);
@@ -110,7 +110,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Opens the group, and closes the node if that fails, so that its threads do not leak. */
-    private static RaftGroup<Long> open(RaftNode node, Membership initial, Counter counter) {
+    private static RaftGroup<Long> openGroupOrCloseNode(RaftNode node, Membership initial, Counter counter) {
         try {
             return node.openGroup(GROUP, initial, counter);
         } catch (RuntimeException e) {
@@ -130,7 +130,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Waits for a leader and returns its ID. If several members claim to lead, the highest term wins. */
-    long leader() {
+    long awaitLeader() {
         return awaitLeaderAfterTerm(0);
     }
 
@@ -161,7 +161,7 @@ final class TestCluster implements AutoCloseable {
     <T> T callLeader(Function<RaftGroup<Long>, CompletionStage<T>> request) {
         while (true) {
             try {
-                return awaitResult(request.apply(group(leader())));
+                return awaitResult(request.apply(group(awaitLeader())));
             } catch (NotAcceptedException e) {
                 if (e.reason() != Refusal.NOT_LEADER) {
                     throw e;
@@ -191,12 +191,12 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Stops a member gracefully. */
-    void stop(long id) {
+    void stopMember(long id) {
         requireNonNull(running.remove(id)).node().close();
     }
 
     /** Returns the ID of a running member that is not the leader. */
-    long follower() {
+    long anyFollowerId() {
         return running.keySet().stream()
                 .filter(id -> group(id).status().role() != Role.LEADER)
                 .findFirst()
@@ -227,7 +227,7 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    static ByteBuffer addCommand(long amount) {
+    static ByteBuffer incrementCommand(long amount) {
         return ByteBuffer.allocate(8).putLong(0, amount);
     }
 

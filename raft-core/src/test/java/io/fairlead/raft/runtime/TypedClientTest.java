@@ -88,8 +88,8 @@ class TypedClientTest {
         return RaftNode.builder()
                 .clusterId(7)
                 .memberId(1)
-                .transport(new MemoryNetwork().transport(1))
-                .config(TestCluster.quickConfig().build())
+                .transport(new MemoryNetwork().newTransport(1))
+                .config(TestCluster.testConfigBuilder().build())
                 .disk(new MemoryDisk())
                 .stores(new MemoryStores())
                 .build();

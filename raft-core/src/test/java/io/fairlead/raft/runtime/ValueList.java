@@ -39,13 +39,13 @@ final class ValueList implements StateMachine<Long> {
     }
 
     /** Makes the current state survive a crash. */
-    void save() {
+    void makeStateDurable() {
         saved = new SavedState(index, List.copyOf(values));
     }
 
     SavedState savedState() {
         if (savesAlways && saved.index() != index) {
-            save();
+            makeStateDurable();
         }
         return saved;
     }
@@ -99,7 +99,7 @@ final class ValueList implements StateMachine<Long> {
     }
 
     /** Returns the numbers from {@code from} to {@code to}, inclusive. */
-    static List<Long> range(long from, long to) {
+    static List<Long> rangeClosed(long from, long to) {
         return LongStream.rangeClosed(from, to).boxed().toList();
     }
 }

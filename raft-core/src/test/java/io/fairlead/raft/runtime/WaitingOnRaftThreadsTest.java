@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-import static io.fairlead.raft.runtime.TestCluster.addCommand;
 import static io.fairlead.raft.runtime.TestCluster.awaitResult;
+import static io.fairlead.raft.runtime.TestCluster.incrementCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.Consistency;
@@ -30,8 +30,8 @@ class WaitingOnRaftThreadsTest {
     private final RaftNode node = RaftNode.builder()
             .clusterId(7)
             .memberId(1)
-            .transport(new MemoryNetwork().transport(1))
-            .config(TestCluster.quickConfig().build())
+            .transport(new MemoryNetwork().newTransport(1))
+            .config(TestCluster.testConfigBuilder().build())
             .disk(new MemoryDisk())
             .stores(new MemoryStores())
             .loops(1)
@@ -42,9 +42,9 @@ class WaitingOnRaftThreadsTest {
     private Session<Long> session;
 
     @BeforeEach
-    void start() {
+    void startNodeAndOpenSession() {
         node.start();
-        awaitResult(group.propose(addCommand(0)));
+        awaitResult(group.propose(incrementCommand(0)));
         session = awaitResult(sessions.openSession());
     }
 
@@ -84,15 +84,16 @@ class WaitingOnRaftThreadsTest {
 
     private List<Callable<?>> callsThatNeedTheApplyThread() {
         return List.of(
-                () -> join(group.propose(addCommand(1))),
-                () -> group.propose(addCommand(1)).toCompletableFuture().get(),
-                () -> group.propose(addCommand(1)).toCompletableFuture().get(1, TimeUnit.DAYS),
-                () -> join(group.propose(addCommand(1)).thenApply(sum -> sum).thenApply(sum -> sum)),
+                () -> join(group.propose(incrementCommand(1))),
+                () -> group.propose(incrementCommand(1)).toCompletableFuture().get(),
+                () -> group.propose(incrementCommand(1)).toCompletableFuture().get(1, TimeUnit.DAYS),
+                () -> join(
+                        group.propose(incrementCommand(1)).thenApply(sum -> sum).thenApply(sum -> sum)),
                 () -> join(group.read(Consistency.LINEARIZABLE, () -> 1)),
                 () -> join(group.readBarrier(Consistency.LINEARIZABLE)),
                 () -> join(group.takeSnapshot()),
-                () -> join(session.propose(addCommand(1))),
-                () -> join(sessions.propose(addCommand(1))),
+                () -> join(session.propose(incrementCommand(1))),
+                () -> join(sessions.propose(incrementCommand(1))),
                 () -> join(sessions.openSession()),
                 () -> group.stopped().join(),
                 () -> {
@@ -110,7 +111,7 @@ class WaitingOnRaftThreadsTest {
                 .isInstanceOfSatisfying(
                         IllegalStateException.class,
                         refusal -> assertThat(refusal).hasMessageContaining("would never end"));
-        assertThat(awaitResult(group.propose(addCommand(0)))).isNotNegative();
+        assertThat(awaitResult(group.propose(incrementCommand(0)))).isNotNegative();
     }
 
     @Test
@@ -127,7 +128,7 @@ class WaitingOnRaftThreadsTest {
 
     @Test
     void apply_thread_may_block_on_results_of_other_threads() {
-        CompletionStage<Long> applied = group.propose(addCommand(5));
+        CompletionStage<Long> applied = group.propose(incrementCommand(5));
         awaitResult(applied);
 
         assertThat(runOnApplyThread(() -> join(applied))).isEqualTo(5L);

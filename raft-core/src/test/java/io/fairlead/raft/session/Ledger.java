@@ -13,7 +13,7 @@ class Ledger implements StateMachine<Long> {
     long sum;
     int executed;
 
-    static ByteBuffer addCommand(long amount) {
+    static ByteBuffer incrementCommand(long amount) {
         return ByteBuffer.allocate(8).putLong(0, amount);
     }
 

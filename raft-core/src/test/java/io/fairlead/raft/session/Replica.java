@@ -47,23 +47,23 @@ final class Replica {
         return ((Answer.Opened<Long>) answer).session();
     }
 
-    static SessionRequest addRequest(long session, long sequence, long amount) {
-        return new SessionRequest.Execute(session, sequence, 1, Ledger.addCommand(amount));
+    static SessionRequest incrementRequest(long session, long sequence, long amount) {
+        return new SessionRequest.Execute(session, sequence, 1, Ledger.incrementCommand(amount));
     }
 
-    static SessionRequest addRequest(long session, long sequence, long firstUnanswered, long amount) {
-        return new SessionRequest.Execute(session, sequence, firstUnanswered, Ledger.addCommand(amount));
+    static SessionRequest incrementRequest(long session, long sequence, long firstUnanswered, long amount) {
+        return new SessionRequest.Execute(session, sequence, firstUnanswered, Ledger.incrementCommand(amount));
     }
 
     void applyClockReading(long reading) {
         apply(new SessionRequest.Clock(term, reading));
     }
 
-    static Answer<Long> result(long value) {
+    static Answer<Long> expectedResult(long value) {
         return new Answer.Result<>(value);
     }
 
-    byte[] snapshot() {
+    byte[] takeSnapshotBytes() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (StateMachine.Snapshot snapshot = machine.snapshot()) {
             snapshot.writeTo(out);
@@ -76,7 +76,7 @@ final class Replica {
     /** Returns a new replica that is restored from a snapshot of this one. */
     Replica copyViaSnapshot() throws IOException {
         Replica other = new Replica(new Ledger());
-        other.machine.restore(new ByteArrayInputStream(snapshot()), index);
+        other.machine.restore(new ByteArrayInputStream(takeSnapshotBytes()), index);
         other.index = index;
         other.term = term;
         return other;

@@ -92,7 +92,7 @@ final class ScriptedGroup implements RaftGroup<Answer<Long>>, Worker, Clock {
     }
 
     /** Applies the oldest held proposal. */
-    void applyOldestHeld() {
+    void applyOldestHeldProposal() {
         apply(held.remove(), true);
     }
 

@@ -1,8 +1,8 @@
 package io.fairlead.raft.session;
 
 import static io.fairlead.raft.session.Replica.TIMEOUT;
-import static io.fairlead.raft.session.Replica.addRequest;
-import static io.fairlead.raft.session.Replica.result;
+import static io.fairlead.raft.session.Replica.expectedResult;
+import static io.fairlead.raft.session.Replica.incrementRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.runtime.BufferLayout;
@@ -46,7 +46,7 @@ class SessionBoundaryTest {
     @ParameterizedTest
     @EnumSource(BufferLayout.class)
     void requests_are_encoded_and_decoded_in_any_buffer_layout(BufferLayout layout) {
-        ByteBuffer command = layout.copyOf(Ledger.addCommand(7));
+        ByteBuffer command = layout.copyOf(Ledger.incrementCommand(7));
 
         for (SessionRequest request :
                 List.of(new SessionRequest.Plain(command), new SessionRequest.Execute(1, 2, 3, command))) {
@@ -54,7 +54,7 @@ class SessionBoundaryTest {
             assertThat(SessionRequest.decode(encoded)).isEqualTo(request);
             assertThat(encoded).isEqualTo(request.encode());
         }
-        assertThat(command).isEqualTo(Ledger.addCommand(7));
+        assertThat(command).isEqualTo(Ledger.incrementCommand(7));
     }
 
     @ParameterizedTest
@@ -67,16 +67,16 @@ class SessionBoundaryTest {
                 .openSession()
                 .toCompletableFuture()
                 .join();
-        ByteBuffer command = layout.copyOf(Ledger.addCommand(7));
+        ByteBuffer command = layout.copyOf(Ledger.incrementCommand(7));
         raft.scriptOutcomes(ScriptedOutcome.HELD);
         CompletionStage<Long> inFlight = session.propose(command);
         CompletionStage<Long> queued = session.propose(command);
-        assertThat(command).isEqualTo(Ledger.addCommand(7));
+        assertThat(command).isEqualTo(Ledger.incrementCommand(7));
 
         if (!command.isReadOnly()) {
             command.putLong(99);
         }
-        raft.applyOldestHeld();
+        raft.applyOldestHeldProposal();
 
         assertThat(inFlight).isCompletedWithValue(7L);
         assertThat(queued).isCompletedWithValue(14L);
@@ -90,19 +90,19 @@ class SessionBoundaryTest {
 
         List<Answer<Long>> responses = replica.applyAll(
                 new SessionRequest.Open(41, TIMEOUT, 4, 4),
-                addRequest(41, 1, 1),
-                new SessionRequest.Plain(Ledger.addCommand(10)),
-                addRequest(41, 2, 2, 100),
-                addRequest(41, 1, 1),
+                incrementRequest(41, 1, 1),
+                new SessionRequest.Plain(Ledger.incrementCommand(10)),
+                incrementRequest(41, 2, 2, 100),
+                incrementRequest(41, 1, 1),
                 new SessionRequest.Close(41),
-                addRequest(41, 3, 1_000));
+                incrementRequest(41, 3, 1_000));
 
         assertThat(responses)
                 .isEqualTo(List.of(
                         new Answer.Opened<Long>(41),
-                        result(1),
-                        result(11),
-                        result(111),
+                        expectedResult(1),
+                        expectedResult(11),
+                        expectedResult(111),
                         new Answer.Forgotten<Long>(),
                         DONE,
                         EXPIRED));
@@ -117,12 +117,12 @@ class SessionBoundaryTest {
 
         replica.machine.applyAll(
                 List.of(
-                        new Command(2, 1, new SessionRequest.Plain(Ledger.addCommand(1)).encode(), false),
+                        new Command(2, 1, new SessionRequest.Plain(Ledger.incrementCommand(1)).encode(), false),
                         new Command(3, 1, new SessionRequest.KeepAlive(session, 1).encode(), true),
-                        new Command(4, 1, addRequest(session, 1, 10).encode(), true)),
+                        new Command(4, 1, incrementRequest(session, 1, 10).encode(), true)),
                 results::put);
 
-        assertThat(results).isEqualTo(Map.of(1, DONE, 2, result(11)));
+        assertThat(results).isEqualTo(Map.of(1, DONE, 2, expectedResult(11)));
     }
 
     @ParameterizedTest(name = "persistent state machine: {0}")
@@ -132,14 +132,15 @@ class SessionBoundaryTest {
         Replica replica = newReplica(persistent);
         replica.maxResults = 2;
         long session = replica.openSession();
-        replica.applyAll(addRequest(session, 1, 1), addRequest(session, 2, 1), addRequest(session, 3, 2, 1));
+        replica.applyAll(
+                incrementRequest(session, 1, 1), incrementRequest(session, 2, 1), incrementRequest(session, 3, 2, 1));
 
         replica = restart(replica);
 
-        assertThat(replica.apply(addRequest(session, 1, 1))).isInstanceOf(Answer.Forgotten.class);
-        assertThat(replica.apply(addRequest(session, 2, 1))).isEqualTo(result(2));
-        assertThat(replica.apply(addRequest(session, 4, 2, 1))).isInstanceOf(Answer.Full.class);
-        assertThat(replica.apply(addRequest(session, 4, 3, 1))).isEqualTo(result(4));
+        assertThat(replica.apply(incrementRequest(session, 1, 1))).isInstanceOf(Answer.Forgotten.class);
+        assertThat(replica.apply(incrementRequest(session, 2, 1))).isEqualTo(expectedResult(2));
+        assertThat(replica.apply(incrementRequest(session, 4, 2, 1))).isInstanceOf(Answer.Full.class);
+        assertThat(replica.apply(incrementRequest(session, 4, 3, 1))).isEqualTo(expectedResult(4));
     }
 
     @ParameterizedTest(name = "persistent state machine: {0}")
@@ -165,8 +166,9 @@ class SessionBoundaryTest {
         replica.applyAll(new SessionRequest.Open(41, TIMEOUT + 1, 4, 4), new SessionRequest.Open(42, TIMEOUT, 4, 4));
         replica.applyClockReading(0);
 
-        assertThat(replica.applyAll(new SessionRequest.Clock(1, TIMEOUT), addRequest(42, 1, 1), addRequest(41, 1, 1)))
-                .isEqualTo(List.of(DONE, EXPIRED, result(1)));
+        assertThat(replica.applyAll(
+                        new SessionRequest.Clock(1, TIMEOUT), incrementRequest(42, 1, 1), incrementRequest(41, 1, 1)))
+                .isEqualTo(List.of(DONE, EXPIRED, expectedResult(1)));
     }
 
     @ParameterizedTest(name = "persistent state machine: {0}")
@@ -177,14 +179,15 @@ class SessionBoundaryTest {
         long first = replica.openSession();
         long second = replica.openSession();
         long third = replica.openSession();
-        replica.applyAll(addRequest(third, 1, 1), addRequest(second, 1, 1), addRequest(first, 1, 1));
+        replica.applyAll(incrementRequest(third, 1, 1), incrementRequest(second, 1, 1), incrementRequest(first, 1, 1));
         replica = restart(replica);
 
         replica.maxSessions = 2;
         replica.openSession();
 
-        assertThat(replica.applyAll(addRequest(first, 1, 1), addRequest(second, 1, 1), addRequest(third, 1, 1)))
-                .isEqualTo(List.of(result(3), EXPIRED, EXPIRED));
+        assertThat(replica.applyAll(
+                        incrementRequest(first, 1, 1), incrementRequest(second, 1, 1), incrementRequest(third, 1, 1)))
+                .isEqualTo(List.of(expectedResult(3), EXPIRED, EXPIRED));
     }
 
     @ParameterizedTest(name = "persistent state machine: {0}")
@@ -197,9 +200,9 @@ class SessionBoundaryTest {
         lagging.openSession(41);
         leader.apply(new SessionRequest.Close(41));
 
-        lagging.machine.restore(new ByteArrayInputStream(leader.snapshot()), leader.index);
+        lagging.machine.restore(new ByteArrayInputStream(leader.takeSnapshotBytes()), leader.index);
         lagging.index = leader.index;
 
-        assertThat(lagging.apply(addRequest(41, 1, 1))).isEqualTo(EXPIRED);
+        assertThat(lagging.apply(incrementRequest(41, 1, 1))).isEqualTo(EXPIRED);
     }
 }

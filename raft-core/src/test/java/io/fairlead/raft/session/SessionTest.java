@@ -61,8 +61,8 @@ class SessionTest {
         throw new AssertionError();
     }
 
-    private static ByteBuffer addCommand(long amount) {
-        return Ledger.addCommand(amount);
+    private static ByteBuffer incrementCommand(long amount) {
+        return Ledger.incrementCommand(amount);
     }
 
     @Test
@@ -83,7 +83,7 @@ class SessionTest {
                 ScriptedOutcome.REFUSED,
                 ScriptedOutcome.LOST,
                 ScriptedOutcome.ANSWER_LOST);
-        CompletionStage<Long> answer = session.propose(addCommand(10));
+        CompletionStage<Long> answer = session.propose(incrementCommand(10));
         assertThat(answer.toCompletableFuture()).isNotDone();
         raft.advanceTime(COMMAND_TIMEOUT.dividedBy(2));
         assertThat(resultOf(answer)).isEqualTo(10);
@@ -105,7 +105,7 @@ class SessionTest {
     void command_is_copied_before_propose_returns() {
         Session<Long> session = openSession();
         raft.scriptOutcomes(ScriptedOutcome.LOST);
-        ByteBuffer command = addCommand(10);
+        ByteBuffer command = incrementCommand(10);
         CompletionStage<Long> answer = session.propose(command);
         assertThat(command.remaining()).isEqualTo(8);
         command.putLong(0, 99);
@@ -118,12 +118,12 @@ class SessionTest {
         Session<Long> session = openSession();
         raft.scriptOutcomes(ScriptedOutcome.APPLIED, ScriptedOutcome.HELD, ScriptedOutcome.APPLIED);
         for (int i = 0; i < 3; i++) {
-            session.propose(addCommand(1));
+            session.propose(incrementCommand(1));
         }
         assertThat(session.firstUnanswered()).isEqualTo(2);
-        raft.applyOldestHeld();
+        raft.applyOldestHeldProposal();
         assertThat(session.firstUnanswered()).isEqualTo(4);
-        session.propose(addCommand(1));
+        session.propose(incrementCommand(1));
         assertThat(raft.proposalsOfType(SessionRequest.Execute.class))
                 .extracting(SessionRequest.Execute::firstUnanswered)
                 .containsExactly(1L, 2L, 2L, 4L);
@@ -134,12 +134,12 @@ class SessionTest {
         Session<Long> session = openSession();
         raft.scriptOutcomes(ScriptedOutcome.HELD, ScriptedOutcome.APPLIED, ScriptedOutcome.APPLIED);
         for (int i = 0; i < 3; i++) {
-            session.propose(addCommand(1));
+            session.propose(incrementCommand(1));
         }
-        CompletionStage<Long> fourth = session.propose(addCommand(1));
+        CompletionStage<Long> fourth = session.propose(incrementCommand(1));
         assertThat(fourth.toCompletableFuture()).isNotDone();
         assertThat(raft.proposalsOfType(SessionRequest.Execute.class)).hasSize(3);
-        raft.applyOldestHeld();
+        raft.applyOldestHeldProposal();
         assertThat(resultOf(fourth)).isEqualTo(4);
     }
 
@@ -148,10 +148,10 @@ class SessionTest {
         Session<Long> session = openSession();
         raft.scriptOutcomes(ScriptedOutcome.HELD, ScriptedOutcome.APPLIED, ScriptedOutcome.APPLIED);
         for (int i = 0; i < 3; i++) {
-            session.propose(addCommand(1));
+            session.propose(incrementCommand(1));
         }
-        CompletionStage<Long> fourth = session.propose(addCommand(1), COMMAND_TIMEOUT.dividedBy(4));
-        CompletionStage<Long> fifth = session.propose(addCommand(1));
+        CompletionStage<Long> fourth = session.propose(incrementCommand(1), COMMAND_TIMEOUT.dividedBy(4));
+        CompletionStage<Long> fifth = session.propose(incrementCommand(1));
 
         raft.advanceTime(COMMAND_TIMEOUT.dividedBy(2));
 
@@ -167,18 +167,18 @@ class SessionTest {
     void opening_a_session_beyond_the_limit_expires_the_least_recently_used() {
         Session<Long> first = openSession();
         Session<Long> second = openSession();
-        first.propose(addCommand(1));
+        first.propose(incrementCommand(1));
         openSession();
-        assertThat(failureOf(second.propose(addCommand(1)))).isInstanceOf(SessionExpiredException.class);
+        assertThat(failureOf(second.propose(incrementCommand(1)))).isInstanceOf(SessionExpiredException.class);
         assertThat(second.isExpired()).isTrue();
-        assertThat(resultOf(first.propose(addCommand(1)))).isEqualTo(2);
+        assertThat(resultOf(first.propose(incrementCommand(1)))).isEqualTo(2);
     }
 
     @Test
     void command_that_is_rejected_until_its_timeout_has_no_effect() {
         Session<Long> session = openSession();
         rejectAllProposals();
-        CompletionStage<Long> answer = session.propose(addCommand(10));
+        CompletionStage<Long> answer = session.propose(incrementCommand(10));
         raft.advanceTime(COMMAND_TIMEOUT.plusSeconds(1));
         assertThat(failureOf(answer)).isInstanceOf(NotAcceptedException.class);
         assertThat(raft.ledger.executed).isZero();
@@ -195,7 +195,7 @@ class SessionTest {
         Session<Long> session = openSession();
         raft.scriptOutcomes(ScriptedOutcome.ANSWER_LOST);
         rejectAllProposals();
-        CompletionStage<Long> answer = session.propose(addCommand(10));
+        CompletionStage<Long> answer = session.propose(incrementCommand(10));
         raft.advanceTime(COMMAND_TIMEOUT.plusSeconds(1));
         assertThat(failureOf(answer)).isInstanceOf(OutcomeUnknownException.class);
         assertThat(raft.ledger.executed).isOne();
@@ -205,7 +205,7 @@ class SessionTest {
     void command_without_a_response_times_out_with_an_unknown_outcome() {
         Session<Long> session = openSession();
         raft.scriptOutcomes(ScriptedOutcome.HELD);
-        CompletionStage<Long> answer = session.propose(addCommand(10), Duration.ofSeconds(2));
+        CompletionStage<Long> answer = session.propose(incrementCommand(10), Duration.ofSeconds(2));
         raft.advanceTime(Duration.ofSeconds(1));
         assertThat(answer.toCompletableFuture()).isNotDone();
         raft.advanceTime(Duration.ofSeconds(2));
@@ -216,19 +216,19 @@ class SessionTest {
     void timed_out_command_is_not_executed_after_a_later_command() {
         Session<Long> session = openSession();
         raft.scriptOutcomes(ScriptedOutcome.HELD);
-        session.propose(addCommand(10), Duration.ofSeconds(1));
+        session.propose(incrementCommand(10), Duration.ofSeconds(1));
         raft.advanceTime(Duration.ofSeconds(2));
-        assertThat(resultOf(session.propose(addCommand(5)))).isEqualTo(5);
-        raft.applyOldestHeld();
+        assertThat(resultOf(session.propose(incrementCommand(5)))).isEqualTo(5);
+        raft.applyOldestHeldProposal();
         assertThat(raft.ledger.sum).isEqualTo(5);
     }
 
     @Test
-    void stopping_the_group_fails_pending_commands_with_their_known_effect() {
+    void stopping_the_group_reports_whether_each_pending_command_may_have_taken_effect() {
         Session<Long> session = openSession();
         raft.scriptOutcomes(ScriptedOutcome.REFUSED, ScriptedOutcome.LOST);
-        CompletionStage<Long> refused = session.propose(addCommand(10));
-        CompletionStage<Long> lost = session.propose(addCommand(10));
+        CompletionStage<Long> refused = session.propose(incrementCommand(10));
+        CompletionStage<Long> lost = session.propose(incrementCommand(10));
         raft.close();
         assertThat(failureOf(refused)).isInstanceOf(GroupStoppedException.class);
         assertThat(failureOf(refused).effect()).isEqualTo(Effect.NONE);
@@ -238,13 +238,13 @@ class SessionTest {
     @Test
     void outcome_is_committed_unknown_or_not_accepted() {
         Session<Long> session = openSession();
-        assertThat(resultOf(Outcome.of(session.propose(addCommand(10))))).isEqualTo(new Outcome.Committed<>(10L));
+        assertThat(resultOf(Outcome.of(session.propose(incrementCommand(10))))).isEqualTo(new Outcome.Committed<>(10L));
         raft.scriptOutcomes(ScriptedOutcome.HELD);
-        CompletionStage<Outcome<Long>> unknown = Outcome.of(session.propose(addCommand(10)));
+        CompletionStage<Outcome<Long>> unknown = Outcome.of(session.propose(incrementCommand(10)));
         raft.advanceTime(COMMAND_TIMEOUT.plusSeconds(1));
         assertThat(resultOf(unknown)).isInstanceOf(Outcome.Unknown.class);
         session.detach();
-        assertThat(resultOf(Outcome.of(session.propose(addCommand(10))))).isInstanceOf(Outcome.NotAccepted.class);
+        assertThat(resultOf(Outcome.of(session.propose(incrementCommand(10))))).isInstanceOf(Outcome.NotAccepted.class);
     }
 
     @Test
@@ -258,7 +258,7 @@ class SessionTest {
     void idle_session_is_kept_alive() {
         Session<Long> session = openSession();
         raft.advanceTime(TIMEOUT.multipliedBy(5));
-        assertThat(resultOf(session.propose(addCommand(1)))).isEqualTo(1);
+        assertThat(resultOf(session.propose(incrementCommand(1)))).isEqualTo(1);
         assertThat(raft.proposalsOfType(SessionRequest.KeepAlive.class)).hasSizeBetween(10, 20);
         assertThat(raft.proposalsOfType(SessionRequest.Clock.class)).hasSizeBetween(30, 45);
     }
@@ -285,20 +285,20 @@ class SessionTest {
         raft.advanceTime(Duration.ofSeconds(1));
         raft.pauseProcess(TIMEOUT.multipliedBy(10));
         raft.advanceTime(TIMEOUT);
-        assertThat(resultOf(session.propose(addCommand(1)))).isEqualTo(1);
+        assertThat(resultOf(session.propose(incrementCommand(1)))).isEqualTo(1);
     }
 
     @Test
     void new_command_in_an_expired_session_has_no_effect() {
         Session<Long> session = openSession();
-        raft.machine.apply(closeCommand(session));
-        SessionExpiredException expired = (SessionExpiredException) failureOf(session.propose(addCommand(10)));
+        raft.machine.apply(newCloseSessionCommand(session));
+        SessionExpiredException expired = (SessionExpiredException) failureOf(session.propose(incrementCommand(10)));
         assertThat(expired.effect()).isEqualTo(Effect.NONE);
-        assertThat(failureOf(session.propose(addCommand(10)))).isInstanceOf(SessionExpiredException.class);
+        assertThat(failureOf(session.propose(incrementCommand(10)))).isInstanceOf(SessionExpiredException.class);
         assertThat(raft.ledger.executed).isZero();
     }
 
-    private static io.fairlead.raft.spi.Command closeCommand(Session<Long> session) {
+    private static io.fairlead.raft.spi.Command newCloseSessionCommand(Session<Long> session) {
         return new io.fairlead.raft.spi.Command(1_000, 1, new SessionRequest.Close(session.id()).encode(), false);
     }
 
@@ -306,8 +306,8 @@ class SessionTest {
     void retry_after_session_expiry_has_an_unknown_outcome_and_is_not_executed() {
         Session<Long> session = openSession();
         raft.scriptOutcomes(ScriptedOutcome.ANSWER_LOST);
-        CompletionStage<Long> answer = session.propose(addCommand(10));
-        raft.machine.apply(closeCommand(session));
+        CompletionStage<Long> answer = session.propose(incrementCommand(10));
+        raft.machine.apply(newCloseSessionCommand(session));
         raft.advanceTime(Duration.ofSeconds(1));
         assertThat(failureOf(answer)).isInstanceOf(SessionExpiredException.class);
         assertThat(failureOf(answer).effect()).isEqualTo(Effect.UNKNOWN);
@@ -322,16 +322,16 @@ class SessionTest {
         raft.advanceTime(Duration.ofSeconds(1));
         assertThat(closed.toCompletableFuture()).isDone();
         assertThat(group.sessions()).isZero();
-        assertThat(failureOf(session.propose(addCommand(1)))).isInstanceOf(SessionExpiredException.class);
+        assertThat(failureOf(session.propose(incrementCommand(1)))).isInstanceOf(SessionExpiredException.class);
     }
 
     @Test
     void resumed_session_completes_the_commands_that_were_in_flight() {
         Session<Long> session = openSession();
-        resultOf(session.propose(addCommand(1)));
+        resultOf(session.propose(incrementCommand(1)));
         raft.scriptOutcomes(ScriptedOutcome.ANSWER_LOST, ScriptedOutcome.LOST);
-        CompletionStage<Long> two = session.propose(addCommand(10));
-        CompletionStage<Long> three = session.propose(addCommand(100));
+        CompletionStage<Long> two = session.propose(incrementCommand(10));
+        CompletionStage<Long> three = session.propose(incrementCommand(100));
         session.detach();
         raft.advanceTime(Duration.ofMillis(1));
         assertThat(failureOf(two)).isInstanceOf(OutcomeUnknownException.class);
@@ -339,28 +339,28 @@ class SessionTest {
 
         Session<Long> resumed = newGroup().resumeSession(session.id(), session.firstUnanswered());
         assertThat(session.firstUnanswered()).isEqualTo(2);
-        assertThat(resultOf(resumed.propose(addCommand(10)))).isEqualTo(11);
-        assertThat(resultOf(resumed.propose(addCommand(100)))).isEqualTo(111);
-        assertThat(resultOf(resumed.propose(addCommand(1_000)))).isEqualTo(1_111);
+        assertThat(resultOf(resumed.propose(incrementCommand(10)))).isEqualTo(11);
+        assertThat(resultOf(resumed.propose(incrementCommand(100)))).isEqualTo(111);
+        assertThat(resultOf(resumed.propose(incrementCommand(1_000)))).isEqualTo(1_111);
         assertThat(raft.ledger.executed).isEqualTo(4);
     }
 
     @Test
     void resuming_from_an_old_sequence_number_does_not_repeat_commands() {
         Session<Long> session = openSession();
-        session.propose(addCommand(1));
-        session.propose(addCommand(2));
+        session.propose(incrementCommand(1));
+        session.propose(incrementCommand(2));
         session.detach();
         Session<Long> resumed = group.resumeSession(session.id(), 1);
-        assertThat(failureOf(resumed.propose(addCommand(1)))).isInstanceOf(OutcomeUnknownException.class);
-        assertThat(resultOf(resumed.propose(addCommand(2)))).isEqualTo(3);
+        assertThat(failureOf(resumed.propose(incrementCommand(1)))).isInstanceOf(OutcomeUnknownException.class);
+        assertThat(resultOf(resumed.propose(incrementCommand(2)))).isEqualTo(3);
         assertThat(raft.ledger.executed).isEqualTo(2);
     }
 
     @Test
     void resuming_an_expired_session_fails_commands_with_an_unknown_effect() {
         Session<Long> resumed = group.resumeSession(12_345, 7);
-        RaftException expired = failureOf(resumed.propose(addCommand(1)));
+        RaftException expired = failureOf(resumed.propose(incrementCommand(1)));
         assertThat(expired).isInstanceOf(SessionExpiredException.class);
         assertThat(expired.effect()).isEqualTo(Effect.UNKNOWN);
     }
@@ -377,10 +377,10 @@ class SessionTest {
     @Test
     void commands_without_a_session_are_proposed_once() {
         raft.scriptOutcomes(ScriptedOutcome.LOST);
-        assertThat(failureOf(group.propose(addCommand(1)))).isInstanceOf(OutcomeUnknownException.class);
+        assertThat(failureOf(group.propose(incrementCommand(1)))).isInstanceOf(OutcomeUnknownException.class);
         raft.advanceTime(COMMAND_TIMEOUT);
         assertThat(raft.proposed).hasSize(1);
-        assertThat(resultOf(group.propose(addCommand(1)))).isEqualTo(1);
+        assertThat(resultOf(group.propose(incrementCommand(1)))).isEqualTo(1);
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.fairlead.raft.session;
 
 import static io.fairlead.raft.session.Replica.TIMEOUT;
-import static io.fairlead.raft.session.Replica.addRequest;
-import static io.fairlead.raft.session.Replica.result;
+import static io.fairlead.raft.session.Replica.expectedResult;
+import static io.fairlead.raft.session.Replica.incrementRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -36,10 +36,10 @@ class SessionsOnDiskTest {
     void cached_result_survives_a_crash() {
         Replica replica = restartReplica();
         long session = replica.openSession();
-        replica.apply(addRequest(session, 1, 10));
+        replica.apply(incrementRequest(session, 1, 10));
         flush(replica);
         replica = restartReplica();
-        assertThat(replica.apply(addRequest(session, 1, 10))).isEqualTo(result(10));
+        assertThat(replica.apply(incrementRequest(session, 1, 10))).isEqualTo(expectedResult(10));
         assertThat(replica.machine.sessions()).isOne();
     }
 
@@ -48,23 +48,23 @@ class SessionsOnDiskTest {
         Replica replica = restartReplica();
         long session = replica.openSession();
         flush(replica);
-        replica.apply(addRequest(session, 1, 10));
+        replica.apply(incrementRequest(session, 1, 10));
         replica = restartReplica();
         assertThat(replica.index).isEqualTo(session);
-        assertThat(replica.apply(addRequest(session, 1, 10))).isEqualTo(result(10));
+        assertThat(replica.apply(incrementRequest(session, 1, 10))).isEqualTo(expectedResult(10));
     }
 
     @Test
     void snapshot_of_a_persistent_state_machine_includes_the_session_table() throws IOException {
         Replica replica = restartReplica();
         long session = replica.openSession();
-        replica.apply(addRequest(session, 1, 10));
+        replica.apply(incrementRequest(session, 1, 10));
         Replica other = new Replica(new LedgerOnDisk(new LedgerOnDisk.Disk()));
         other.openSession();
-        other.machine.restore(new ByteArrayInputStream(replica.snapshot()), replica.index);
+        other.machine.restore(new ByteArrayInputStream(replica.takeSnapshotBytes()), replica.index);
         other.index = replica.index;
         assertThat(other.machine.sessions()).isOne();
-        assertThat(other.apply(addRequest(session, 1, 10))).isEqualTo(result(10));
+        assertThat(other.apply(incrementRequest(session, 1, 10))).isEqualTo(expectedResult(10));
     }
 
     /**
@@ -115,8 +115,8 @@ class SessionsOnDiskTest {
             case 3 ->
                 random.nextInt(10) == 0
                         ? new SessionRequest.Close(session)
-                        : new SessionRequest.Plain(Ledger.addCommand(1));
-            default -> addRequest(session, sequence, 1 + sequence / 2, 1);
+                        : new SessionRequest.Plain(Ledger.incrementCommand(1));
+            default -> incrementRequest(session, sequence, 1 + sequence / 2, 1);
         };
     }
 

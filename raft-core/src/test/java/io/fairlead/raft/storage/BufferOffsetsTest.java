@@ -40,7 +40,7 @@ class BufferOffsetsTest {
     }
 
     /** Copies the bytes into a slice with a non-zero offset and position, surrounded by unrelated data. */
-    private static ByteBuffer offsetBuffer(byte[] bytes, boolean direct) {
+    private static ByteBuffer copyToBufferAtNonZeroOffset(byte[] bytes, boolean direct) {
         int capacity = bytes.length + 20;
         ByteBuffer backing = direct ? ByteBuffer.allocateDirect(capacity) : ByteBuffer.allocate(capacity);
         backing.put(randomBytes(capacity)).put(10, bytes);
@@ -57,7 +57,7 @@ class BufferOffsetsTest {
     @ValueSource(booleans = {false, true})
     void atomic_file_stores_only_remaining_bytes_of_buffer(boolean direct) throws IOException {
         AtomicFile file = new AtomicFile(disk, "", "file", 1);
-        ByteBuffer body = offsetBuffer(DATA, direct);
+        ByteBuffer body = copyToBufferAtNonZeroOffset(DATA, direct);
 
         file.write(body);
 
@@ -68,9 +68,9 @@ class BufferOffsetsTest {
     @ParameterizedTest(name = "direct {0}")
     @ValueSource(booleans = {false, true})
     void disk_file_writes_and_reads_at_buffer_position(boolean direct, @TempDir Path directory) throws IOException {
-        ByteBuffer target = offsetBuffer(new byte[100], direct);
+        ByteBuffer target = copyToBufferAtNonZeroOffset(new byte[100], direct);
         try (DiskFile file = new NioDisk(directory).open("file", true)) {
-            file.write(offsetBuffer(DATA, direct), 0);
+            file.write(copyToBufferAtNonZeroOffset(DATA, direct), 0);
             assertThat(file.read(target.duplicate(), 50)).isEqualTo(100);
         }
 
@@ -83,16 +83,16 @@ class BufferOffsetsTest {
     void snapshot_chunks_are_written_and_read_at_buffer_position(boolean direct) throws IOException {
         SnapshotDirectory snapshots = SnapshotDirectory.open(disk, "snapshots");
         try (Incoming download = snapshots.receive(snapshotMeta())) {
-            download.write(offsetBuffer(Arrays.copyOf(DATA, 4000), direct));
+            download.write(copyToBufferAtNonZeroOffset(Arrays.copyOf(DATA, 4000), direct));
         }
         try (Incoming download = snapshots.receive(snapshotMeta())) {
             assertThat(download.receivedBytes()).isEqualTo(4000);
-            download.write(offsetBuffer(Arrays.copyOfRange(DATA, 4000, DATA.length), direct));
+            download.write(copyToBufferAtNonZeroOffset(Arrays.copyOfRange(DATA, 4000, DATA.length), direct));
             download.publish();
         }
 
         disk.limitReadSize(7);
-        ByteBuffer target = offsetBuffer(new byte[100], direct);
+        ByteBuffer target = copyToBufferAtNonZeroOffset(new byte[100], direct);
         assertThat(snapshots.read(1, 3950, target.duplicate())).isTrue();
         assertThat(target).isEqualTo(ByteBuffer.wrap(DATA, 3950, 100));
     }
@@ -119,12 +119,12 @@ class BufferOffsetsTest {
 
     @Test
     void batch_is_decoded_from_slice_and_encoded_again_unchanged() {
-        Entry entry = Entry.proposal(EntryKind.COMMAND, 1, 1, offsetBuffer(DATA, false))
+        Entry entry = Entry.proposal(EntryKind.COMMAND, 1, 1, copyToBufferAtNonZeroOffset(DATA, false))
                 .stamp(3, 9);
         Write write = new Write(new EntryId(2, 8), 9, List.of(entry, Writes.entry(3, 10, 5)), new HardState(3, 1, 7));
         ByteBuffer encoded = ByteBuffer.allocate(Batch.encodedLength(write));
         Batch.Header header = Batch.encode(write, false, 5, 4, 1234, 128, encoded);
-        ByteBuffer slice = offsetBuffer(encoded.array(), false);
+        ByteBuffer slice = copyToBufferAtNonZeroOffset(encoded.array(), false);
 
         assertThat(Batch.decodeHeader(slice, slice.position(), 1234, 128)).isEqualTo(header);
         Write decoded =

@@ -12,19 +12,19 @@ class DiskFilesTest {
     @Test
     void short_reads_are_repeated_until_buffer_is_full_or_file_ends() throws IOException {
         PowerLossDisk disk = new PowerLossDisk();
-        disk.put("file", new byte[] {0, 1, 2, 3, 4, 5, 6, 7});
+        disk.replaceFileContents("file", new byte[] {0, 1, 2, 3, 4, 5, 6, 7});
         disk.limitReadSize(3);
 
         try (DiskFile file = disk.open("file", false)) {
-            assertThat(read(file, 1, 5)).containsExactly(1, 2, 3, 4, 5);
-            assertThat(read(file, 4, 9)).containsExactly(4, 5, 6, 7);
-            assertThat(read(file, 8, 9)).isEmpty();
+            assertThat(readBytesAt(file, 1, 5)).containsExactly(1, 2, 3, 4, 5);
+            assertThat(readBytesAt(file, 4, 9)).containsExactly(4, 5, 6, 7);
+            assertThat(readBytesAt(file, 8, 9)).isEmpty();
             disk.makeNextReadEmpty();
-            assertThat(read(file, 1, 2)).containsExactly(1, 2);
+            assertThat(readBytesAt(file, 1, 2)).containsExactly(1, 2);
         }
     }
 
-    private static byte[] read(DiskFile file, long position, int length) throws IOException {
+    private static byte[] readBytesAt(DiskFile file, long position, int length) throws IOException {
         ByteBuffer read = DiskFiles.readFully(file, ByteBuffer.allocate(length), position);
         byte[] bytes = new byte[read.remaining()];
         read.get(bytes);

@@ -1,9 +1,9 @@
 package io.fairlead.raft.storage;
 
-import static io.fairlead.raft.storage.Writes.append;
-import static io.fairlead.raft.storage.Writes.entries;
+import static io.fairlead.raft.storage.Writes.appendAndSyncEntries;
 import static io.fairlead.raft.storage.Writes.entry;
 import static io.fairlead.raft.storage.Writes.hardStateWrite;
+import static io.fairlead.raft.storage.Writes.writeOfEntries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -26,7 +26,7 @@ class DurableLogTest {
 
     private final PowerLossDisk disk = new PowerLossDisk();
 
-    private SegmentedLog open() throws IOException {
+    private SegmentedLog openLog() throws IOException {
         return SegmentedLog.open(disk, "log", SMALL);
     }
 
@@ -41,7 +41,7 @@ class DurableLogTest {
     private void runWorkload(AcknowledgedState acknowledged) throws IOException {
         for (int processRun = 1; processRun <= 2; processRun++) {
             long term = 2L * processRun;
-            SegmentedLog log = open();
+            SegmentedLog log = openLog();
             for (int i = 1; i <= 14; i++) {
                 long next = log.recovered().last().index() + i;
                 long from = i == 10 ? next - 1 : 0;
@@ -71,7 +71,7 @@ class DurableLogTest {
         for (int count = 0; ; count++) {
             disk.wipe();
             AcknowledgedState acknowledged = new AcknowledgedState();
-            disk.failAfter(count);
+            disk.failAfterOperationCount(count);
             boolean failed = false;
             try {
                 runWorkload(acknowledged);
@@ -80,7 +80,7 @@ class DurableLogTest {
                 failures++;
             }
             disk.simulatePowerLoss();
-            try (SegmentedLog log = open()) {
+            try (SegmentedLog log = openLog()) {
                 assertThat(log.recovered().damage())
                         .as("after %d operations", count)
                         .isNull();
@@ -104,20 +104,20 @@ class DurableLogTest {
 
     @Test
     void recovery_makes_unsynced_entries_durable() throws IOException {
-        SegmentedLog killed = open();
-        killed.append(entries(entry(1, 1, 10)));
+        SegmentedLog killed = openLog();
+        killed.append(writeOfEntries(entry(1, 1, 10)));
 
-        assertThat(open().recovered().last().index()).isEqualTo(1);
+        assertThat(openLog().recovered().last().index()).isEqualTo(1);
         disk.simulatePowerLoss();
 
-        assertThat(open().recovered().last().index()).isEqualTo(1);
+        assertThat(openLog().recovered().last().index()).isEqualTo(1);
     }
 
     @Test
     void unsynced_entries_are_not_readable() throws IOException {
-        SegmentedLog log = open();
-        append(log, 1, 2);
-        log.append(entries(entry(1, 3, 10)));
+        SegmentedLog log = openLog();
+        appendAndSyncEntries(log, 1, 2);
+        log.append(writeOfEntries(entry(1, 3, 10)));
         assertThat(log.read(1, 9, 1 << 20)).hasSize(2);
         log.sync();
         assertThat(log.read(1, 9, 1 << 20)).hasSize(3);
@@ -135,12 +135,12 @@ class DurableLogTest {
 
     @Test
     void close_marker_is_written_after_earlier_batches_are_synced() throws IOException {
-        SegmentedLog log = open();
-        log.append(entries(entry(1, 1, 10)));
-        disk.drainOperations();
+        SegmentedLog log = openLog();
+        log.append(writeOfEntries(entry(1, 1, 10)));
+        disk.drainRecordedOperations();
         log.close();
         String file = "log/0000000000000001.log.new";
-        assertThat(disk.drainOperations()).containsExactly("sync " + file, "write " + file, "sync " + file);
+        assertThat(disk.drainRecordedOperations()).containsExactly("sync " + file, "write " + file, "sync " + file);
         disk.simulatePowerLoss();
         LogInspector.VerificationResult result = new LogInspector(disk, "log").verify();
         assertThat(result.closed()).isTrue();
@@ -151,12 +151,12 @@ class DurableLogTest {
     void segments_have_configured_size_for_any_entry_size() throws IOException {
         for (int bytes = 100; bytes < 900; bytes += 3) {
             disk.wipe();
-            SegmentedLog log = open();
+            SegmentedLog log = openLog();
             for (int index = 1; index <= 40; index++) {
-                log.append(entries(entry(1, index, bytes)));
+                log.append(writeOfEntries(entry(1, index, bytes)));
             }
             for (String name : disk.list("log")) {
-                assertThat(disk.bytes("log/" + name))
+                assertThat(disk.readFileBytes("log/" + name))
                         .as("%d bytes an entry", bytes)
                         .hasSize(4096);
             }
@@ -165,11 +165,11 @@ class DurableLogTest {
 
     @Test
     void read_of_concurrently_compacted_entries_returns_nothing() throws IOException {
-        SegmentedLog log = open();
-        append(log, 1, 20);
-        disk.beforeOperation(operation -> {
+        SegmentedLog log = openLog();
+        appendAndSyncEntries(log, 1, 20);
+        disk.setOperationHook(operation -> {
             if (operation.startsWith("read ")) {
-                disk.beforeOperation(any -> {});
+                disk.setOperationHook(any -> {});
                 log.compact(20);
             }
         });
@@ -180,30 +180,36 @@ class DurableLogTest {
     @Test
     void log_rejects_writes_after_io_error() throws IOException {
         for (String step : List.of("write", "sync")) {
-            SegmentedLog log = open();
-            disk.failOnce(step);
-            assertThatIOException().isThrownBy(() -> append(log, 1, 1)).withMessage("Input/output error");
-            assertThatIOException().isThrownBy(() -> append(log, 1, 1)).withMessageContaining("accepts no more writes");
+            SegmentedLog log = openLog();
+            disk.failNextMatchingOperation(step);
+            assertThatIOException()
+                    .isThrownBy(() -> appendAndSyncEntries(log, 1, 1))
+                    .withMessage("Input/output error");
+            assertThatIOException()
+                    .isThrownBy(() -> appendAndSyncEntries(log, 1, 1))
+                    .withMessageContaining("accepts no more writes");
             assertThatIOException().isThrownBy(log::sync).withMessageContaining("cannot be synced");
-            disk.drainOperations();
+            disk.drainRecordedOperations();
             log.close();
-            assertThat(disk.drainOperations()).as("no close marker is written").isEmpty();
-            assertThat(disk.openFiles()).isEmpty();
+            assertThat(disk.drainRecordedOperations())
+                    .as("no close marker is written")
+                    .isEmpty();
+            assertThat(disk.openFilePaths()).isEmpty();
             disk.simulatePowerLoss();
         }
     }
 
     @Test
     void invalid_write_is_rejected_and_log_stays_usable() throws IOException {
-        SegmentedLog log = open();
-        append(log, 1, 3);
+        SegmentedLog log = openLog();
+        appendAndSyncEntries(log, 1, 3);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> append(log, 5, 5))
+                .isThrownBy(() -> appendAndSyncEntries(log, 5, 5))
                 .withMessageContaining("at position 0 cannot follow entry");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> log.append(new Write(null, 5, List.of(), null)))
                 .withMessageContaining("invalid truncation from entry 5");
-        append(log, 4, 4);
+        appendAndSyncEntries(log, 4, 4);
         log.append(new Write(null, 5, List.of(), null));
         log.append(new Write(new EntryId(3, 10), 0, List.of(), null));
         assertThatIllegalArgumentException()
@@ -213,44 +219,49 @@ class DurableLogTest {
                 .isThrownBy(() -> log.append(new Write(new EntryId(3, 20), 20, List.of(), null)))
                 .withMessageContaining("invalid truncation from entry 20");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> log.append(entries(entry(2, 11, 1))))
+                .isThrownBy(() -> log.append(writeOfEntries(entry(2, 11, 1))))
                 .withMessageContaining("cannot follow entry");
     }
 
     @Test
     void all_files_are_closed_after_close_or_failure() throws IOException {
-        SegmentedLog log = open();
-        append(log, 1, 20);
+        SegmentedLog log = openLog();
+        appendAndSyncEntries(log, 1, 20);
         log.compact(10);
         log.prepareNextSegment();
         log.close();
-        assertThat(disk.openFiles()).isEmpty();
+        assertThat(disk.openFilePaths()).isEmpty();
 
-        SegmentedLog failing = open();
+        SegmentedLog failing = openLog();
         failing.prepareNextSegment();
-        disk.failOnce("rename log/spare");
-        assertThatIOException().isThrownBy(() -> append(failing, 21, 40));
+        disk.failNextMatchingOperation("rename log/spare");
+        assertThatIOException().isThrownBy(() -> appendAndSyncEntries(failing, 21, 40));
         failing.close();
-        assertThat(disk.openFiles()).as("when the next segment cannot begin").isEmpty();
+        assertThat(disk.openFilePaths())
+                .as("when the next segment cannot begin")
+                .isEmpty();
 
-        SegmentedLog without = open();
-        disk.failOnce("rename");
+        SegmentedLog without = openLog();
+        disk.failNextMatchingOperation("rename");
         assertThatIOException()
-                .isThrownBy(() -> append(without, without.recovered().last().index() + 1, 40));
+                .isThrownBy(() ->
+                        appendAndSyncEntries(without, without.recovered().last().index() + 1, 40));
         without.close();
-        assertThat(disk.openFiles()).as("when there is no file ready for it").isEmpty();
+        assertThat(disk.openFilePaths())
+                .as("when there is no file ready for it")
+                .isEmpty();
 
         LogSettings another = new LogSettings(4096, 1 << 20, 1, 1, 3, 7);
         assertThatIOException()
                 .isThrownBy(() -> SegmentedLog.open(disk, "log", another))
                 .withMessageContaining("belongs to member 2 (incarnation 7) in group 1 of cluster 1, not to member 3")
                 .withMessageContaining("Remove it from this directory");
-        assertThat(disk.openFiles()).as("of another log").isEmpty();
+        assertThat(disk.openFilePaths()).as("of another log").isEmpty();
 
         for (String step : List.of("create", "write", "sync", "rename", "sync directory log")) {
-            disk.failOnce(step);
-            assertThatIOException().isThrownBy(this::open);
-            assertThat(disk.openFiles())
+            disk.failNextMatchingOperation(step);
+            assertThatIOException().isThrownBy(this::openLog);
+            assertThat(disk.openFilePaths())
                     .as("when the log cannot be opened: " + step)
                     .isEmpty();
         }
@@ -258,31 +269,31 @@ class DurableLogTest {
 
     @Test
     void failed_preallocation_deletes_spare_file() throws IOException {
-        SegmentedLog log = open();
-        append(log, 1, 5);
+        SegmentedLog log = openLog();
+        appendAndSyncEntries(log, 1, 5);
         assertThat(log.needsNextSegment()).isTrue();
         for (String step : List.of("write log/spare", "sync log/spare")) {
-            disk.failOnce(step);
+            disk.failNextMatchingOperation(step);
             assertThatIOException().isThrownBy(log::prepareNextSegment);
             assertThat(disk.exists("log/spare")).isFalse();
-            assertThat(disk.openFiles()).hasSize(1);
+            assertThat(disk.openFilePaths()).hasSize(1);
             assertThat(log.needsNextSegment()).isTrue();
         }
         log.prepareNextSegment();
         assertThat(log.needsNextSegment()).isFalse();
-        assertThat(disk.bytes("log/spare")).hasSize(4096);
-        append(log, 6, 9);
+        assertThat(disk.readFileBytes("log/spare")).hasSize(4096);
+        appendAndSyncEntries(log, 6, 9);
         assertThat(disk.exists("log/spare")).as("used").isFalse();
     }
 
     @Test
     void open_deletes_leftover_temporary_files() throws IOException {
-        SegmentedLog log = open();
+        SegmentedLog log = openLog();
         log.prepareNextSegment();
         log.close();
-        disk.put("log/0000000000000009.log.new", new byte[10]);
+        disk.replaceFileContents("log/0000000000000009.log.new", new byte[10]);
         disk.syncDirectory("log");
-        open().close();
+        openLog().close();
         disk.simulatePowerLoss();
         assertThat(disk.list("log")).containsExactly("0000000000000001.log");
     }
@@ -290,11 +301,11 @@ class DurableLogTest {
     @Test
     void failed_compaction_can_be_retried() throws IOException {
         for (String step : List.of("delete", "rename", "sync directory log", "open log/spare")) {
-            SegmentedLog log = open();
+            SegmentedLog log = openLog();
             long last = log.recovered().last().index() + 40;
-            append(log, last - 39, last);
+            appendAndSyncEntries(log, last - 39, last);
             assertThat(disk.list("log")).hasSizeGreaterThan(4);
-            disk.failOnce(step);
+            disk.failNextMatchingOperation(step);
             assertThatIOException().as(step).isThrownBy(() -> log.compact(last)).withMessage("Input/output error");
             assertThat(log.firstIndex()).isGreaterThan(last - 8);
             assertThat(log.read(last, last + 1, 1)).hasSize(1);
@@ -305,15 +316,15 @@ class DurableLogTest {
                     .as("the newest segment and the spare file")
                     .hasSize(2);
             disk.simulatePowerLoss();
-            assertThat(open().recovered().damage()).isNull();
+            assertThat(openLog().recovered().damage()).isNull();
         }
     }
 
     @Test
     void reopening_log_keeps_all_segments() throws IOException {
-        append(open(), 1, 20);
+        appendAndSyncEntries(openLog(), 1, 20);
         for (int processRun = 0; processRun < 3; processRun++) {
-            SegmentedLog log = open();
+            SegmentedLog log = openLog();
             assertThat(log.recovered().beforeFirst()).isEqualTo(EntryId.ZERO);
             assertThat(log.read(1, 3, 1 << 20)).hasSize(2);
             assertThat(log.read(1, 3, 0)).as("at least one entry is returned").hasSize(1);
@@ -323,10 +334,10 @@ class DurableLogTest {
 
     @Test
     void log_size_counts_written_bytes_of_remaining_segments() throws IOException {
-        SegmentedLog log = open();
+        SegmentedLog log = openLog();
         assertThat(log.sizeBytes()).isEqualTo(SegmentHeader.BYTES);
-        append(log, 1, 20);
-        long each = Batch.encodedLength(entries(entry(1, 1, 500)));
+        appendAndSyncEntries(log, 1, 20);
+        long each = Batch.encodedLength(writeOfEntries(entry(1, 1, 500)));
         assertThat(log.sizeBytes()).isEqualTo(4 * SegmentHeader.BYTES + 20 * each);
         log.compact(20);
         assertThat(log.sizeBytes()).isEqualTo(SegmentHeader.BYTES + 2 * each);
@@ -335,38 +346,38 @@ class DurableLogTest {
     @Test
     void new_segment_is_small_and_preallocated_segment_has_full_size() throws IOException {
         SegmentedLog log = SegmentedLog.open(disk, "log", LARGE);
-        assertThat(disk.bytes("log/0000000000000001.log")).hasSize(128 << 10);
-        log.append(entries(entry(1, 1, 100)));
+        assertThat(disk.readFileBytes("log/0000000000000001.log")).hasSize(128 << 10);
+        log.append(writeOfEntries(entry(1, 1, 100)));
         log.close();
         log = SegmentedLog.open(disk, "log", LARGE);
-        assertThat(disk.bytes("log/0000000000000001.log")).hasSizeBetween(128 << 10, 129 << 10);
-        log.append(entries(entry(1, 2, 200 << 10)));
+        assertThat(disk.readFileBytes("log/0000000000000001.log")).hasSizeBetween(128 << 10, 129 << 10);
+        log.append(writeOfEntries(entry(1, 2, 200 << 10)));
         log.compact(2);
         assertThat(disk.exists("log/spare")).as("a file that is too small").isFalse();
 
-        disk.drainOperations();
+        disk.drainRecordedOperations();
         log.prepareNextSegment();
-        assertThat(disk.drainOperations().stream().filter("sync log/spare"::equals))
+        assertThat(disk.drainRecordedOperations().stream().filter("sync log/spare"::equals))
                 .as("preallocation syncs in steps")
                 .hasSize(2);
-        log.append(entries(entry(1, 3, 200 << 10)));
-        assertThat(disk.bytes("log/0000000000000003.log")).hasSize(8 << 20);
+        log.append(writeOfEntries(entry(1, 3, 200 << 10)));
+        assertThat(disk.readFileBytes("log/0000000000000003.log")).hasSize(8 << 20);
         log.close();
     }
 
     /** Figure 8(d) of the Raft paper: S5's entry from term 3 replaces S1's entries from terms 2 and 4. */
     @Test
     void entries_can_be_replaced_by_entries_of_earlier_term() throws IOException {
-        SegmentedLog log = open();
-        log.append(entries(entry(1, 1, 10), entry(2, 2, 10), entry(4, 3, 10)));
+        SegmentedLog log = openLog();
+        log.append(writeOfEntries(entry(1, 1, 10), entry(2, 2, 10), entry(4, 3, 10)));
         log.append(new Write(null, 2, List.of(entry(3, 2, 10)), null));
         log.close();
-        assertThat(open().recovered().last()).isEqualTo(new EntryId(3, 2));
+        assertThat(openLog().recovered().last()).isEqualTo(new EntryId(3, 2));
     }
 
     @Test
     void recovery_caches_newest_entries_up_to_cache_size() throws IOException {
-        append(open(), 1, 24);
+        appendAndSyncEntries(openLog(), 1, 24);
         LogSettings forThree = new LogSettings(4096, 3L * entry(1, 1, 500).encodedLength(), 1, 1, 2, 7);
 
         assertThat(SegmentedLog.open(disk, "log", forThree).recovered().tail())
@@ -376,9 +387,9 @@ class DurableLogTest {
 
     @Test
     void write_larger_than_spare_file_gets_new_segment() throws IOException {
-        SegmentedLog log = open();
+        SegmentedLog log = openLog();
         log.prepareNextSegment();
-        log.append(entries(entry(1, 1, 10_000)));
+        log.append(writeOfEntries(entry(1, 1, 10_000)));
         assertThat(disk.exists("log/spare")).isTrue();
         assertThat(log.activeSegment().header.fileBytes())
                 .isGreaterThan(log.activeSegment().usedBytes());
@@ -386,19 +397,19 @@ class DurableLogTest {
 
     @Test
     void open_fails_if_segment_shrinks_while_being_copied() throws IOException {
-        append(open(), 1, 3);
-        disk.beforeOperation(operation -> {
+        appendAndSyncEntries(openLog(), 1, 3);
+        disk.setOperationHook(operation -> {
             if (operation.startsWith("create ")) {
-                disk.put("log/0000000000000001.log", new byte[700]);
+                disk.replaceFileContents("log/0000000000000001.log", new byte[700]);
             }
         });
-        assertThatIOException().isThrownBy(this::open).withMessageContaining("became shorter");
+        assertThatIOException().isThrownBy(this::openLog).withMessageContaining("became shorter");
     }
 
     @Test
     void log_can_be_closed_during_preallocation() throws IOException {
-        SegmentedLog log = open();
-        disk.beforeOperation(operation -> {
+        SegmentedLog log = openLog();
+        disk.setOperationHook(operation -> {
             if (operation.equals("sync log/spare")) {
                 log.close();
             }
@@ -409,8 +420,8 @@ class DurableLogTest {
 
     @Test
     void last_entry_is_cached_even_if_later_segments_hold_only_votes() throws IOException {
-        SegmentedLog log = open();
-        append(log, 1, 3);
+        SegmentedLog log = openLog();
+        appendAndSyncEntries(log, 1, 3);
         for (int term = 1; term <= 200; term++) {
             log.append(hardStateWrite(term, 1, 0));
         }
@@ -424,8 +435,8 @@ class DurableLogTest {
 
     @Test
     void compaction_does_not_move_first_index_back_before_snapshot() throws IOException {
-        SegmentedLog log = open();
-        append(log, 1, 20);
+        SegmentedLog log = openLog();
+        appendAndSyncEntries(log, 1, 20);
         log.append(new Write(new EntryId(2, 100), 0, List.of(), null));
         log.sync();
         log.compact(101);
@@ -434,13 +445,13 @@ class DurableLogTest {
 
     @Test
     void compaction_without_obsolete_segments_changes_nothing() throws IOException {
-        SegmentedLog log = open();
-        append(log, 1, 20);
+        SegmentedLog log = openLog();
+        appendAndSyncEntries(log, 1, 20);
         log.compact(14);
-        disk.drainOperations();
+        disk.drainRecordedOperations();
         log.compact(5);
         assertThat(log.firstIndex()).isEqualTo(13);
-        assertThat(disk.drainOperations()).isEmpty();
+        assertThat(disk.drainRecordedOperations()).isEmpty();
 
         log.append(new Write(new EntryId(1, 4), 0, List.of(entry(1, 5, 10)), null));
         log.sync();
@@ -450,32 +461,32 @@ class DurableLogTest {
 
     @Test
     void entries_in_sealed_segment_are_durable_without_explicit_sync() throws IOException {
-        SegmentedLog log = open();
+        SegmentedLog log = openLog();
         for (int index = 1; index <= 7; index++) {
-            log.append(entries(entry(1, index, 500)));
+            log.append(writeOfEntries(entry(1, index, 500)));
         }
         assertThat(log.read(1, 8, 1 << 20)).hasSize(6);
         disk.simulatePowerLoss();
-        assertThat(open().recovered().last().index()).isEqualTo(6);
+        assertThat(openLog().recovered().last().index()).isEqualTo(6);
     }
 
     /** A full disk must fail the creation of a segment, not the sealing of one that holds acknowledged entries. */
     @Test
     void segment_for_large_write_preallocates_its_footer() throws IOException {
         String file = "log/0000000000000002.log";
-        SegmentedLog log = open();
-        log.append(entries(entry(1, 1, 70_000), entry(1, 2, 70_000), entry(1, 3, 10)));
-        int size = disk.bytes(file).length;
-        append(log, 4, 4);
-        assertThat(disk.bytes(file)).hasSize(size);
+        SegmentedLog log = openLog();
+        log.append(writeOfEntries(entry(1, 1, 70_000), entry(1, 2, 70_000), entry(1, 3, 10)));
+        int size = disk.readFileBytes(file).length;
+        appendAndSyncEntries(log, 4, 4);
+        assertThat(disk.readFileBytes(file)).hasSize(size);
         assertThat(new LogInspector(disk, "log").verify().corruptFooters()).isEmpty();
     }
 
     @Test
     void newest_segment_keeps_configured_size_after_restart() throws IOException {
-        append(open(), 1, 3);
-        open().close();
-        assertThat(disk.bytes("log/0000000000000001.log")).hasSize(4096);
+        appendAndSyncEntries(openLog(), 1, 3);
+        openLog().close();
+        assertThat(disk.readFileBytes("log/0000000000000001.log")).hasSize(4096);
     }
 
     @Test
@@ -483,28 +494,28 @@ class DurableLogTest {
         LogSettings settings = new LogSettings(2 << 20, 1 << 20, 1, 1, 2, 7);
         SegmentedLog killed = SegmentedLog.open(disk, "log", settings);
         killed.prepareNextSegment();
-        killed.append(entries(entry(1, 1, 1_100_000)));
+        killed.append(writeOfEntries(entry(1, 1, 1_100_000)));
         killed.sync();
 
         SegmentedLog log = SegmentedLog.open(disk, "log", settings);
 
         assertThat(log.read(1, 2, 1)).hasSize(1);
-        assertThat(disk.bytes("log/0000000000000002.log"))
+        assertThat(disk.readFileBytes("log/0000000000000002.log"))
                 .hasSize((int) log.activeSegment().usedBytes() + (64 << 10));
     }
 
     @Test
     void preallocation_replaces_spare_file_left_by_failed_compaction() throws IOException {
-        SegmentedLog log = open();
-        log.append(entries(entry(1, 1, 10_000)));
+        SegmentedLog log = openLog();
+        log.append(writeOfEntries(entry(1, 1, 10_000)));
         log.compact(1); // The empty first segment is recycled as the next segment.
-        append(log, 2, 8);
-        disk.failOnce("open log/spare");
+        appendAndSyncEntries(log, 2, 8);
+        disk.failNextMatchingOperation("open log/spare");
         assertThatIOException().isThrownBy(() -> log.compact(2));
 
         log.prepareNextSegment();
 
-        assertThat(disk.bytes("log/spare")).isEqualTo(new byte[4096]);
+        assertThat(disk.readFileBytes("log/spare")).isEqualTo(new byte[4096]);
     }
 
     @Test
@@ -514,7 +525,7 @@ class DurableLogTest {
             long written = 4096; // Writing the segment header has already touched the first block.
             for (int index = 1; index <= 40; index++) {
                 long position = log.activeSegment().usedBytes();
-                log.append(Writes.entries(entry(1, index, random.nextInt(5000))));
+                log.append(Writes.writeOfEntries(entry(1, index, random.nextInt(5000))));
 
                 long end = position + disk.lastWriteBuffer().limit();
                 long used = log.activeSegment().usedBytes();
@@ -539,11 +550,11 @@ class DurableLogTest {
 
     @Test
     void write_buffer_is_reused_unless_oversized() throws IOException {
-        try (SegmentedLog log = open()) {
-            log.append(Writes.entries(entry(1, 1, 9 << 20)));
-            log.append(Writes.entries(entry(1, 2, 10)));
+        try (SegmentedLog log = openLog()) {
+            log.append(Writes.writeOfEntries(entry(1, 1, 9 << 20)));
+            log.append(Writes.writeOfEntries(entry(1, 2, 10)));
             ByteBuffer buffer = disk.lastWriteBuffer();
-            log.append(Writes.entries(entry(1, 3, 10)));
+            log.append(Writes.writeOfEntries(entry(1, 3, 10)));
 
             assertThat(disk.lastWriteBuffer()).isSameAs(buffer);
             assertThat(buffer.capacity()).isLessThan(9 << 20);

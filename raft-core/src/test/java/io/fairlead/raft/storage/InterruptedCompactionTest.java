@@ -1,6 +1,6 @@
 package io.fairlead.raft.storage;
 
-import static io.fairlead.raft.storage.Writes.append;
+import static io.fairlead.raft.storage.Writes.appendAndSyncEntries;
 import static io.fairlead.raft.storage.Writes.entry;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,7 +23,7 @@ class InterruptedCompactionTest {
 
     private final PowerLossDisk disk = new PowerLossDisk();
 
-    private SegmentedLog open() throws IOException {
+    private SegmentedLog openLog() throws IOException {
         return SegmentedLog.open(disk, "log", SETTINGS);
     }
 
@@ -32,8 +32,8 @@ class InterruptedCompactionTest {
      * fill a segment.
      */
     private SegmentedLog createLogWithTruncation(int from) throws IOException {
-        SegmentedLog log = open();
-        append(log, 1, 13);
+        SegmentedLog log = openLog();
+        appendAndSyncEntries(log, 1, 13);
         log.append(new Write(null, from, List.of(entry(2, from, 500)), null));
         for (int index = from + 1; index <= 30; index++) {
             log.append(new Write(null, 0, List.of(entry(2, index, 500)), null));
@@ -51,7 +51,7 @@ class InterruptedCompactionTest {
         assertThat(log.firstIndex()).isEqualTo(10);
         assertThat(log.read(9, 31, 1 << 20)).isEmpty();
         assertThat(log.read(10, 31, 1 << 20).get(0).id()).isEqualTo(new EntryId(2, 10));
-        assertThat(open().recovered().beforeFirst()).isEqualTo(new EntryId(2, 9));
+        assertThat(openLog().recovered().beforeFirst()).isEqualTo(new EntryId(2, 9));
     }
 
     @ParameterizedTest
@@ -62,7 +62,7 @@ class InterruptedCompactionTest {
         for (int count = 0; !done; count++) {
             disk.wipe();
             SegmentedLog log = createLogWithTruncation(truncateFrom);
-            disk.failAfter(count);
+            disk.failAfterOperationCount(count);
             try {
                 log.compact(30);
                 done = true;
@@ -71,7 +71,7 @@ class InterruptedCompactionTest {
             }
             disk.simulatePowerLoss();
 
-            SegmentedLog found = open();
+            SegmentedLog found = openLog();
             Recovered recovered = found.recovered();
             assertThat(recovered.damage()).as("after %d operations", count).isNull();
             assertThat(recovered.last()).isEqualTo(new EntryId(2, 30));
@@ -88,27 +88,27 @@ class InterruptedCompactionTest {
 
     @Test
     void truncation_before_log_start_is_corruption_if_no_segment_follows() throws IOException {
-        SegmentedLog log = open();
-        append(log, 1, 13);
+        SegmentedLog log = openLog();
+        appendAndSyncEntries(log, 1, 13);
         log.append(new Write(null, 5, List.of(entry(2, 5, 500)), null));
         log.sync();
         disk.delete("log/0000000000000001.log");
 
-        Damage damage = requireNonNull(open().recovered().damage());
+        Damage damage = requireNonNull(openLog().recovered().damage());
         assertThat(damage.what()).contains("a truncation refers to an entry before the log's start");
-        assertThatIOException().isThrownBy(() -> open().append(new Write(null, 0, List.of(), null)));
+        assertThatIOException().isThrownBy(() -> openLog().append(new Write(null, 0, List.of(), null)));
     }
 
     @Test
     void later_snapshot_makes_truncation_before_log_start_harmless() throws IOException {
-        SegmentedLog log = open();
-        append(log, 1, 13);
+        SegmentedLog log = openLog();
+        appendAndSyncEntries(log, 1, 13);
         log.append(new Write(null, 5, List.of(entry(2, 5, 10)), null));
         log.append(new Write(new EntryId(3, 100), 0, List.of(entry(3, 101, 10)), null));
         log.sync();
         disk.delete("log/0000000000000001.log");
 
-        Recovered found = open().recovered();
+        Recovered found = openLog().recovered();
         assertThat(found.damage()).isNull();
         assertThat(found.beforeFirst()).isEqualTo(new EntryId(3, 100));
         assertThat(found.last()).isEqualTo(new EntryId(3, 101));
@@ -119,6 +119,6 @@ class InterruptedCompactionTest {
         createLogWithTruncation(5);
         disk.delete("log/0000000000000001.log");
         disk.delete("log/0000000000000004.log");
-        assertThat(requireNonNull(open().recovered().damage()).what()).contains("cannot be read from there on");
+        assertThat(requireNonNull(openLog().recovered().damage()).what()).contains("cannot be read from there on");
     }
 }

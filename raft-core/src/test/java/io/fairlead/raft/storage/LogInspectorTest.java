@@ -1,9 +1,9 @@
 package io.fairlead.raft.storage;
 
-import static io.fairlead.raft.storage.Writes.append;
-import static io.fairlead.raft.storage.Writes.entries;
+import static io.fairlead.raft.storage.Writes.appendAndSyncEntries;
 import static io.fairlead.raft.storage.Writes.entry;
 import static io.fairlead.raft.storage.Writes.hardStateWrite;
+import static io.fairlead.raft.storage.Writes.writeOfEntries;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,18 +28,18 @@ class LogInspectorTest {
     private final PowerLossDisk disk = new PowerLossDisk();
     private final LogInspector inspector = new LogInspector(disk, "log");
 
-    private SegmentedLog open() throws IOException {
+    private SegmentedLog openLog() throws IOException {
         return SegmentedLog.open(disk, "log", SETTINGS);
     }
 
     @Test
     void files_are_described_by_their_headers_and_footers() throws IOException {
-        SegmentedLog log = open();
+        SegmentedLog log = openLog();
         log.append(hardStateWrite(1, 2, 0));
-        append(log, 1, 8);
-        disk.drainOperations();
+        appendAndSyncEntries(log, 1, 8);
+        disk.drainRecordedOperations();
 
-        List<SegmentInfo> segments = inspector.segments();
+        List<SegmentInfo> segments = inspector.listSegments();
 
         String owner = "member 2 (incarnation 7) in group 1 of cluster 1";
         SegmentInfo sealed = segments.get(0);
@@ -55,20 +55,20 @@ class LogInspectorTest {
         assertThat(newest.footer()).isNull();
 
         List<Long> numbers = new ArrayList<>();
-        assertThat(inspector.visit(sealed, batch -> numbers.add(batch.number())))
+        assertThat(inspector.visitBatches(sealed, batch -> numbers.add(batch.number())))
                 .isEqualTo(end.bytes());
         assertThat(numbers).containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L);
-        assertThat(disk.drainOperations()).as("changes").isEmpty();
-        assertThat(disk.openFiles()).as("the log itself").hasSize(2);
+        assertThat(disk.drainRecordedOperations()).as("changes").isEmpty();
+        assertThat(disk.openFilePaths()).as("the log itself").hasSize(2);
     }
 
     @Test
     void iteration_stops_when_visitor_returns_false() throws IOException {
-        SegmentedLog log = open();
-        append(log, 1, 5);
+        SegmentedLog log = openLog();
+        appendAndSyncEntries(log, 1, 5);
         List<Long> offsets = new ArrayList<>();
-        SegmentInfo segment = inspector.segments().get(0);
-        long end = inspector.visit(segment, batch -> {
+        SegmentInfo segment = inspector.listSegments().get(0);
+        long end = inspector.visitBatches(segment, batch -> {
             offsets.add(batch.offset());
             assertThat(batch.synced()).isEqualTo(batch.number() - 1);
             assertThat(batch.closing()).isFalse();
@@ -80,9 +80,9 @@ class LogInspectorTest {
 
     @Test
     void verify_reports_whether_log_was_closed_cleanly() throws IOException {
-        SegmentedLog log = open();
+        SegmentedLog log = openLog();
         log.append(hardStateWrite(1, 2, 0));
-        append(log, 1, 8);
+        appendAndSyncEntries(log, 1, 8);
         VerificationResult unclosed = new VerificationResult(
                 EntryId.ZERO, new EntryId(1, 8), new HardState(1, 2, 0), 2, 9, false, List.of(), null);
         assertThat(inspector.verify()).isEqualTo(unclosed);
@@ -94,46 +94,46 @@ class LogInspectorTest {
         assertThat(inspector.readRecoveredState().tail())
                 .as("no entries are kept")
                 .isEmpty();
-        assertThat(disk.openFiles()).isEmpty();
+        assertThat(disk.openFilePaths()).isEmpty();
     }
 
     @Test
     void corrupt_footer_is_reported_without_data_loss() throws IOException {
-        append(open(), 1, 8);
-        byte[] intact = disk.bytes(FIRST);
+        appendAndSyncEntries(openLog(), 1, 8);
+        byte[] intact = disk.readFileBytes(FIRST);
         int footer = 16 + SegmentFooter.TRAILER_BYTES;
         for (int at = intact.length - footer; at < intact.length; at++) {
-            disk.put(FIRST, intact);
+            disk.replaceFileContents(FIRST, intact);
             disk.flipBit(FIRST, at);
             VerificationResult result = inspector.verify();
             assertThat(result.damage()).isNull();
             assertThat(result.corruptFooters()).as("byte %d", at).containsExactly(FIRST);
-            assertThat(inspector.segments().get(0).footer()).isNull();
+            assertThat(inspector.listSegments().get(0).footer()).isNull();
         }
     }
 
     @Test
     void inspector_reports_corrupt_segment_and_log_owner() throws IOException {
-        append(open(), 1, 20);
+        appendAndSyncEntries(openLog(), 1, 20);
         disk.flipBit(FIRST, 20);
         assertThat(requireNonNull(inspector.verify().damage()).file()).isEqualTo(FIRST);
-        SegmentInfo first = inspector.segments().get(0);
+        SegmentInfo first = inspector.listSegments().get(0);
         assertThat(first.header()).isNull();
         assertThat(first.footer()).isNull();
-        assertThat(inspector.visit(first, batch -> true)).isZero();
-        assertThat(requireNonNull(inspector.segments().get(1).header()).readOwner())
+        assertThat(inspector.visitBatches(first, batch -> true)).isZero();
+        assertThat(requireNonNull(inspector.listSegments().get(1).header()).owner())
                 .startsWith("member 2");
     }
 
     @Test
     void verify_retries_when_log_changes_concurrently() throws IOException {
-        append(open(), 1, 20);
-        byte[] intact = disk.bytes(SECOND);
+        appendAndSyncEntries(openLog(), 1, 20);
+        byte[] intact = disk.readFileBytes(SECOND);
         disk.flipBit(SECOND, 2000);
         int[] openings = {0};
-        disk.beforeOperation(operation -> {
+        disk.setOperationHook(operation -> {
             if (operation.equals("open " + SECOND) && ++openings[0] == 3) {
-                disk.put(SECOND, intact);
+                disk.replaceFileContents(SECOND, intact);
             }
         });
         assertThat(inspector.verify().damage()).isNull();
@@ -141,10 +141,10 @@ class LogInspectorTest {
 
     @Test
     void verify_skips_concurrently_deleted_segments() throws IOException {
-        append(open(), 1, 20);
-        disk.beforeOperation(operation -> {
+        appendAndSyncEntries(openLog(), 1, 20);
+        disk.setOperationHook(operation -> {
             if (operation.equals("open " + SECOND) && disk.exists(FIRST)) {
-                disk.beforeOperation(any -> {});
+                disk.setOperationHook(any -> {});
                 disk.delete(FIRST);
                 disk.delete(SECOND);
             }
@@ -152,44 +152,44 @@ class LogInspectorTest {
         VerificationResult result = inspector.verify();
         assertThat(result.damage()).isNull();
         assertThat(result.beforeFirst()).isEqualTo(new EntryId(1, 12));
-        assertThat(inspector.segments()).hasSize(2);
+        assertThat(inspector.listSegments()).hasSize(2);
     }
 
     @Test
     void missing_log_is_reported_as_empty() throws IOException {
-        assertThat(inspector.segments()).isEmpty();
+        assertThat(inspector.listSegments()).isEmpty();
         assertThat(inspector.verify())
                 .isEqualTo(new VerificationResult(
                         EntryId.ZERO, EntryId.ZERO, HardState.INITIAL, 0, 0, false, List.of(), null));
-        open().append(entries(entry(1, 1, 10)));
+        openLog().append(writeOfEntries(entry(1, 1, 10)));
         assertThat(inspector.verify().last()).isEqualTo(new EntryId(1, 1));
     }
 
     @Test
     void listing_skips_concurrently_deleted_segment() throws IOException {
-        append(open(), 1, 14);
-        disk.beforeOperation(operation -> {
+        appendAndSyncEntries(openLog(), 1, 14);
+        disk.setOperationHook(operation -> {
             if (operation.equals("open " + FIRST)) {
                 disk.delete(SECOND);
             }
         });
-        assertThat(inspector.segments())
+        assertThat(inspector.listSegments())
                 .extracting(SegmentInfo::path)
                 .containsExactly(FIRST, "log/0000000000000003.log");
     }
 
     @Test
     void listing_ignores_files_that_are_not_segments() throws IOException {
-        open().prepareNextSegment();
-        disk.put(SECOND + ".damaged", new byte[10]);
-        assertThat(inspector.segments()).extracting(SegmentInfo::path).containsExactly(FIRST);
+        openLog().prepareNextSegment();
+        disk.replaceFileContents(SECOND + ".damaged", new byte[10]);
+        assertThat(inspector.listSegments()).extracting(SegmentInfo::path).containsExactly(FIRST);
     }
 
     @Test
     void intact_log_is_verified_only_once() throws IOException {
-        append(open(), 1, 20);
+        appendAndSyncEntries(openLog(), 1, 20);
         int[] openings = {0};
-        disk.beforeOperation(operation -> {
+        disk.setOperationHook(operation -> {
             if (operation.equals("open " + SECOND)) {
                 openings[0]++;
             }

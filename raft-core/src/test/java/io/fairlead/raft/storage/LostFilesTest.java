@@ -1,9 +1,9 @@
 package io.fairlead.raft.storage;
 
-import static io.fairlead.raft.storage.Writes.append;
-import static io.fairlead.raft.storage.Writes.entries;
+import static io.fairlead.raft.storage.Writes.appendAndSyncEntries;
 import static io.fairlead.raft.storage.Writes.entry;
 import static io.fairlead.raft.storage.Writes.hardStateWrite;
+import static io.fairlead.raft.storage.Writes.writeOfEntries;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -27,61 +27,63 @@ class LostFilesTest {
 
     private final PowerLossDisk disk = new PowerLossDisk();
 
-    private SegmentedLog open() throws IOException {
+    private SegmentedLog openLog() throws IOException {
         return SegmentedLog.open(disk, "log", SETTINGS);
     }
 
-    private Damage detectCorruption() throws IOException {
-        return requireNonNull(open().recovered().damage());
+    private Damage reopenAndGetCorruption() throws IOException {
+        return requireNonNull(openLog().recovered().damage());
     }
 
     @Test
     void missing_segment_is_detected_even_if_it_held_only_votes() throws IOException {
-        SegmentedLog log = open();
+        SegmentedLog log = openLog();
         for (int term = 1; term <= 200; term++) {
             log.append(hardStateWrite(term, 1, 0));
         }
         log.sync();
         disk.delete(SECOND);
-        assertThat(detectCorruption().what()).contains("it cannot be read from there on");
-        assertThat(detectCorruption().hardStateInDoubt())
+        assertThat(reopenAndGetCorruption().what()).contains("it cannot be read from there on");
+        assertThat(reopenAndGetCorruption().hardStateInDoubt())
                 .as("a later segment has the hard state")
                 .isFalse();
-        assertThat(open().recovered().hardState()).isEqualTo(new HardState(200, 1, 0));
+        assertThat(openLog().recovered().hardState()).isEqualTo(new HardState(200, 1, 0));
     }
 
     @Test
     void segment_overwritten_by_older_segment_is_detected() throws IOException {
-        append(open(), 1, 20);
-        disk.put(SECOND, disk.bytes(FIRST));
-        assertThat(detectCorruption().file()).isEqualTo(SECOND);
-        assertThat(detectCorruption().what()).contains("its header cannot be read");
-        assertThat(detectCorruption().lastIndex()).isEqualTo(20);
+        appendAndSyncEntries(openLog(), 1, 20);
+        disk.replaceFileContents(SECOND, disk.readFileBytes(FIRST));
+        assertThat(reopenAndGetCorruption().file()).isEqualTo(SECOND);
+        assertThat(reopenAndGetCorruption().what()).contains("its header cannot be read");
+        assertThat(reopenAndGetCorruption().lastIndex()).isEqualTo(20);
     }
 
     @Test
     void corrupt_segment_header_makes_hard_state_uncertain_but_not_last_index() throws IOException {
-        append(open(), 1, 7);
+        appendAndSyncEntries(openLog(), 1, 7);
         disk.flipBit(SECOND, 20);
-        assertThat(detectCorruption().firstIndex()).isEqualTo(7);
-        assertThat(detectCorruption().lastIndex()).isEqualTo(7);
-        assertThat(detectCorruption().openEnded()).isFalse();
-        assertThat(detectCorruption().hardStateInDoubt()).isTrue();
-        assertThat(detectCorruption().what()).contains("entries from index 7 to at least 7 may");
+        assertThat(reopenAndGetCorruption().firstIndex()).isEqualTo(7);
+        assertThat(reopenAndGetCorruption().lastIndex()).isEqualTo(7);
+        assertThat(reopenAndGetCorruption().openEnded()).isFalse();
+        assertThat(reopenAndGetCorruption().hardStateInDoubt()).isTrue();
+        assertThat(reopenAndGetCorruption().what()).contains("entries from index 7 to at least 7 may");
     }
 
     @Test
     void unsupported_log_format_is_rejected_with_both_versions() throws IOException {
-        append(open(), 1, 1);
-        byte[] bytes = disk.bytes(FIRST);
+        appendAndSyncEntries(openLog(), 1, 1);
+        byte[] bytes = disk.readFileBytes(FIRST);
         bytes[11] = 1;
-        disk.put(FIRST, bytes);
+        disk.replaceFileContents(FIRST, bytes);
         assertThatIOException()
-                .isThrownBy(this::open)
+                .isThrownBy(this::openLog)
                 .withMessageContaining("has format 1, this version reads format 2: start the version that wrote it");
         bytes[11] = 3;
-        disk.put(FIRST, bytes);
-        assertThat(detectCorruption().what()).as("a corrupt version number").contains("its header cannot be read");
+        disk.replaceFileContents(FIRST, bytes);
+        assertThat(reopenAndGetCorruption().what())
+                .as("a corrupt version number")
+                .contains("its header cannot be read");
     }
 
     /** The corruption marker of an earlier process run is merged with newly found corruption. */
@@ -89,24 +91,24 @@ class LostFilesTest {
     @CsvSource({"true, false", "false, true", "false, false"})
     void new_corruption_keeps_uncertainty_flags_of_existing_marker(boolean openEnded, boolean inDoubt)
             throws IOException {
-        append(open(), 1, 20);
+        appendAndSyncEntries(openLog(), 1, 20);
         disk.flipBit(SECOND, 2000);
-        Damage found = detectCorruption();
+        Damage found = reopenAndGetCorruption();
         assertThat(found.openEnded() || found.hardStateInDoubt()).isFalse();
         Damage earlier = new Damage("file", 9, 3, 30, openEnded, inDoubt, "earlier");
         new CorruptionMarker(earlier, HardState.INITIAL).write(disk, "log");
-        assertThat(detectCorruption())
+        assertThat(reopenAndGetCorruption())
                 .isEqualTo(new Damage(found.file(), found.offset(), 3, 30, openEnded, inDoubt, found.what()));
     }
 
     @Test
     void existing_marker_does_not_clear_uncertainty_flags_of_new_corruption() throws IOException {
-        append(open(), 1, 7);
-        disk.put(SECOND, new byte[4096]);
+        appendAndSyncEntries(openLog(), 1, 7);
+        disk.replaceFileContents(SECOND, new byte[4096]);
         new CorruptionMarker(new Damage("file", 9, 3, 30, false, false, "earlier"), HardState.INITIAL)
                 .write(disk, "log");
-        assertThat(detectCorruption().openEnded()).isTrue();
-        assertThat(detectCorruption().hardStateInDoubt()).isTrue();
+        assertThat(reopenAndGetCorruption().openEnded()).isTrue();
+        assertThat(reopenAndGetCorruption().hardStateInDoubt()).isTrue();
     }
 
     /**
@@ -125,19 +127,19 @@ class LostFilesTest {
     void recovery_uses_newer_hard_state_of_log_and_corruption_marker(
             long term, long vote, long commit, long markerTerm, long markerVote, long markerCommit, String winner)
             throws IOException {
-        SegmentedLog log = open();
-        append(log, 1, 5);
+        SegmentedLog log = openLog();
+        appendAndSyncEntries(log, 1, 5);
         log.append(hardStateWrite(term, vote, commit));
         log.sync();
         HardState markerState = new HardState(markerTerm, markerVote, markerCommit);
         new CorruptionMarker(new Damage("file", 9, 3, 30, false, false, "earlier"), markerState).write(disk, "log");
-        assertThat(open().recovered().hardState())
+        assertThat(openLog().recovered().hardState())
                 .isEqualTo(winner.equals("log") ? new HardState(term, vote, commit) : markerState);
     }
 
     @Test
     void recovery_caches_as_many_recent_entries_as_fit() throws IOException {
-        append(open(), 1, 20);
+        appendAndSyncEntries(openLog(), 1, 20);
         long each = entry(1, 1, 500).encodedLength();
         for (int fit : new int[] {1, 7, 8, 15}) {
             LogSettings little = new LogSettings(4096, fit * each, 1, 1, 2, 7);
@@ -153,18 +155,18 @@ class LostFilesTest {
 
     @Test
     void read_fails_for_entry_corrupted_while_log_is_open() throws IOException {
-        SegmentedLog log = open();
-        append(log, 1, 3);
-        int length = Batch.encodedLength(entries(entry(1, 1, 500)));
+        SegmentedLog log = openLog();
+        appendAndSyncEntries(log, 1, 3);
+        int length = Batch.encodedLength(writeOfEntries(entry(1, 1, 500)));
         int second = SegmentHeader.BYTES + length;
         for (int at : new int[] {second + 4, second + Batch.HEADER_BYTES + 1, second + length - 1}) {
-            byte[] intact = disk.bytes(FIRST);
+            byte[] intact = disk.readFileBytes(FIRST);
             disk.flipBit(FIRST, at);
             assertThatIOException()
                     .isThrownBy(() -> log.read(2, 3, 100))
                     .withMessageContaining("entry 2 in " + FIRST + " at offset")
                     .withMessageContaining("is corrupt");
-            disk.put(FIRST, intact);
+            disk.replaceFileContents(FIRST, intact);
         }
         assertThat(log.read(2, 4, 1 << 20)).extracting(Entry::index).isEqualTo(List.of(2L, 3L));
     }

@@ -16,7 +16,7 @@ class MemberFileTest {
     private final PowerLossDisk disk = new PowerLossDisk();
     private final AtomicFile file = new AtomicFile(disk, "some", "thing", 42);
 
-    private static ByteBuffer body(int... bytes) {
+    private static ByteBuffer byteBufferOf(int... bytes) {
         ByteBuffer body = ByteBuffer.allocate(bytes.length);
         for (int each : bytes) {
             body.put((byte) each);
@@ -26,60 +26,60 @@ class MemberFileTest {
 
     @Test
     void write_and_delete_survive_power_loss() throws IOException {
-        file.write(body(1, 2, 3));
-        file.write(body(4, 5));
+        file.write(byteBufferOf(1, 2, 3));
+        file.write(byteBufferOf(4, 5));
         disk.simulatePowerLoss();
-        assertThat(file.read()).contains(body(4, 5));
+        assertThat(file.read()).contains(byteBufferOf(4, 5));
 
-        file.write(body());
-        assertThat(file.read()).contains(body());
+        file.write(byteBufferOf());
+        assertThat(file.read()).contains(byteBufferOf());
 
         file.delete();
         disk.simulatePowerLoss();
         assertThat(file.read()).isEmpty();
-        assertThat(disk.openFiles()).isEmpty();
+        assertThat(disk.openFilePaths()).isEmpty();
     }
 
     @Test
     void failed_replacement_keeps_old_contents() throws IOException {
-        file.write(body(1, 2, 3));
+        file.write(byteBufferOf(1, 2, 3));
         for (String step : new String[] {"write some/thing.tmp", "sync some/thing.tmp", "rename some/thing.tmp"}) {
-            disk.failOnce(step);
-            assertThatIOException().as(step).isThrownBy(() -> file.write(body(9)));
-            assertThat(file.read()).as(step).contains(body(1, 2, 3));
+            disk.failNextMatchingOperation(step);
+            assertThatIOException().as(step).isThrownBy(() -> file.write(byteBufferOf(9)));
+            assertThat(file.read()).as(step).contains(byteBufferOf(1, 2, 3));
         }
-        disk.put("some/thing.tmp", new byte[100]);
-        file.write(body(4));
-        assertThat(file.read()).as("after a longer draft was left").contains(body(4));
+        disk.replaceFileContents("some/thing.tmp", new byte[100]);
+        file.write(byteBufferOf(4));
+        assertThat(file.read()).as("after a longer draft was left").contains(byteBufferOf(4));
     }
 
     @Test
     void read_makes_contents_durable() throws IOException {
-        disk.failOnce("sync directory some");
-        assertThatIOException().isThrownBy(() -> file.write(body(1, 2, 3)));
+        disk.failNextMatchingOperation("sync directory some");
+        assertThatIOException().isThrownBy(() -> file.write(byteBufferOf(1, 2, 3)));
         assertThat(file.read()).isPresent();
 
         disk.simulatePowerLoss();
 
-        assertThat(file.read()).contains(body(1, 2, 3));
+        assertThat(file.read()).contains(byteBufferOf(1, 2, 3));
     }
 
     @Test
     void bit_flip_or_wrong_size_is_reported_as_corruption() throws IOException {
-        file.write(body(1, 2, 3));
-        byte[] whole = disk.bytes("some/thing");
+        file.write(byteBufferOf(1, 2, 3));
+        byte[] whole = disk.readFileBytes("some/thing");
         for (int at = 0; at < whole.length; at++) {
-            disk.put("some/thing", whole);
+            disk.replaceFileContents("some/thing", whole);
             disk.flipBit("some/thing", at);
             assertCorrupt("its checksum does not match");
         }
         for (int length = 0; length < whole.length; length++) {
-            disk.put("some/thing", Arrays.copyOf(whole, length));
+            disk.replaceFileContents("some/thing", Arrays.copyOf(whole, length));
             assertCorrupt(length < 8 ? "it has " + length + " bytes" : "its checksum does not match");
         }
-        disk.put("some/thing", new byte[(16 << 20) + 1]);
+        disk.replaceFileContents("some/thing", new byte[(16 << 20) + 1]);
         assertCorrupt("it has 16777217 bytes");
-        assertThat(disk.openFiles()).isEmpty();
+        assertThat(disk.openFilePaths()).isEmpty();
     }
 
     private void assertCorrupt(String how) {
@@ -123,7 +123,7 @@ class MemberFileTest {
     }
 
     @Test
-    void format_3_keeps_the_content_and_survives_a_recovery() throws IOException {
+    void upgrade_to_format_3_keeps_member_ids_and_survives_disaster_recovery() throws IOException {
         MemberFile.openOrCreate(disk, 1, 2, () -> 77);
         MemberFile before = MemberFile.read(disk).orElseThrow();
 
@@ -161,10 +161,10 @@ class MemberFileTest {
 
     @Test
     void file_truncated_during_read_is_reported_as_corrupt() throws IOException {
-        file.write(body(1, 2, 3));
-        disk.beforeOperation(operation -> {
+        file.write(byteBufferOf(1, 2, 3));
+        disk.setOperationHook(operation -> {
             if (operation.startsWith("read ")) {
-                disk.put("some/thing", new byte[2]);
+                disk.replaceFileContents("some/thing", new byte[2]);
             }
         });
         assertCorrupt("its checksum does not match");
@@ -174,6 +174,6 @@ class MemberFileTest {
     @Test
     void deleting_missing_file_does_nothing() throws IOException {
         file.delete();
-        assertThat(disk.drainOperations()).isEmpty();
+        assertThat(disk.drainRecordedOperations()).isEmpty();
     }
 }

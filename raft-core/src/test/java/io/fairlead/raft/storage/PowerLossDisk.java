@@ -22,7 +22,7 @@ import java.util.TreeSet;
 final class PowerLossDisk implements Disk {
     /** A hook that runs before each disk operation, such as {@code "sync log/spare"}, and can make it fail. */
     interface Fault {
-        void beforeOperation(String operation) throws IOException;
+        void setOperationHook(String operation) throws IOException;
     }
 
     private final Map<String, Content> names = new TreeMap<>();
@@ -55,12 +55,12 @@ final class PowerLossDisk implements Disk {
     }
 
     /** Sets the hook that runs before each disk operation. */
-    void beforeOperation(Fault hook) {
+    void setOperationHook(Fault hook) {
         fault = hook;
     }
 
     /** Fails the next operation whose description starts with the given prefix. */
-    void failOnce(String prefix) {
+    void failNextMatchingOperation(String prefix) {
         fault = operation -> {
             if (operation.startsWith(prefix)) {
                 fault = any -> {};
@@ -70,7 +70,7 @@ final class PowerLossDisk implements Disk {
     }
 
     /** Lets the next {@code count} operations succeed and fails all later ones. Reads are exempt. */
-    void failAfter(int count) {
+    void failAfterOperationCount(int count) {
         int[] left = {count};
         fault = operation -> {
             if (!operation.startsWith("read ") && left[0]-- <= 0) {
@@ -90,24 +90,24 @@ final class PowerLossDisk implements Disk {
     }
 
     /** Returns the modifying and sync operations since the previous call, in order. */
-    List<String> drainOperations() {
+    List<String> drainRecordedOperations() {
         List<String> since = List.copyOf(operations);
         operations.clear();
         return since;
     }
 
     /** Returns the paths of all open files. */
-    List<String> openFiles() {
+    List<String> openFilePaths() {
         return open.stream().sorted().toList();
     }
 
     /** Returns a copy of a file's contents. */
-    byte[] bytes(String path) throws IOException {
-        return find(path).bytes.clone();
+    byte[] readFileBytes(String path) throws IOException {
+        return requireFileContent(path).bytes.clone();
     }
 
     /** Durably replaces a file's contents, even if the file is open. */
-    void put(String path, byte[] bytes) {
+    void replaceFileContents(String path, byte[] bytes) {
         Content content = names.computeIfAbsent(path, name -> new Content());
         content.bytes = bytes.clone();
         content.durable = bytes.clone();
@@ -122,12 +122,12 @@ final class PowerLossDisk implements Disk {
 
     /** Flips the lowest bit of the byte at {@code offset}. */
     void flipBit(String path, int offset) throws IOException {
-        byte[] bytes = bytes(path);
+        byte[] bytes = readFileBytes(path);
         bytes[offset] ^= 1;
-        put(path, bytes);
+        replaceFileContents(path, bytes);
     }
 
-    private Content find(String path) throws IOException {
+    private Content requireFileContent(String path) throws IOException {
         Content content = names.get(path);
         if (content == null) {
             throw new NoSuchFileException(path);
@@ -136,7 +136,7 @@ final class PowerLossDisk implements Disk {
     }
 
     private void recordOperation(String operation) throws IOException {
-        fault.beforeOperation(operation);
+        fault.setOperationHook(operation);
         operations.add(operation);
     }
 
@@ -149,8 +149,8 @@ final class PowerLossDisk implements Disk {
             recordOperation("create " + path);
             names.put(path, new Content());
         }
-        fault.beforeOperation("open " + path);
-        Content content = find(path);
+        fault.setOperationHook("open " + path);
+        Content content = requireFileContent(path);
         open.add(path);
         return new OpenFile(path, content);
     }
@@ -167,7 +167,7 @@ final class PowerLossDisk implements Disk {
 
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
-            fault.beforeOperation("read " + path);
+            fault.setOperationHook("read " + path);
             checkOpen();
             if (position >= content.bytes.length) {
                 return -1;
@@ -250,7 +250,7 @@ final class PowerLossDisk implements Disk {
 
     @Override
     public void rename(String from, String to) throws IOException {
-        Content content = find(from);
+        Content content = requireFileContent(from);
         recordOperation("rename " + from + " " + to);
         names.remove(from);
         names.put(to, content);

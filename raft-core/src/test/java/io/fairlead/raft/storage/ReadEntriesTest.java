@@ -1,8 +1,8 @@
 package io.fairlead.raft.storage;
 
-import static io.fairlead.raft.storage.Writes.append;
-import static io.fairlead.raft.storage.Writes.entries;
+import static io.fairlead.raft.storage.Writes.appendAndSyncEntries;
 import static io.fairlead.raft.storage.Writes.entry;
+import static io.fairlead.raft.storage.Writes.writeOfEntries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -28,28 +28,28 @@ class ReadEntriesTest {
 
     private final PowerLossDisk disk = new PowerLossDisk();
 
-    private SegmentedLog open() throws IOException {
+    private SegmentedLog openLog() throws IOException {
         return SegmentedLog.open(disk, "log", SETTINGS);
     }
 
-    /** Returns the file offset of an entry that {@link Writes#append} wrote. */
-    private static int offset(int index) {
+    /** Returns the file offset of an entry that {@link Writes#appendAndSyncEntries} wrote. */
+    private static int entryFileOffset(int index) {
         return SegmentHeader.BYTES + index * Batch.HEADER_BYTES + (index - 1) * ENTRY_BYTES;
     }
 
     @Test
     void read_stops_at_byte_limit() throws IOException {
-        SegmentedLog log = open();
-        append(log, 1, 5);
+        SegmentedLog log = openLog();
+        appendAndSyncEntries(log, 1, 5);
         assertThat(log.read(1, 6, 2 * ENTRY_BYTES)).hasSize(2);
         assertThat(log.read(1, 6, 2 * ENTRY_BYTES + 1)).hasSize(3);
     }
 
     @Test
     void entry_larger_than_byte_limit_is_read_completely() throws IOException {
-        SegmentedLog log = open();
+        SegmentedLog log = openLog();
         Entry large = entry(1, 1, 200_000);
-        log.append(entries(large));
+        log.append(writeOfEntries(large));
         log.sync();
         assertThat(log.read(1, 2, 1)).extracting(Entry::encoded).containsExactly(large.encoded());
     }
@@ -58,10 +58,10 @@ class ReadEntriesTest {
     void range_ending_anywhere_in_large_batch_is_read_completely() throws IOException {
         for (int count = 1; count <= 10; count++) {
             disk.wipe();
-            SegmentedLog log = open();
+            SegmentedLog log = openLog();
             Entry[] batch = new Entry[count];
             Arrays.setAll(batch, i -> entry(1, i + 1L, SegmentIndex.MARK_EVERY_BYTES / 2));
-            log.append(entries(batch));
+            log.append(writeOfEntries(batch));
             log.sync();
             for (int last = 1; last <= count; last++) {
                 assertThat(log.read(1, last + 1L, 1 << 20))
@@ -73,11 +73,11 @@ class ReadEntriesTest {
 
     @Test
     void read_fails_if_segment_is_truncated_while_open() throws IOException {
-        SegmentedLog log = open();
-        append(log, 1, 2);
-        byte[] whole = disk.bytes(FIRST);
-        for (int size = offset(1) + ENTRY_BYTES; size < offset(2) + ENTRY_BYTES; size += 7) {
-            disk.put(FIRST, Arrays.copyOf(whole, size));
+        SegmentedLog log = openLog();
+        appendAndSyncEntries(log, 1, 2);
+        byte[] whole = disk.readFileBytes(FIRST);
+        for (int size = entryFileOffset(1) + ENTRY_BYTES; size < entryFileOffset(2) + ENTRY_BYTES; size += 7) {
+            disk.replaceFileContents(FIRST, Arrays.copyOf(whole, size));
             assertThatIOException()
                     .as("cut to %d", size)
                     .isThrownBy(() -> log.read(2, 3, 1))
@@ -87,30 +87,32 @@ class ReadEntriesTest {
 
     @Test
     void invalid_entry_length_is_reported_with_its_offset() throws IOException {
-        SegmentedLog log = open();
-        append(log, 1, 2);
+        SegmentedLog log = openLog();
+        appendAndSyncEntries(log, 1, 2);
         for (int length : List.of(-1, 501, Integer.MAX_VALUE)) {
-            disk.put(
+            disk.replaceFileContents(
                     FIRST,
-                    ByteBuffer.wrap(disk.bytes(FIRST)).putInt(offset(1), length).array());
+                    ByteBuffer.wrap(disk.readFileBytes(FIRST))
+                            .putInt(entryFileOffset(1), length)
+                            .array());
             assertThatIOException()
                     .as("%d bytes", length)
                     .isThrownBy(() -> log.read(2, 3, 1))
-                    .withMessage("entry 1 in " + FIRST + " at offset " + offset(1) + " is corrupt");
+                    .withMessage("entry 1 in " + FIRST + " at offset " + entryFileOffset(1) + " is corrupt");
         }
     }
 
     /** Simulates a misdirected disk write. */
     @Test
     void valid_entry_at_wrong_offset_is_reported_as_corrupt() throws IOException {
-        SegmentedLog log = open();
-        append(log, 1, 3);
-        byte[] bytes = disk.bytes(FIRST);
-        System.arraycopy(bytes, offset(3), bytes, offset(2), ENTRY_BYTES);
-        disk.put(FIRST, bytes);
+        SegmentedLog log = openLog();
+        appendAndSyncEntries(log, 1, 3);
+        byte[] bytes = disk.readFileBytes(FIRST);
+        System.arraycopy(bytes, entryFileOffset(3), bytes, entryFileOffset(2), ENTRY_BYTES);
+        disk.replaceFileContents(FIRST, bytes);
         assertThatIOException()
                 .isThrownBy(() -> log.read(2, 3, 1))
-                .withMessage("entry 2 in " + FIRST + " at offset " + offset(2) + " is corrupt");
+                .withMessage("entry 2 in " + FIRST + " at offset " + entryFileOffset(2) + " is corrupt");
     }
 
     /** The leader's entries replace those that conflict with them (§5.3), though both stay in the file. */
@@ -123,7 +125,7 @@ class ReadEntriesTest {
             log.prepareNextSegment();
             Entry[] old = new Entry[count];
             Arrays.setAll(old, i -> entry(1, i + 1L, SegmentIndex.MARK_EVERY_BYTES / 2));
-            log.append(entries(old));
+            log.append(writeOfEntries(old));
             log.append(new Write(null, from, List.of(entry(2, from, 10), entry(2, from + 1L, 10)), null));
             log.sync();
             for (int index = 1; index <= from + 1; index++) {
@@ -142,10 +144,10 @@ class ReadEntriesTest {
     /** The writer may change a segment just after a reader has chosen it. */
     @Test
     void read_before_first_index_of_segment_returns_nothing() throws IOException {
-        SegmentedLog log = open();
-        append(log, 1, 8);
+        SegmentedLog log = openLog();
+        appendAndSyncEntries(log, 1, 8);
         List<Entry> found = new ArrayList<>();
-        log.activeSegment().read(6, 9, 1 << 20, found);
+        log.activeSegment().readEntries(6, 9, 1 << 20, found);
         assertThat(found).isEmpty();
     }
 }

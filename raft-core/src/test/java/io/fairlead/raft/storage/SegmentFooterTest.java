@@ -21,15 +21,15 @@ class SegmentFooterTest {
     private final PowerLossDisk disk = new PowerLossDisk();
 
     /** Returns the smallest file that has a footer: it has no entries and no unused space. */
-    private static byte[] smallestSegment() {
+    private static byte[] emptySealedSegmentBytes() {
         SegmentFooter footer = new SegmentFooter(5, new EntryId(6, 7), START, SegmentIndex.EMPTY);
         byte[] bytes = new byte[SIZE];
-        footer.encode(SALT).get(bytes, START, footer.bytes());
+        footer.encode(SALT).get(bytes, START, footer.encodedLength());
         return bytes;
     }
 
-    private @Nullable Summary read(byte[] bytes) throws IOException {
-        disk.put("file", bytes);
+    private @Nullable Summary readFooterFromBytes(byte[] bytes) throws IOException {
+        disk.replaceFileContents("file", bytes);
         try (DiskFile file = disk.open("file", false)) {
             return SegmentFooter.read(file, SALT);
         }
@@ -37,21 +37,24 @@ class SegmentFooterTest {
 
     @Test
     void footer_of_empty_segment_round_trips() throws IOException {
-        assertThat(read(smallestSegment())).isEqualTo(new Summary(5, new EntryId(6, 7), 1, 0, START, 0));
+        assertThat(readFooterFromBytes(emptySealedSegmentBytes()))
+                .isEqualTo(new Summary(5, new EntryId(6, 7), 1, 0, START, 0));
     }
 
     @Test
     void corrupt_or_truncated_footer_is_rejected() throws IOException {
         for (int bit = START * 8; bit < SIZE * 8; bit++) {
-            byte[] bytes = smallestSegment();
+            byte[] bytes = emptySealedSegmentBytes();
             bytes[bit / 8] ^= (byte) (1 << (bit % 8));
-            assertThat(read(bytes)).as("bit %d", bit).isNull();
+            assertThat(readFooterFromBytes(bytes)).as("bit %d", bit).isNull();
         }
-        ByteBuffer negative = ByteBuffer.wrap(smallestSegment());
+        ByteBuffer negative = ByteBuffer.wrap(emptySealedSegmentBytes());
         negative.putInt(SIZE - 8, -5);
-        assertThat(read(negative.array())).as("negative mark count").isNull();
+        assertThat(readFooterFromBytes(negative.array()))
+                .as("negative mark count")
+                .isNull();
         for (int length = 0; length < SIZE; length++) {
-            assertThat(read(Arrays.copyOf(smallestSegment(), length)))
+            assertThat(readFooterFromBytes(Arrays.copyOf(emptySealedSegmentBytes(), length)))
                     .as("%d bytes", length)
                     .isNull();
         }
@@ -61,22 +64,24 @@ class SegmentFooterTest {
     void footer_truncated_during_read_is_rejected() throws IOException {
         for (int reads = 0; reads < 2; reads++) {
             int[] left = {reads};
-            disk.beforeOperation(operation -> {
+            disk.setOperationHook(operation -> {
                 if (operation.startsWith("read ") && left[0]-- == 0) {
-                    disk.put("file", Arrays.copyOf(smallestSegment(), START + 10));
+                    disk.replaceFileContents("file", Arrays.copyOf(emptySealedSegmentBytes(), START + 10));
                 }
             });
-            assertThat(read(smallestSegment())).as("after %d reads", reads).isNull();
+            assertThat(readFooterFromBytes(emptySealedSegmentBytes()))
+                    .as("after %d reads", reads)
+                    .isNull();
         }
     }
 
     @Test
     void footer_with_wrong_magic_number_is_rejected() throws IOException {
-        ByteBuffer bytes = ByteBuffer.wrap(smallestSegment());
+        ByteBuffer bytes = ByteBuffer.wrap(emptySealedSegmentBytes());
         bytes.putLong(START, 42);
         CRC32C checksum = new CRC32C();
         checksum.update(bytes.array(), START, SIZE - START - 4);
         bytes.putInt(SIZE - 4, (int) checksum.getValue() ^ SALT);
-        assertThat(read(bytes.array())).isNull();
+        assertThat(readFooterFromBytes(bytes.array())).isNull();
     }
 }

@@ -1,7 +1,7 @@
 package io.fairlead.raft.storage;
 
-import static io.fairlead.raft.storage.Writes.entries;
 import static io.fairlead.raft.storage.Writes.entry;
+import static io.fairlead.raft.storage.Writes.writeOfEntries;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class SegmentScannerTest {
     private static final int SALT = 1234;
     private static final int WINDOW = 1 << 20;
-    private static final Write WRITE = entries(entry(3, 9, 20));
+    private static final Write WRITE = writeOfEntries(entry(3, 9, 20));
     private static final int LENGTH = Batch.encodedLength(WRITE);
     private static final int BODY_BYTES = 4;
     private static final int FLAGS = 24;
@@ -29,12 +29,12 @@ class SegmentScannerTest {
 
     private final PowerLossDisk disk = new PowerLossDisk();
 
-    private DiskFile file(byte[] bytes) throws IOException {
-        disk.put("file", bytes);
+    private DiskFile openFileWithContents(byte[] bytes) throws IOException {
+        disk.replaceFileContents("file", bytes);
         return disk.open("file", false);
     }
 
-    private static void putBatch(byte[] target, int at) {
+    private static void encodeBatchAtOffset(byte[] target, int at) {
         ByteBuffer encoded = ByteBuffer.allocate(LENGTH);
         Batch.encode(WRITE, false, 5, 4, SALT, at, encoded);
         encoded.get(target, at, LENGTH);
@@ -46,16 +46,16 @@ class SegmentScannerTest {
             for (int at = WINDOW - 2 * Batch.HEADER_BYTES; at < WINDOW + 12; at++) {
                 byte[] bytes = new byte[WINDOW + 200];
                 Arrays.fill(bytes, before);
-                putBatch(bytes, at);
-                SegmentScanner scanner = new SegmentScanner(file(bytes), SALT, 0);
-                assertThat(scanner.next()).isNull();
-                assertThat(scanner.seekHeader()).as("at %d", at).isTrue();
+                encodeBatchAtOffset(bytes, at);
+                SegmentScanner scanner = new SegmentScanner(openFileWithContents(bytes), SALT, 0);
+                assertThat(scanner.readNextBatch()).isNull();
+                assertThat(scanner.seekNextBatchHeader()).as("at %d", at).isTrue();
                 assertThat(scanner.position()).isEqualTo(at);
-                Batch batch = requireNonNull(scanner.next());
+                Batch batch = requireNonNull(scanner.readNextBatch());
                 assertThat(batch.header().number()).isEqualTo(5);
                 assertThat(batch.write().entries()).hasSize(1);
                 assertThat(scanner.position()).isEqualTo(at + LENGTH);
-                assertThat(scanner.seekHeader()).isFalse();
+                assertThat(scanner.seekNextBatchHeader()).isFalse();
             }
         }
     }
@@ -63,12 +63,14 @@ class SegmentScannerTest {
     @Test
     void batch_at_end_of_file_is_read_unless_truncated() throws IOException {
         byte[] bytes = new byte[100 + LENGTH];
-        putBatch(bytes, 100);
-        assertThat(new SegmentScanner(file(bytes), SALT, 100).next()).isNotNull();
+        encodeBatchAtOffset(bytes, 100);
+        assertThat(new SegmentScanner(openFileWithContents(bytes), SALT, 100).readNextBatch())
+                .isNotNull();
         for (int cut = 1; cut < LENGTH; cut++) {
-            SegmentScanner scanner = new SegmentScanner(file(Arrays.copyOf(bytes, bytes.length - cut)), SALT, 100);
+            SegmentScanner scanner =
+                    new SegmentScanner(openFileWithContents(Arrays.copyOf(bytes, bytes.length - cut)), SALT, 100);
             assertThat(scanner.peekHeader()).as("%d bytes cut", cut).isNull();
-            assertThat(scanner.next()).as("%d bytes cut", cut).isNull();
+            assertThat(scanner.readNextBatch()).as("%d bytes cut", cut).isNull();
             assertThat(scanner.position()).isEqualTo(100);
         }
     }
@@ -77,12 +79,12 @@ class SegmentScannerTest {
     void stray_magic_numbers_and_misplaced_batches_are_skipped() throws IOException {
         byte[] bytes = new byte[1000];
         ByteBuffer.wrap(bytes).putInt(10, Batch.MAGIC).putInt(11 + LENGTH, Batch.MAGIC);
-        putBatch(bytes, 500);
+        encodeBatchAtOffset(bytes, 500);
         byte[] elsewhere = new byte[1000];
-        putBatch(elsewhere, 200);
+        encodeBatchAtOffset(elsewhere, 200);
         System.arraycopy(elsewhere, 200, bytes, 300, LENGTH); // This batch was encoded for another offset.
-        SegmentScanner scanner = new SegmentScanner(file(bytes), SALT, 0);
-        assertThat(scanner.seekHeader()).isTrue();
+        SegmentScanner scanner = new SegmentScanner(openFileWithContents(bytes), SALT, 0);
+        assertThat(scanner.seekNextBatchHeader()).isTrue();
         assertThat(scanner.position()).isEqualTo(500);
     }
 
@@ -92,7 +94,7 @@ class SegmentScannerTest {
         for (int at : new int[] {0, 7, 8, WINDOW - 1, WINDOW, WINDOW + 8, size - 6, size - 1}) {
             byte[] bytes = new byte[size];
             bytes[at] = 1;
-            SegmentScanner scanner = new SegmentScanner(file(bytes), SALT, 3);
+            SegmentScanner scanner = new SegmentScanner(openFileWithContents(bytes), SALT, 3);
             assertThat(scanner.hasNonZeroBytesFrom(0)).as("at %d", at).isTrue();
             assertThat(scanner.hasNonZeroBytesFrom(at)).as("at %d", at).isTrue();
             assertThat(scanner.hasNonZeroBytesFrom(at + 1)).as("after %d", at).isFalse();
@@ -102,33 +104,38 @@ class SegmentScannerTest {
 
     @Test
     void batch_larger_than_read_buffer_is_found() throws IOException {
-        SegmentScanner scanner = new SegmentScanner(file(encode(entries(entry(3, 9, WINDOW)))), SALT, 0);
-        assertThat(requireNonNull(scanner.next()).write().entries()).hasSize(1).allMatch(Entry::isIntact);
+        SegmentScanner scanner =
+                new SegmentScanner(openFileWithContents(encodeBatch(writeOfEntries(entry(3, 9, WINDOW)))), SALT, 0);
+        assertThat(requireNonNull(scanner.readNextBatch()).write().entries())
+                .hasSize(1)
+                .allMatch(Entry::isIntact);
     }
 
     @Test
     void scanner_can_reread_data_before_its_buffer() throws IOException {
         byte[] bytes = new byte[2 * WINDOW + 100];
         bytes[10] = 1;
-        SegmentScanner scanner = new SegmentScanner(file(bytes), SALT, 0);
-        assertThat(scanner.seekHeader()).isFalse();
+        SegmentScanner scanner = new SegmentScanner(openFileWithContents(bytes), SALT, 0);
+        assertThat(scanner.seekNextBatchHeader()).isFalse();
         assertThat(scanner.hasNonZeroBytesFrom(10)).isTrue();
         assertThat(scanner.hasNonZeroBytesFrom(11)).isFalse();
     }
 
     @Test
     void batch_truncated_during_scan_is_rejected() throws IOException {
-        byte[] bytes = encode(WRITE);
+        byte[] bytes = encodeBatch(WRITE);
         for (int left = 0; left < LENGTH; left++) {
-            SegmentScanner scanner = new SegmentScanner(file(bytes), SALT, 0);
-            disk.put("file", Arrays.copyOf(bytes, left));
-            assertThat(scanner.next()).as("%d bytes left", left).isNull();
+            SegmentScanner scanner = new SegmentScanner(openFileWithContents(bytes), SALT, 0);
+            disk.replaceFileContents("file", Arrays.copyOf(bytes, left));
+            assertThat(scanner.readNextBatch()).as("%d bytes left", left).isNull();
         }
     }
 
     @Test
     void malformed_batch_with_valid_checksums_is_rejected() throws IOException {
-        assertThat(scannerForModifiedBatch(batch -> {}).next()).as("unchanged").isNotNull();
+        assertThat(scannerForModifiedBatch(batch -> {}).readNextBatch())
+                .as("unchanged")
+                .isNotNull();
         assertThat(scannerForModifiedBatch(batch -> batch.putInt(0, 42)).peekHeader())
                 .as("wrong magic number")
                 .isNull();
@@ -137,16 +144,16 @@ class SegmentScannerTest {
                 .as("of a negative length")
                 .isNull();
         assertThat(scannerForModifiedBatch(batch -> batch.putInt(BODY_BYTES, 0).putInt(FLAGS, HAS_HARD_STATE))
-                        .next())
+                        .readNextBatch())
                 .as("body too short for its hard state")
                 .isNull();
         assertThat(scannerForModifiedBatch(batch -> batch.putInt(BODY_BYTES, LENGTH - Batch.HEADER_BYTES - 1))
-                        .next())
+                        .readNextBatch())
                 .as("that ends before its entry does")
                 .isNull();
     }
 
-    private static byte[] encode(Write write) {
+    private static byte[] encodeBatch(Write write) {
         ByteBuffer encoded = ByteBuffer.allocate(Batch.encodedLength(write));
         Batch.encode(write, false, 5, 4, SALT, 0, encoded);
         return encoded.array();
@@ -154,11 +161,11 @@ class SegmentScannerTest {
 
     /** Returns a scanner for a batch that was modified and then given valid checksums. */
     private SegmentScanner scannerForModifiedBatch(Consumer<ByteBuffer> change) throws IOException {
-        ByteBuffer batch = ByteBuffer.wrap(Arrays.copyOf(encode(WRITE), 1000));
+        ByteBuffer batch = ByteBuffer.wrap(Arrays.copyOf(encodeBatch(WRITE), 1000));
         change.accept(batch);
         batch.putInt(BODY_CHECKSUM, checksum(batch.slice(Batch.HEADER_BYTES, Math.max(0, batch.getInt(BODY_BYTES)))));
         batch.putInt(HEADER_CHECKSUM, checksum(batch.slice(0, HEADER_CHECKSUM)) ^ SALT);
-        return new SegmentScanner(file(batch.array()), SALT, 0);
+        return new SegmentScanner(openFileWithContents(batch.array()), SALT, 0);
     }
 
     private static int checksum(ByteBuffer bytes) {

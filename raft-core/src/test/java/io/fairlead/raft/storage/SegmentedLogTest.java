@@ -40,7 +40,7 @@ class SegmentedLogTest {
         disk = new NioDisk(directory);
     }
 
-    private SegmentedLog open() throws IOException {
+    private SegmentedLog openLog() throws IOException {
         return SegmentedLog.open(disk, "log", SETTINGS);
     }
 
@@ -49,19 +49,19 @@ class SegmentedLogTest {
                 .stamp(term, index);
     }
 
-    private static Write entries(Entry... entries) {
+    private static Write writeOfEntries(Entry... entries) {
         return new Write(null, 0, List.of(entries), null);
     }
 
     @Test
     void synced_writes_are_recovered_after_restart() throws IOException {
-        try (SegmentedLog log = open()) {
+        try (SegmentedLog log = openLog()) {
             log.append(new Write(null, 0, List.of(entry(1, 1, 10), entry(1, 2, 0)), new HardState(1, 3, 0)));
-            log.append(entries(entry(2, 3, 100)));
+            log.append(writeOfEntries(entry(2, 3, 100)));
             log.sync();
         }
 
-        try (SegmentedLog log = open()) {
+        try (SegmentedLog log = openLog()) {
             Recovered found = log.recovered();
             assertThat(found.hardState()).isEqualTo(new HardState(1, 3, 0));
             assertThat(found.last()).isEqualTo(new EntryId(2, 3));
@@ -73,14 +73,14 @@ class SegmentedLogTest {
 
     @Test
     void truncated_suffix_does_not_come_back() throws IOException {
-        try (SegmentedLog log = open()) {
-            log.append(entries(entry(1, 1, 10), entry(1, 2, 10), entry(1, 3, 10)));
+        try (SegmentedLog log = openLog()) {
+            log.append(writeOfEntries(entry(1, 1, 10), entry(1, 2, 10), entry(1, 3, 10)));
             log.append(new Write(null, 2, List.of(entry(2, 2, 20)), null));
             log.sync();
             assertThat(log.read(2, 9, 1000)).extracting(Entry::id).containsExactly(new EntryId(2, 2));
         }
 
-        try (SegmentedLog log = open()) {
+        try (SegmentedLog log = openLog()) {
             assertThat(log.recovered().last()).isEqualTo(new EntryId(2, 2));
         }
     }
@@ -88,9 +88,9 @@ class SegmentedLogTest {
     @Test
     void file_truncated_at_any_offset_keeps_complete_batches_and_reports_corruption() throws IOException {
         List<Long> ends = new ArrayList<>(List.of((long) SegmentHeader.BYTES));
-        try (SegmentedLog log = open()) {
+        try (SegmentedLog log = openLog()) {
             for (int i = 1; i <= 5; i++) {
-                Write write = entries(entry(1, i, i * 3));
+                Write write = writeOfEntries(entry(1, i, i * 3));
                 log.append(write);
                 ends.add(ends.get(i - 1) + Batch.encodedLength(write));
             }
@@ -99,10 +99,10 @@ class SegmentedLogTest {
         Path file = firstSegmentFile();
         byte[] whole = Files.readAllBytes(file);
         for (int size = SegmentHeader.BYTES; size <= ends.get(5); size++) {
-            clear();
+            deleteLogFiles();
             Files.write(file, java.util.Arrays.copyOf(whole, size));
             int cut = size;
-            try (SegmentedLog log = open()) {
+            try (SegmentedLog log = openLog()) {
                 long batches = ends.stream().filter(end -> end <= cut).count() - 1;
                 assertThat(log.recovered().last().index()).as("cut at %d", cut).isEqualTo(batches);
                 assertThat(requireNonNull(log.recovered().damage()).openEnded()).isTrue();
@@ -112,21 +112,21 @@ class SegmentedLogTest {
 
     @Test
     void bit_flip_in_acknowledged_entries_is_reported_without_truncating_log() throws IOException {
-        try (SegmentedLog log = open()) {
+        try (SegmentedLog log = openLog()) {
             for (int i = 1; i <= 5; i++) {
-                log.append(entries(entry(1, i, 8)));
+                log.append(writeOfEntries(entry(1, i, 8)));
                 log.sync();
             }
         }
         Path file = firstSegmentFile();
         byte[] whole = Files.readAllBytes(file);
-        int length = Batch.encodedLength(entries(entry(1, 1, 8)));
+        int length = Batch.encodedLength(writeOfEntries(entry(1, 1, 8)));
         for (int bit = 0; bit < 3 * length * 8; bit++) {
             byte[] corrupt = whole.clone();
             corrupt[SegmentHeader.BYTES + bit / 8] ^= (byte) (1 << (bit % 8));
             Files.write(file, corrupt);
 
-            try (SegmentedLog log = open()) {
+            try (SegmentedLog log = openLog()) {
                 Recovered found = log.recovered();
                 Damage damage = requireNonNull(found.damage(), "no damage seen after bit " + bit);
                 assertThat(damage.what()).contains("corrupt at offset");
@@ -134,7 +134,8 @@ class SegmentedLogTest {
                 assertThat(damage.firstIndex()).isEqualTo(found.last().index() + 1);
                 assertThat(damage.lastIndex()).isEqualTo(5);
                 assertThat(damage.openEnded()).isFalse();
-                assertThatExceptionOfType(IOException.class).isThrownBy(() -> log.append(entries(entry(1, 6, 8))));
+                assertThatExceptionOfType(IOException.class)
+                        .isThrownBy(() -> log.append(writeOfEntries(entry(1, 6, 8))));
             }
             assertThat(Files.readAllBytes(file)).isEqualTo(corrupt);
         }
@@ -142,10 +143,10 @@ class SegmentedLogTest {
 
     @Test
     void log_repair_continues_across_restarts() throws IOException {
-        try (SegmentedLog log = open()) {
+        try (SegmentedLog log = openLog()) {
             log.append(new Write(null, 0, List.of(entry(1, 1, 8)), new HardState(3, 1, 0)));
             for (int i = 2; i <= 30; i++) {
-                log.append(entries(entry(1, i, 500)));
+                log.append(writeOfEntries(entry(1, i, 500)));
                 log.sync();
             }
             log.append(new Write(null, 0, List.of(), new HardState(4, 2, 0)));
@@ -156,29 +157,29 @@ class SegmentedLogTest {
         bytes[1000] ^= 1;
         Files.write(file, bytes);
 
-        try (SegmentedLog log = open()) {
+        try (SegmentedLog log = openLog()) {
             Damage damage = requireNonNull(log.recovered().damage());
             assertThat(damage.firstIndex()).isEqualTo(3);
             assertThat(damage.lastIndex()).isEqualTo(30);
             assertThat(damage.hardStateInDoubt()).isFalse();
             assertThat(log.recovered().hardState()).isEqualTo(new HardState(4, 2, 0));
             log.beginRepair();
-            log.append(entries(entry(1, 3, 500), entry(1, 4, 500)));
+            log.append(writeOfEntries(entry(1, 3, 500), entry(1, 4, 500)));
             log.sync();
         }
-        try (SegmentedLog log = open()) {
+        try (SegmentedLog log = openLog()) {
             assertThat(log.recovered().damage()).isNotNull();
             assertThat(log.recovered().last().index()).isEqualTo(4);
             assertThat(log.recovered().acknowledgedIndex()).isEqualTo(30);
             assertThat(log.recovered().hardState()).isEqualTo(new HardState(4, 2, 0));
             log.beginRepair();
             for (int i = 5; i <= 30; i++) {
-                log.append(entries(entry(1, i, 500)));
+                log.append(writeOfEntries(entry(1, i, 500)));
             }
             log.sync();
             log.endRepair();
         }
-        try (SegmentedLog log = open()) {
+        try (SegmentedLog log = openLog()) {
             assertThat(log.recovered().damage()).isNull();
             assertThat(log.recovered().last().index()).isEqualTo(30);
             assertThat(log.read(3, 5, 1 << 20)).hasSize(2);
@@ -195,7 +196,7 @@ class SegmentedLogTest {
         long compacted = 0;
         long term = 1;
         for (int processRun = 0; processRun < 60; processRun++) {
-            try (SegmentedLog log = open()) {
+            try (SegmentedLog log = openLog()) {
                 assertThat(log.recovered().last().index()).isEqualTo(model.size());
                 assertThat(log.recovered().beforeFirst().index()).isLessThanOrEqualTo(compacted);
                 if (random.nextInt(3) == 0) {
@@ -241,15 +242,15 @@ class SegmentedLogTest {
 
     @Test
     void preallocation_is_requested_at_half_full_unless_segment_was_recycled() throws IOException {
-        try (SegmentedLog log = open()) {
+        try (SegmentedLog log = openLog()) {
             assertThat(log.needsNextSegment()).isFalse();
-            log.append(entries(entry(1, 1, 2000)));
+            log.append(writeOfEntries(entry(1, 1, 2000)));
             assertThat(log.needsNextSegment()).isTrue();
             log.prepareNextSegment();
             assertThat(log.needsNextSegment()).isFalse();
 
-            log.append(entries(entry(1, 2, 2000)));
-            log.append(entries(entry(1, 3, 1000)));
+            log.append(writeOfEntries(entry(1, 2, 2000)));
+            log.append(writeOfEntries(entry(1, 3, 1000)));
             log.sync();
             assertThat(log.needsNextSegment()).as("in the second").isTrue();
             log.compact(2);
@@ -272,7 +273,7 @@ class SegmentedLogTest {
                     index++;
                     batchEntries[i] = entry(1, index, (int) (index * 31 % 2000));
                 }
-                log.append(entries(batchEntries));
+                log.append(writeOfEntries(batchEntries));
             }
             log.sync();
         }
@@ -280,14 +281,14 @@ class SegmentedLogTest {
         Segment segment;
         try (SegmentedLog log = SegmentedLog.open(disk, "log", large)) {
             segment = log.activeSegment();
-            assertThat((long) segment.index().markCount() * SegmentIndex.MARK_EVERY_BYTES)
+            assertThat((long) segment.sparseIndex().markCount() * SegmentIndex.MARK_EVERY_BYTES)
                     .isBetween(segment.usedBytes() / 2, segment.usedBytes() + SegmentIndex.MARK_EVERY_BYTES);
             Segment counting = segment.withFile(segment.header, new ReadCountingFile(segment.file, reads));
-            assertThat(segment.index().firstIndex()).isLessThan(1000);
-            for (long index = segment.index().firstIndex(); index <= 4000; index += 7) {
+            assertThat(segment.sparseIndex().firstIndex()).isLessThan(1000);
+            for (long index = segment.sparseIndex().firstIndex(); index <= 4000; index += 7) {
                 List<Entry> found = new ArrayList<>();
                 reads.set(0);
-                counting.read(index, index + 20, 10_000, found);
+                counting.readEntries(index, index + 20, 10_000, found);
                 assertThat(found).isNotEmpty();
                 assertThat(found.get(0).index()).isEqualTo(index);
                 assertThat(reads).as("reads for entry %d", index).hasValue(1);
@@ -297,14 +298,14 @@ class SegmentedLogTest {
 
     @Test
     void log_starts_after_snapshot_following_reset() throws IOException {
-        try (SegmentedLog log = open()) {
-            log.append(entries(entry(1, 1, 10), entry(1, 2, 10)));
+        try (SegmentedLog log = openLog()) {
+            log.append(writeOfEntries(entry(1, 1, 10), entry(1, 2, 10)));
             log.append(new Write(new EntryId(5, 100), 0, List.of(), new HardState(5, 0, 100)));
-            log.append(entries(entry(5, 101, 10)));
+            log.append(writeOfEntries(entry(5, 101, 10)));
             log.sync();
         }
 
-        try (SegmentedLog log = open()) {
+        try (SegmentedLog log = openLog()) {
             assertThat(log.recovered().beforeFirst()).isEqualTo(new EntryId(5, 100));
             assertThat(log.recovered().last()).isEqualTo(new EntryId(5, 101));
             assertThat(log.read(2, 3, 100)).isEmpty();
@@ -320,7 +321,7 @@ class SegmentedLogTest {
         }
     }
 
-    private void clear() throws IOException {
+    private void deleteLogFiles() throws IOException {
         try (Stream<Path> files = Files.list(directory.resolve("log"))) {
             for (Path file : files.toList()) {
                 Files.delete(file);

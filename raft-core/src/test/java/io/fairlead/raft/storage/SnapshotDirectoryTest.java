@@ -34,18 +34,18 @@ class SnapshotDirectoryTest {
         return bytes;
     }
 
-    private SnapshotDirectory open() throws IOException {
+    private SnapshotDirectory openSnapshotDirectory() throws IOException {
         return SnapshotDirectory.open(disk, "snapshots");
     }
 
-    private static SnapshotMeta draft(long id, long index) {
+    private static SnapshotMeta draftSnapshotMetadata(long id, long index) {
         Configuration configuration = Configuration.ofVoters(List.of(Member.of(7, "seven:1")));
         return new SnapshotMeta(id, new EntryId(3, index), configuration, 5, 0, 0);
     }
 
     private static SnapshotMeta takeSnapshot(SnapshotDirectory snapshots, long id, long index, byte[] state)
             throws IOException {
-        try (Draft taken = snapshots.create(draft(id, index))) {
+        try (Draft taken = snapshots.create(draftSnapshotMetadata(id, index))) {
             taken.stream().write(state);
             return taken.publish();
         }
@@ -53,22 +53,22 @@ class SnapshotDirectoryTest {
 
     @Test
     void published_snapshot_survives_power_loss() throws IOException {
-        SnapshotMeta taken = takeSnapshot(open(), 1, 12, STATE);
+        SnapshotMeta taken = takeSnapshot(openSnapshotDirectory(), 1, 12, STATE);
 
         disk.simulatePowerLoss();
 
-        SnapshotDirectory snapshots = open();
+        SnapshotDirectory snapshots = openSnapshotDirectory();
         assertThat(snapshots.latest()).contains(taken);
         CRC32C crc = new CRC32C();
         crc.update(STATE);
-        SnapshotMeta draft = draft(1, 12);
+        SnapshotMeta draft = draftSnapshotMetadata(1, 12);
         assertThat(taken)
                 .isEqualTo(new SnapshotMeta(
                         1, draft.lastIncluded(), draft.configuration(), 5, STATE.length, (int) crc.getValue()));
         try (InputStream stream = snapshots.open(taken)) {
             assertThat(stream.readAllBytes()).isEqualTo(STATE);
         }
-        assertThat(disk.openFiles()).isEmpty();
+        assertThat(disk.openFilePaths()).isEmpty();
     }
 
     @Test
@@ -79,73 +79,73 @@ class SnapshotDirectoryTest {
                 "sync snapshots/0000000000000001.meta.taking",
                 "rename snapshots/0000000000000001.meta.taking",
                 "sync directory snapshots")) {
-            SnapshotDirectory snapshots = open();
-            disk.failOnce(step);
+            SnapshotDirectory snapshots = openSnapshotDirectory();
+            disk.failNextMatchingOperation(step);
             assertThatIOException()
                     .as(step)
                     .isThrownBy(() -> takeSnapshot(snapshots, 1, 12, STATE))
                     .withMessage("Input/output error");
             assertThat(snapshots.latest()).as(step).isEmpty();
-            assertThat(disk.openFiles()).as(step).isEmpty();
+            assertThat(disk.openFilePaths()).as(step).isEmpty();
             disk.simulatePowerLoss();
-            assertThat(open().latest()).as(step).isEmpty();
+            assertThat(openSnapshotDirectory().latest()).as(step).isEmpty();
         }
     }
 
     @Test
     void open_makes_unsynced_snapshot_rename_durable() throws IOException {
-        SnapshotDirectory snapshots = open();
-        disk.failOnce("sync directory snapshots");
+        SnapshotDirectory snapshots = openSnapshotDirectory();
+        disk.failNextMatchingOperation("sync directory snapshots");
         assertThatIOException().isThrownBy(() -> takeSnapshot(snapshots, 1, 12, STATE));
-        assertThat(open().latest()).isPresent();
+        assertThat(openSnapshotDirectory().latest()).isPresent();
 
         disk.simulatePowerLoss();
 
-        assertThat(open().latest()).isPresent();
+        assertThat(openSnapshotDirectory().latest()).isPresent();
     }
 
     @Test
     void unpublished_snapshot_leaves_no_files() throws IOException {
-        SnapshotDirectory snapshots = open();
-        try (Draft taken = snapshots.create(draft(1, 12))) {
+        SnapshotDirectory snapshots = openSnapshotDirectory();
+        try (Draft taken = snapshots.create(draftSnapshotMetadata(1, 12))) {
             taken.stream().write(STATE);
             taken.stream().flush();
             assertThat(disk.list("snapshots")).hasSize(1);
         }
         assertThat(disk.list("snapshots")).isEmpty();
-        assertThat(disk.openFiles()).isEmpty();
+        assertThat(disk.openFilePaths()).isEmpty();
         assertThat(snapshots.latest()).isEmpty();
     }
 
     @Test
     void temporary_snapshot_of_crashed_process_is_deleted() throws IOException {
-        disk.put(TAKING, randomBytes(2_000_000));
-        open();
+        disk.replaceFileContents(TAKING, randomBytes(2_000_000));
+        openSnapshotDirectory();
         assertThat(disk.exists(TAKING)).isFalse();
 
-        SnapshotDirectory snapshots = open();
-        disk.put(TAKING, randomBytes(2_000_000));
+        SnapshotDirectory snapshots = openSnapshotDirectory();
+        disk.replaceFileContents(TAKING, randomBytes(2_000_000));
         takeSnapshot(snapshots, 1, 12, STATE);
-        assertThat(disk.bytes(DATA)).isEqualTo(STATE);
+        assertThat(disk.readFileBytes(DATA)).isEqualTo(STATE);
     }
 
     @Test
     void large_snapshot_is_synced_every_four_mebibytes() throws IOException {
-        try (Draft taken = open().create(draft(1, 12))) {
-            disk.drainOperations();
+        try (Draft taken = openSnapshotDirectory().create(draftSnapshotMetadata(1, 12))) {
+            disk.drainRecordedOperations();
             for (int i = 0; i < 8; i++) {
                 taken.stream().write(new byte[1 << 20]);
             }
-            assertThat(disk.drainOperations().stream().filter(operation -> operation.startsWith("sync")))
+            assertThat(disk.drainRecordedOperations().stream().filter(operation -> operation.startsWith("sync")))
                     .hasSize(2);
         }
     }
 
     @Test
     void snapshot_streams_write_and_read_single_bytes() throws IOException {
-        SnapshotDirectory snapshots = open();
+        SnapshotDirectory snapshots = openSnapshotDirectory();
         SnapshotMeta taken;
-        try (Draft draft = snapshots.create(draft(1, 12))) {
+        try (Draft draft = snapshots.create(draftSnapshotMetadata(1, 12))) {
             draft.stream().write(0xFF);
             draft.stream().write(5);
             draft.stream().write(new byte[] {9, 8, 7, 6}, 1, 2);
@@ -162,12 +162,12 @@ class SnapshotDirectoryTest {
 
     @Test
     void latest_snapshot_is_chosen_by_log_index() throws IOException {
-        SnapshotDirectory snapshots = open();
+        SnapshotDirectory snapshots = openSnapshotDirectory();
         SnapshotMeta later = takeSnapshot(snapshots, 2, 20, STATE);
         takeSnapshot(snapshots, 1, 10, STATE);
         takeSnapshot(snapshots, 4, 10, STATE);
         assertThat(snapshots.latest()).contains(later);
-        assertThat(open().latest()).contains(later);
+        assertThat(openSnapshotDirectory().latest()).contains(later);
 
         SnapshotMeta again = takeSnapshot(snapshots, 3, 20, new byte[1]);
         assertThat(snapshots.latest()).as("of the same entry, the last one").contains(again);
@@ -175,53 +175,57 @@ class SnapshotDirectoryTest {
 
     @Test
     void corrupt_snapshot_falls_back_to_older_snapshot() throws IOException {
-        SnapshotDirectory snapshots = open();
+        SnapshotDirectory snapshots = openSnapshotDirectory();
         SnapshotMeta older = takeSnapshot(snapshots, 2, 10, STATE);
         SnapshotMeta newer = takeSnapshot(snapshots, 1, 20, STATE);
-        byte[] data = disk.bytes(DATA);
-        byte[] meta = disk.bytes(META);
+        byte[] data = disk.readFileBytes(DATA);
+        byte[] meta = disk.readFileBytes(META);
 
         disk.flipBit(DATA, STATE.length - 1);
-        assertThat(open().latest()).as("a bit of its data").contains(older);
-        disk.put(DATA, Arrays.copyOf(data, data.length + 1));
-        assertThat(open().latest()).as("a byte more").contains(older);
+        assertThat(openSnapshotDirectory().latest()).as("a bit of its data").contains(older);
+        disk.replaceFileContents(DATA, Arrays.copyOf(data, data.length + 1));
+        assertThat(openSnapshotDirectory().latest()).as("a byte more").contains(older);
         disk.delete(DATA);
-        assertThat(open().latest()).as("no data").contains(older);
-        disk.put(DATA, data);
+        assertThat(openSnapshotDirectory().latest()).as("no data").contains(older);
+        disk.replaceFileContents(DATA, data);
         for (int at = 0; at < meta.length; at++) {
-            disk.put(META, meta);
+            disk.replaceFileContents(META, meta);
             disk.flipBit(META, at);
-            assertThat(open().latest()).as("byte %d of the metadata", at).contains(older);
+            assertThat(openSnapshotDirectory().latest())
+                    .as("byte %d of the metadata", at)
+                    .contains(older);
         }
         for (int length = 0; length < meta.length; length++) {
-            disk.put(META, Arrays.copyOf(meta, length));
-            assertThat(open().latest()).as("%d bytes of the metadata", length).contains(older);
+            disk.replaceFileContents(META, Arrays.copyOf(meta, length));
+            assertThat(openSnapshotDirectory().latest())
+                    .as("%d bytes of the metadata", length)
+                    .contains(older);
         }
-        disk.put(META, meta);
-        assertThat(open().latest()).contains(newer);
-        assertThat(disk.openFiles()).isEmpty();
+        disk.replaceFileContents(META, meta);
+        assertThat(openSnapshotDirectory().latest()).contains(newer);
+        assertThat(disk.openFilePaths()).isEmpty();
     }
 
     @Test
     void reading_corrupt_snapshot_stream_throws() throws IOException {
-        SnapshotDirectory snapshots = open();
+        SnapshotDirectory snapshots = openSnapshotDirectory();
         SnapshotMeta taken = takeSnapshot(snapshots, 1, 12, STATE);
         disk.flipBit(DATA, 300_000);
         try (InputStream stream = snapshots.open(taken)) {
             assertThatIOException().isThrownBy(stream::readAllBytes).withMessageContaining(DATA + " is corrupt");
         }
-        disk.put(DATA, Arrays.copyOf(STATE, 1000));
+        disk.replaceFileContents(DATA, Arrays.copyOf(STATE, 1000));
         try (InputStream stream = snapshots.open(taken)) {
             assertThatExceptionOfType(EOFException.class)
                     .isThrownBy(stream::readAllBytes)
                     .withMessageContaining("ends at 1000 of 700000 bytes");
         }
-        assertThat(disk.openFiles()).isEmpty();
+        assertThat(disk.openFilePaths()).isEmpty();
     }
 
     @Test
     void chunk_read_stops_at_end_of_snapshot() throws IOException {
-        SnapshotDirectory snapshots = open();
+        SnapshotDirectory snapshots = openSnapshotDirectory();
         takeSnapshot(snapshots, 1, 12, STATE);
         disk.limitReadSize(7);
 
@@ -234,16 +238,16 @@ class SnapshotDirectoryTest {
         assertThat(end.position()).isEqualTo(30);
 
         assertThat(snapshots.read(2, 0, ByteBuffer.allocate(100))).isFalse();
-        assertThat(disk.openFiles()).isEmpty();
+        assertThat(disk.openFilePaths()).isEmpty();
     }
 
     @Test
     void cleanup_deletes_older_snapshots_and_keeps_those_in_progress() throws IOException {
-        SnapshotDirectory snapshots = open();
+        SnapshotDirectory snapshots = openSnapshotDirectory();
         takeSnapshot(snapshots, 2, 10, STATE);
         SnapshotMeta kept = takeSnapshot(snapshots, 1, 20, STATE);
-        disk.put("snapshots/0000000000000003.part", new byte[10]);
-        disk.put("snapshots/0000000000000004.taking", new byte[10]);
+        disk.replaceFileContents("snapshots/0000000000000003.part", new byte[10]);
+        disk.replaceFileContents("snapshots/0000000000000004.taking", new byte[10]);
 
         snapshots.deleteObsolete(kept);
         disk.simulatePowerLoss();
@@ -261,22 +265,22 @@ class SnapshotDirectoryTest {
 
     @Test
     void metadata_file_with_wrong_suffix_is_ignored() throws IOException {
-        takeSnapshot(open(), 1, 12, new byte[10]);
+        takeSnapshot(openSnapshotDirectory(), 1, 12, new byte[10]);
         disk.rename(META, META + ".old");
-        assertThat(open().latest()).isEmpty();
+        assertThat(openSnapshotDirectory().latest()).isEmpty();
     }
 
     @Test
     void warning_is_logged_only_for_corrupt_snapshot() throws IOException {
-        takeSnapshot(open(), 1, 12, new byte[10]);
-        assertThat(LogCapture.captureOutput(this::open)).doesNotContain(DATA);
+        takeSnapshot(openSnapshotDirectory(), 1, 12, new byte[10]);
+        assertThat(LogCapture.captureOutput(this::openSnapshotDirectory)).doesNotContain(DATA);
         disk.flipBit(DATA, 5);
-        assertThat(LogCapture.captureOutput(this::open)).contains(DATA);
+        assertThat(LogCapture.captureOutput(this::openSnapshotDirectory)).contains(DATA);
     }
 
     @Test
     void zero_length_disk_read_is_not_treated_as_end_of_snapshot() throws IOException {
-        SnapshotDirectory snapshots = open();
+        SnapshotDirectory snapshots = openSnapshotDirectory();
         takeSnapshot(snapshots, 1, 12, new byte[] {1, 2, 3});
 
         disk.makeNextReadEmpty();

@@ -29,17 +29,17 @@ class SnapshotDownloadTest {
         return bytes;
     }
 
-    private static SnapshotMeta meta(long id) {
+    private static SnapshotMeta snapshotMetadata(long id) {
         CRC32C crc = new CRC32C();
         crc.update(STATE);
         return new SnapshotMeta(id, new EntryId(3, 12), Configuration.empty(), 0, STATE.length, (int) crc.getValue());
     }
 
-    private SnapshotDirectory open() throws IOException {
+    private SnapshotDirectory openSnapshotDirectory() throws IOException {
         return SnapshotDirectory.open(disk, "snapshots");
     }
 
-    private static void fetch(Incoming incoming, int to) throws IOException {
+    private static void writeChunksUpTo(Incoming incoming, int to) throws IOException {
         while (incoming.receivedBytes() < to) {
             int from = (int) incoming.receivedBytes();
             incoming.write(ByteBuffer.wrap(STATE, from, Math.min(CHUNK_BYTES, to - from)));
@@ -47,13 +47,13 @@ class SnapshotDownloadTest {
     }
 
     private void downloadAndClose(int to) throws IOException {
-        try (Incoming incoming = open().receive(meta(1))) {
-            fetch(incoming, to);
+        try (Incoming incoming = openSnapshotDirectory().receive(snapshotMetadata(1))) {
+            writeChunksUpTo(incoming, to);
         }
     }
 
-    private long resumeOffset() throws IOException {
-        try (Incoming incoming = open().receive(meta(1))) {
+    private long reopenAndGetResumeOffset() throws IOException {
+        try (Incoming incoming = openSnapshotDirectory().receive(snapshotMetadata(1))) {
             return incoming.receivedBytes();
         }
     }
@@ -63,42 +63,42 @@ class SnapshotDownloadTest {
         downloadAndClose(3 * CHUNK_BYTES + 5);
         disk.simulatePowerLoss();
 
-        SnapshotDirectory snapshots = open();
-        try (Incoming incoming = snapshots.receive(meta(1))) {
+        SnapshotDirectory snapshots = openSnapshotDirectory();
+        try (Incoming incoming = snapshots.receive(snapshotMetadata(1))) {
             assertThat(incoming.receivedBytes()).isEqualTo(3 * CHUNK_BYTES + 5);
-            fetch(incoming, STATE.length);
+            writeChunksUpTo(incoming, STATE.length);
             incoming.publish();
         }
-        assertThat(snapshots.latest()).contains(meta(1));
-        assertThat(disk.openFiles()).isEmpty();
+        assertThat(snapshots.latest()).contains(snapshotMetadata(1));
+        assertThat(disk.openFilePaths()).isEmpty();
         disk.simulatePowerLoss();
-        assertThat(open().latest()).contains(meta(1));
+        assertThat(openSnapshotDirectory().latest()).contains(snapshotMetadata(1));
         assertThat(disk.list("snapshots")).containsExactly("0000000000000001.data", "0000000000000001.meta");
     }
 
     @Test
     void stale_trailing_bytes_are_removed_from_downloaded_snapshot() throws IOException {
-        SnapshotDirectory snapshots = open();
-        disk.put(PART, new byte[STATE.length + 1]);
+        SnapshotDirectory snapshots = openSnapshotDirectory();
+        disk.replaceFileContents(PART, new byte[STATE.length + 1]);
 
-        try (Incoming incoming = snapshots.receive(meta(1))) {
-            fetch(incoming, STATE.length);
+        try (Incoming incoming = snapshots.receive(snapshotMetadata(1))) {
+            writeChunksUpTo(incoming, STATE.length);
             incoming.publish();
         }
 
         disk.simulatePowerLoss();
-        assertThat(open().latest()).contains(meta(1));
+        assertThat(openSnapshotDirectory().latest()).contains(snapshotMetadata(1));
     }
 
     @Test
     void zero_length_disk_read_does_not_corrupt_snapshot_stream() throws IOException {
-        SnapshotDirectory snapshots = open();
-        try (Incoming incoming = snapshots.receive(meta(1))) {
-            fetch(incoming, STATE.length);
+        SnapshotDirectory snapshots = openSnapshotDirectory();
+        try (Incoming incoming = snapshots.receive(snapshotMetadata(1))) {
+            writeChunksUpTo(incoming, STATE.length);
             incoming.publish();
         }
 
-        try (InputStream stream = snapshots.open(meta(1))) {
+        try (InputStream stream = snapshots.open(snapshotMetadata(1))) {
             disk.makeNextReadEmpty();
             assertThat(stream.read()).isEqualTo(STATE[0] & 0xFF).isNotZero();
         }
@@ -106,40 +106,42 @@ class SnapshotDownloadTest {
 
     @Test
     void power_loss_discards_less_than_4_mib_of_download() throws IOException {
-        fetch(open().receive(meta(1)), 3 * CHUNK_BYTES);
+        writeChunksUpTo(openSnapshotDirectory().receive(snapshotMetadata(1)), 3 * CHUNK_BYTES);
         disk.simulatePowerLoss();
-        assertThat(resumeOffset()).isZero();
+        assertThat(reopenAndGetResumeOffset()).isZero();
 
-        fetch(open().receive(meta(1)), 9 * CHUNK_BYTES);
+        writeChunksUpTo(openSnapshotDirectory().receive(snapshotMetadata(1)), 9 * CHUNK_BYTES);
         disk.simulatePowerLoss();
-        assertThat(resumeOffset()).isEqualTo(8 * CHUNK_BYTES);
+        assertThat(reopenAndGetResumeOffset()).isEqualTo(8 * CHUNK_BYTES);
     }
 
     @Test
     void corrupt_partial_download_restarts_from_beginning() throws IOException {
         downloadAndClose(3 * CHUNK_BYTES);
         disk.flipBit(PART, 2 * CHUNK_BYTES);
-        assertThat(resumeOffset()).as("a flipped bit").isZero();
+        assertThat(reopenAndGetResumeOffset()).as("a flipped bit").isZero();
 
         downloadAndClose(3 * CHUNK_BYTES);
-        disk.put(PART, new byte[100]);
-        assertThat(resumeOffset()).as("fewer bytes").isZero();
+        disk.replaceFileContents(PART, new byte[100]);
+        assertThat(reopenAndGetResumeOffset()).as("fewer bytes").isZero();
 
         downloadAndClose(3 * CHUNK_BYTES);
         disk.flipBit(CHECKPOINT, 12);
-        assertThat(resumeOffset()).as("a corrupt checkpoint").isZero();
+        assertThat(reopenAndGetResumeOffset()).as("a corrupt checkpoint").isZero();
 
         new AtomicFile(disk, "snapshots", CHECKPOINT.substring("snapshots/".length()), 0x464C4650)
                 .write(ByteBuffer.allocate(3));
-        assertThat(resumeOffset()).as("a checkpoint of the wrong size").isZero();
-        assertThat(disk.openFiles()).isEmpty();
+        assertThat(reopenAndGetResumeOffset())
+                .as("a checkpoint of the wrong size")
+                .isZero();
+        assertThat(disk.openFilePaths()).isEmpty();
     }
 
     @Test
     void mismatched_checkpoint_is_durably_deleted_before_download_restarts() throws IOException {
         downloadAndClose(3 * CHUNK_BYTES);
         disk.flipBit(PART, 0);
-        Incoming incoming = open().receive(meta(1));
+        Incoming incoming = openSnapshotDirectory().receive(snapshotMetadata(1));
         disk.simulatePowerLoss();
         assertThat(disk.exists(CHECKPOINT)).isFalse();
         assertThat(incoming.receivedBytes()).isZero();
@@ -147,61 +149,61 @@ class SnapshotDownloadTest {
 
     @Test
     void download_checkpoint_does_not_advance_after_failed_sync() throws IOException {
-        Incoming incoming = open().receive(meta(1));
-        fetch(incoming, 5 * CHUNK_BYTES);
-        disk.failOnce("sync " + PART);
-        assertThatIOException().isThrownBy(() -> fetch(incoming, 9 * CHUNK_BYTES));
+        Incoming incoming = openSnapshotDirectory().receive(snapshotMetadata(1));
+        writeChunksUpTo(incoming, 5 * CHUNK_BYTES);
+        disk.failNextMatchingOperation("sync " + PART);
+        assertThatIOException().isThrownBy(() -> writeChunksUpTo(incoming, 9 * CHUNK_BYTES));
         incoming.close();
-        assertThat(resumeOffset()).isEqualTo(4 * CHUNK_BYTES);
+        assertThat(reopenAndGetResumeOffset()).isEqualTo(4 * CHUNK_BYTES);
     }
 
     @Test
     void corrupt_downloaded_snapshot_is_discarded() throws IOException {
-        SnapshotDirectory snapshots = open();
-        try (Incoming incoming = snapshots.receive(meta(1))) {
-            fetch(incoming, 9 * CHUNK_BYTES);
+        SnapshotDirectory snapshots = openSnapshotDirectory();
+        try (Incoming incoming = snapshots.receive(snapshotMetadata(1))) {
+            writeChunksUpTo(incoming, 9 * CHUNK_BYTES);
             assertThatIOException()
                     .isThrownBy(incoming::publish)
                     .withMessageContaining("arrived corrupt and was discarded: wrong size or checksum (9437184 of"
                             + " 10485760 bytes");
         }
-        assertThat(resumeOffset()).isZero();
+        assertThat(reopenAndGetResumeOffset()).isZero();
 
-        try (Incoming incoming = snapshots.receive(meta(1))) {
-            fetch(incoming, 9 * CHUNK_BYTES);
+        try (Incoming incoming = snapshots.receive(snapshotMetadata(1))) {
+            writeChunksUpTo(incoming, 9 * CHUNK_BYTES);
             incoming.write(ByteBuffer.allocate(CHUNK_BYTES));
             assertThatIOException().isThrownBy(incoming::publish).withMessageContaining("wrong size or checksum");
         }
-        assertThat(resumeOffset()).isZero();
+        assertThat(reopenAndGetResumeOffset()).isZero();
         assertThat(snapshots.latest()).isEmpty();
     }
 
     @Test
     void failure_to_resume_download_closes_file() throws IOException {
         downloadAndClose(3 * CHUNK_BYTES);
-        disk.failOnce("read " + PART);
-        assertThatIOException().isThrownBy(this::resumeOffset).withMessage("Input/output error");
-        assertThat(disk.openFiles()).isEmpty();
-        assertThat(resumeOffset()).as("when it can be read again").isEqualTo(3 * CHUNK_BYTES);
+        disk.failNextMatchingOperation("read " + PART);
+        assertThatIOException().isThrownBy(this::reopenAndGetResumeOffset).withMessage("Input/output error");
+        assertThat(disk.openFilePaths()).isEmpty();
+        assertThat(reopenAndGetResumeOffset()).as("when it can be read again").isEqualTo(3 * CHUNK_BYTES);
     }
 
     @Test
     void published_snapshot_is_kept_during_another_download() throws IOException {
-        SnapshotDirectory snapshots = open();
-        try (Incoming incoming = snapshots.receive(meta(1))) {
-            fetch(incoming, STATE.length);
+        SnapshotDirectory snapshots = openSnapshotDirectory();
+        try (Incoming incoming = snapshots.receive(snapshotMetadata(1))) {
+            writeChunksUpTo(incoming, STATE.length);
             incoming.publish();
         }
-        try (Incoming other = snapshots.receive(meta(2))) {
-            fetch(other, CHUNK_BYTES);
+        try (Incoming other = snapshots.receive(snapshotMetadata(2))) {
+            writeChunksUpTo(other, CHUNK_BYTES);
         }
-        assertThat(open().latest()).contains(meta(1));
+        assertThat(openSnapshotDirectory().latest()).contains(snapshotMetadata(1));
     }
 
     @Test
     void new_download_deletes_partial_downloads_of_other_snapshots() throws IOException {
         downloadAndClose(3 * CHUNK_BYTES);
-        try (Incoming other = open().receive(meta(2))) {
+        try (Incoming other = openSnapshotDirectory().receive(snapshotMetadata(2))) {
             assertThat(other.receivedBytes()).isZero();
             assertThat(disk.list("snapshots")).containsExactly("0000000000000002.part");
         }
@@ -212,14 +214,14 @@ class SnapshotDownloadTest {
         downloadAndClose(1000);
         disk.flipBit(PART, 0);
         downloadAndClose(500);
-        assertThat(resumeOffset()).isEqualTo(500);
+        assertThat(reopenAndGetResumeOffset()).isEqualTo(500);
     }
 
     @Test
     void download_resumes_at_last_checkpoint_after_crash() throws IOException {
         downloadAndClose(CHUNK_BYTES + 5);
-        fetch(open().receive(meta(1)), CHUNK_BYTES + 500);
-        assertThat(resumeOffset()).isEqualTo(CHUNK_BYTES + 5);
+        writeChunksUpTo(openSnapshotDirectory().receive(snapshotMetadata(1)), CHUNK_BYTES + 500);
+        assertThat(reopenAndGetResumeOffset()).isEqualTo(CHUNK_BYTES + 5);
     }
 
     @Test
@@ -232,7 +234,7 @@ class SnapshotDownloadTest {
     void snapshot_with_wrong_size_is_rejected_despite_matching_checksum() throws IOException {
         int emptyChecksum = (int) new CRC32C().getValue();
         SnapshotMeta meta = new SnapshotMeta(1, new EntryId(3, 12), Configuration.empty(), 0, 10, emptyChecksum);
-        try (Incoming incoming = open().receive(meta)) {
+        try (Incoming incoming = openSnapshotDirectory().receive(meta)) {
             assertThatIOException().isThrownBy(incoming::publish).withMessageContaining("0 of 10 bytes");
         }
     }

@@ -17,7 +17,7 @@ final class Writes {
                 .stamp(term, index);
     }
 
-    static Write entries(Entry... entries) {
+    static Write writeOfEntries(Entry... entries) {
         return new Write(null, 0, List.of(entries), null);
     }
 
@@ -26,9 +26,9 @@ final class Writes {
     }
 
     /** Appends and syncs 500-byte entries of term 1, one at a time. Six of them fill a 4 KiB segment. */
-    static void append(SegmentedLog log, long from, long to) throws IOException {
+    static void appendAndSyncEntries(SegmentedLog log, long from, long to) throws IOException {
         for (long index = from; index <= to; index++) {
-            log.append(entries(entry(1, index, 500)));
+            log.append(writeOfEntries(entry(1, index, 500)));
             log.sync();
         }
     }

@@ -81,7 +81,9 @@ final class Acceptor {
         NettyTransportConfig config = context.config();
         Acceptor self = this;
         ServerBootstrap bootstrap = new ServerBootstrap().group(loops);
-        context.io().configure(bootstrap, address, config.deadPeerTimeout().toMillis());
+        context.io()
+                .configureSocketOptions(
+                        bootstrap, address, config.deadPeerTimeout().toMillis());
         bootstrap
                 .childOption(
                         IoBackend.RECEIVE_ALLOCATOR,
@@ -97,7 +99,7 @@ final class Acceptor {
         ChannelFuture bound = bootstrap
                 .bind(
                         address.isUnixSocket()
-                                ? context.io().unixSocket(address.host())
+                                ? context.io().unixSocketAddress(address.host())
                                 : new InetSocketAddress(address.host(), address.port()))
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
@@ -149,7 +151,7 @@ final class Acceptor {
                             + " member "
                             + config.memberId());
         }
-        if (hello.memberId() == 0 || hello.memberId() == config.memberId() || !Lane.exists(hello.lane())) {
+        if (hello.memberId() == 0 || hello.memberId() == config.memberId() || !Lane.isValidLaneNumber(hello.lane())) {
             return rejectionResponse(
                     HandshakeRefusal.BAD_SENDER,
                     "invalid sender ID or lane: member " + hello.memberId() + " connected to member "
@@ -161,14 +163,14 @@ final class Acceptor {
             return rejectionResponse(HandshakeRefusal.NOT_ADMITTED, rejectionReason.get());
         }
         int version = Math.min(hello.maxVersion(), Wire.MAX_VERSION);
-        return buildResponse(HandshakeRefusal.NONE, "", version);
+        return buildHandshakeResponse(HandshakeRefusal.NONE, "", version);
     }
 
     private HelloReply rejectionResponse(HandshakeRefusal code, String reason) {
-        return buildResponse(code, reason, 0);
+        return buildHandshakeResponse(code, reason, 0);
     }
 
-    private HelloReply buildResponse(HandshakeRefusal code, String reason, int version) {
+    private HelloReply buildHandshakeResponse(HandshakeRefusal code, String reason, int version) {
         NettyTransportConfig config = context.config();
         return new HelloReply(
                 code,
@@ -183,7 +185,7 @@ final class Acceptor {
 
     void onHandshakeRejected(Hello hello, SocketAddress remote, HelloReply reply) {
         context.counters().handshakesRefusedHere.increment();
-        if (context.logSuppressor().recordOccurrence(logKey(hello.memberId()), System.nanoTime())) {
+        if (context.logSuppressor().recordOccurrence(logSuppressionKey(hello.memberId()), System.nanoTime())) {
             LOG.warn(
                     "rejected a connection from a peer: peer={} remote={} code={} reason={}",
                     hello.memberId(),
@@ -222,7 +224,7 @@ final class Acceptor {
     void onHandshakeAccepted(Hello hello, Channel channel) {
         removePendingHandshake(channel);
         context.counters().accepted.increment();
-        context.logSuppressor().reset(logKey(hello.memberId()));
+        context.logSuppressor().reset(logSuppressionKey(hello.memberId()));
         Channel older = connections.put(new Key(hello.memberId(), Lane.of(hello.lane())), channel);
         if (older != null) {
             older.close();
@@ -238,7 +240,7 @@ final class Acceptor {
     }
 
     /** Returns the number of open inbound peer connections. */
-    int openConnections() {
+    int openConnectionCount() {
         return connections.size();
     }
 
@@ -248,7 +250,7 @@ final class Acceptor {
         connections.values().forEach(Channel::close);
     }
 
-    private static String logKey(long memberId) {
+    private static String logSuppressionKey(long memberId) {
         return "refused here " + memberId;
     }
 }

@@ -69,7 +69,7 @@ record Address(String host, int port) {
      * Returns the host name that the peer's certificate must match. For a Unix socket, this is localhost unless the
      * file is named {@code host:port}.
      */
-    String serverName() {
+    String tlsServerName() {
         if (!isUnixSocket()) {
             return host;
         }

@@ -64,7 +64,7 @@ final class InboundConnection {
             sender.bytesReceived.add(in.readableBytes());
         }
         try {
-            assembler.read(in, sink);
+            assembler.readFrames(in, sink);
         } finally {
             context.counters().framesReceived.add(frames);
             frames = 0;
@@ -89,7 +89,7 @@ final class InboundConnection {
         if (message == null) {
             context.counters().recordDrop(DropCause.UNKNOWN_MESSAGE);
         } else {
-            context.receiver().onMessage(messages.group(), message);
+            context.receiver().onMessage(messages.lastDecodedGroupId(), message);
         }
     }
 
@@ -180,7 +180,7 @@ final class InboundConnection {
             this.acceptor = acceptor;
         }
 
-        private InboundConnection inbound() {
+        private InboundConnection requireConnection() {
             if (inbound == null) {
                 throw new IllegalStateException("the handler is not in a pipeline");
             }
@@ -198,12 +198,13 @@ final class InboundConnection {
             if (!hasRead && in.isReadable()) {
                 hasRead = true;
                 if (context.config().guests().isPresent() && isTextProtocol(in.getByte(in.readerIndex()))) {
-                    handOffConnection(ctx, in, context.config().guests().get());
+                    handOffToTextProtocolHandler(
+                            ctx, in, context.config().guests().get());
                     return;
                 }
             }
             try {
-                inbound().onBytes(in);
+                requireConnection().onBytes(in);
             } finally {
                 in.release();
             }
@@ -217,9 +218,9 @@ final class InboundConnection {
             return first >= 'A' && first <= 'Z' && first != (byte) (Wire.MAGIC >> 24);
         }
 
-        private void handOffConnection(
+        private void handOffToTextProtocolHandler(
                 ChannelHandlerContext ctx, ByteBuf in, Consumer<ChannelPipeline> textProtocolHandler) {
-            inbound().onClosed(); // Stop treating the channel as a peer connection.
+            requireConnection().onClosed(); // Stop treating the channel as a peer connection.
             textProtocolHandler.accept(ctx.pipeline());
             ctx.fireChannelRead(in);
             ctx.pipeline().remove(this);
@@ -227,12 +228,12 @@ final class InboundConnection {
 
         @Override
         public void channelInactive(ChannelHandlerContext ctx) {
-            inbound().onClosed();
+            requireConnection().onClosed();
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable failure) {
-            inbound().onFailure(failure);
+            requireConnection().onFailure(failure);
         }
     }
 }

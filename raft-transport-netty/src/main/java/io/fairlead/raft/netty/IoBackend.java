@@ -57,12 +57,12 @@ enum IoBackend {
     }
 
     /** The address of a Unix socket, in the type that this implementation requires. */
-    SocketAddress unixSocket(String path) {
+    SocketAddress unixSocketAddress(String path) {
         return this == EPOLL ? new DomainSocketAddress(path) : UnixDomainSocketAddress.of(path);
     }
 
     /** Sets the channel type and socket options for an outbound connection. */
-    void configure(Bootstrap bootstrap, Address address, long deadPeerMillis) {
+    void configureSocketOptions(Bootstrap bootstrap, Address address, long deadPeerMillis) {
         if (address.isUnixSocket()) {
             bootstrap.channel(this == EPOLL ? EpollDomainSocketChannel.class : NioDomainSocketChannel.class);
             return;
@@ -79,7 +79,7 @@ enum IoBackend {
     }
 
     /** Sets the channel type and socket options for a listening socket and its connections. */
-    void configure(ServerBootstrap bootstrap, Address address, long deadPeerMillis) {
+    void configureSocketOptions(ServerBootstrap bootstrap, Address address, long deadPeerMillis) {
         if (address.isUnixSocket()) {
             bootstrap.channel(
                     this == EPOLL ? EpollServerDomainSocketChannel.class : NioServerDomainSocketChannel.class);

@@ -29,11 +29,11 @@ enum Lane {
     }
 
     /** Returns the number that identifies this lane in the handshake. */
-    int number() {
+    int wireNumber() {
         return number;
     }
 
-    static boolean exists(int number) {
+    static boolean isValidLaneNumber(int number) {
         return number >= 0 && number < BY_NUMBER.length;
     }
 
@@ -48,7 +48,7 @@ enum Lane {
         return message instanceof SnapshotChunk ? SNAPSHOT : URGENT;
     }
 
-    boolean isOnDemand() {
+    boolean connectsOnDemand() {
         return this == SNAPSHOT;
     }
 }

@@ -55,7 +55,7 @@ final class Link {
     private final MessageEncoder encoder = new MessageEncoder();
     private final Backoff backoff;
     private State state = State.IDLE;
-    private @Nullable OutboundConnection dialler;
+    private @Nullable OutboundConnection connection;
     private @Nullable Channel channel;
     private @Nullable ScheduledFuture<?> timer;
     private boolean writeScheduled;
@@ -91,9 +91,9 @@ final class Link {
             sendQueue.push(outgoing);
             return;
         }
-        drop(outgoing, DropCause.BUFFER_FULL);
+        dropMessage(outgoing, DropCause.BUFFER_FULL);
         if (!overflowing.getAndSet(true) && lane != Lane.URGENT) {
-            loop.execute(() -> peer.onFailure(lane, "the send buffer is full", true));
+            loop.execute(() -> peer.onLinkFailure(lane, "the send buffer is full", true));
         }
     }
 
@@ -118,14 +118,14 @@ final class Link {
     }
 
     /**
-     * Accepts a message from the send queue. Returns true for the first message since the last {@link #write}; the
+     * Accepts a message from the send queue. Returns true for the first message since the last {@link #writeQueuedMessages}; the
      * caller must then call that method.
      */
-    boolean offer(OutboundMessage outgoing) {
+    boolean enqueueForWrite(OutboundMessage outgoing) {
         assert loop.inEventLoop();
         if (state == State.BACKING_OFF || state == State.CLOSED) {
             releaseCapacity(outgoing.size);
-            drop(outgoing, state == State.CLOSED ? DropCause.CLOSED : DropCause.NOT_CONNECTED);
+            dropMessage(outgoing, state == State.CLOSED ? DropCause.CLOSED : DropCause.NOT_CONNECTED);
             return false;
         }
         queued.add(outgoing);
@@ -135,7 +135,7 @@ final class Link {
     }
 
     /** Encodes and writes queued messages while the socket is writable, then flushes once. */
-    void write() {
+    void writeQueuedMessages() {
         assert loop.inEventLoop();
         writeScheduled = false;
         if (state == State.IDLE && !queued.isEmpty()) {
@@ -147,7 +147,7 @@ final class Link {
         }
         boolean written = false;
         while (!queued.isEmpty() && to.isWritable()) {
-            ByteBuf batch = nextBatch(to);
+            ByteBuf batch = encodeNextBatch(to);
             if (batch.isReadable()) {
                 context.counters().bytesSent.add(batch.readableBytes());
                 peer.counters().bytesSent.add(batch.readableBytes());
@@ -178,7 +178,7 @@ final class Link {
         to.write(batch, to.voidPromise());
     }
 
-    private ByteBuf nextBatch(Channel to) {
+    private ByteBuf encodeNextBatch(Channel to) {
         long capacity = 0;
         for (OutboundMessage outgoing : queued) {
             capacity += outgoing.size;
@@ -196,7 +196,7 @@ final class Link {
             if (encoder.encode(next.groupId, next.message, maxFrameBytes, batch)) {
                 frames++;
             } else {
-                drop(next, DropCause.TOO_LARGE);
+                dropMessage(next, DropCause.TOO_LARGE);
             }
             next = queued.peek();
         }
@@ -206,8 +206,8 @@ final class Link {
     }
 
     /** Connects to the peer, unless this lane connects only on demand. */
-    void open() {
-        if (state == State.IDLE && !lane.isOnDemand()) {
+    void connectUnlessOnDemand() {
+        if (state == State.IDLE && !lane.connectsOnDemand()) {
             dial();
         }
     }
@@ -216,13 +216,13 @@ final class Link {
         state = State.CONNECTING;
         dialStartNanos = System.nanoTime();
         timer = null;
-        dialler = new OutboundConnection(context, this, loop);
-        dialler.dial(attempts++);
+        connection = new OutboundConnection(context, this, loop);
+        connection.dial(attempts++);
     }
 
     /** Starts sending after the peer has accepted the handshake. */
     void onHandshakeAccepted(OutboundConnection source, Channel accepted, HelloReply reply) {
-        if (dialler != source) {
+        if (connection != source) {
             return;
         }
         state = State.READY;
@@ -231,12 +231,12 @@ final class Link {
         backoff.reset();
         attempts = 0;
         context.counters().connects.increment();
-        peer.onReady(lane);
-        if (lane.isOnDemand()) {
+        peer.onConnectionReady(lane);
+        if (lane.connectsOnDemand()) {
             lastUseNanos = System.nanoTime();
             closeWhenIdle();
         }
-        write();
+        writeQueuedMessages();
     }
 
     /**
@@ -244,29 +244,29 @@ final class Link {
      * too.
      */
     void onHandshakeRejected(OutboundConnection source) {
-        if (dialler == source) {
+        if (connection == source) {
             backoff.jumpToMax();
         }
     }
 
     /** Handles a failed attempt or a lost connection: drops the queued messages and schedules a retry. */
     void onConnectionEnded(OutboundConnection source, String cause) {
-        if (dialler != source) {
+        if (connection != source) {
             return;
         }
         boolean wasReady = state == State.READY;
         (wasReady ? context.counters().connectionsLost : context.counters().connectFailures).increment();
-        dialler = null;
+        connection = null;
         channel = null;
         state = State.BACKING_OFF;
         dropQueuedMessages(DropCause.CONNECTION_LOST);
-        timer = loop.schedule(this::retry, backoff.nextDelayNanos(), TimeUnit.NANOSECONDS);
-        peer.onFailure(lane, cause, wasReady || lane == Lane.ENTRIES);
+        timer = loop.schedule(this::reconnectAfterBackoff, backoff.nextDelayNanos(), TimeUnit.NANOSECONDS);
+        peer.onLinkFailure(lane, cause, wasReady || lane == Lane.ENTRIES);
     }
 
-    private void retry() {
+    private void reconnectAfterBackoff() {
         if (state == State.BACKING_OFF) {
-            if (lane.isOnDemand()) {
+            if (lane.connectsOnDemand()) {
                 state = State.IDLE;
             } else {
                 dial();
@@ -278,26 +278,29 @@ final class Link {
      * Reconnects without waiting for the backoff. Also restarts a stuck connection attempt, because the kernel
      * retransmits its SYN at growing intervals and a new attempt will succeed sooner.
      */
-    void reconnectNow() {
+    void reconnectWithoutBackoff() {
         if (state == State.BACKING_OFF) {
             cancelTimer();
-            retry();
-        } else if (state == State.CONNECTING && dialler != null && !dialler.isConnected() && isStuck()) {
-            OutboundConnection old = dialler;
+            reconnectAfterBackoff();
+        } else if (state == State.CONNECTING
+                && connection != null
+                && !connection.isConnected()
+                && isConnectAttemptStuck()) {
+            OutboundConnection old = connection;
             dial();
             old.abort();
         }
     }
 
-    private boolean isStuck() {
+    private boolean isConnectAttemptStuck() {
         return System.nanoTime() - dialStartNanos >= STUCK_NANOS;
     }
 
     /** Reconnects after the peer's address has changed. */
-    void reconnect() {
+    void reconnectToNewAddress() {
         if (state != State.CLOSED) {
             disconnect(State.IDLE, DropCause.CONNECTION_LOST);
-            open();
+            connectUnlessOnDemand();
         }
     }
 
@@ -308,8 +311,8 @@ final class Link {
 
     private void disconnect(State next, DropCause cause) {
         cancelTimer();
-        OutboundConnection old = dialler;
-        dialler = null;
+        OutboundConnection old = connection;
+        connection = null;
         channel = null;
         state = next;
         dropQueuedMessages(cause);
@@ -325,14 +328,14 @@ final class Link {
         long released = 0;
         for (OutboundMessage outgoing : queued) {
             released += outgoing.size;
-            drop(outgoing, cause);
+            dropMessage(outgoing, cause);
         }
         queued.clear();
         releaseCapacity(released);
     }
 
     /** Counts a dropped message, and notifies the node that it was definitely not sent. */
-    private void drop(OutboundMessage outgoing, DropCause cause) {
+    private void dropMessage(OutboundMessage outgoing, DropCause cause) {
         context.counters().recordDrop(cause);
         peer.counters().sendFailures.increment();
         context.receiver().onNotSent(outgoing.groupId, outgoing.message);

@@ -31,7 +31,7 @@ final class LoopWorker implements Worker {
             return;
         }
         try {
-            loop.execute(() -> run(task));
+            loop.execute(() -> runTaskAndLogFailure(task));
         } catch (RejectedExecutionException e) {
             closed = true; // The transport was closed first.
         }
@@ -43,7 +43,8 @@ final class LoopWorker implements Worker {
             return NEVER;
         }
         try {
-            ScheduledFuture<?> future = loop.schedule(() -> run(task), Math.max(0, delayNanos), TimeUnit.NANOSECONDS);
+            ScheduledFuture<?> future =
+                    loop.schedule(() -> runTaskAndLogFailure(task), Math.max(0, delayNanos), TimeUnit.NANOSECONDS);
             return () -> future.cancel(false);
         } catch (RejectedExecutionException e) {
             closed = true;
@@ -52,7 +53,7 @@ final class LoopWorker implements Worker {
     }
 
     @SuppressWarnings("CatchingUnchecked") // A task's exception must not reach the event loop.
-    private void run(Runnable task) {
+    private void runTaskAndLogFailure(Runnable task) {
         if (closed) {
             return;
         }

@@ -90,7 +90,7 @@ public final class NettyTransport implements Transport {
                         "the transport was already started or closed; it can be started only" + " once");
             }
             started = true;
-            group = eventLoops();
+            group = getOrCreateEventLoops();
         }
         Resolver resolver = new Resolver("raft-resolve-" + Long.toUnsignedString(config.memberId()));
         TransportContext context = new TransportContext(config, io, resolver, counters, new LogSuppressor(), receiver);
@@ -109,7 +109,7 @@ public final class NettyTransport implements Transport {
                 return;
             }
             running = new RunningState(context, acceptor, bound, new IdentityHashMap<>());
-            configuredAddresses.forEach(this::connect);
+            configuredAddresses.forEach(this::connectToPeer);
         }
         LOG.info(
                 "listening for peers: member={} address={} io={} tls={}",
@@ -133,9 +133,9 @@ public final class NettyTransport implements Transport {
     }
 
     /** Returns the number of open inbound peer connections. */
-    int openInboundConnections() {
+    int inboundConnectionCount() {
         RunningState state = running;
-        return state == null ? 0 : state.acceptor.openConnections();
+        return state == null ? 0 : state.acceptor.openConnectionCount();
     }
 
     /** {@return a snapshot of this transport's counters} */
@@ -170,9 +170,9 @@ public final class NettyTransport implements Transport {
         configuredAddresses.put(memberId, parsed);
         Peer peer = findPeer(memberId);
         if (peer == null) {
-            connect(memberId, parsed);
+            connectToPeer(memberId, parsed);
         } else {
-            peer.loop().execute(() -> peer.updateAddresses(parsed));
+            peer.eventLoop().execute(() -> peer.updateAddresses(parsed));
         }
     }
 
@@ -180,7 +180,7 @@ public final class NettyTransport implements Transport {
     public synchronized void removePeer(long memberId) {
         configuredAddresses.remove(memberId);
         advertisedAddresses.remove(memberId);
-        disconnect(memberId);
+        disconnectPeer(memberId);
     }
 
     @Override
@@ -198,8 +198,8 @@ public final class NettyTransport implements Transport {
             }
             return;
         }
-        Link link = peer.link(Lane.of(message));
-        link.send(new OutboundMessage(link, groupId, message, OutboundMessage.sizeOf(message)));
+        Link link = peer.linkForLane(Lane.of(message));
+        link.send(new OutboundMessage(link, groupId, message, OutboundMessage.estimateEncodedSize(message)));
     }
 
     @Override
@@ -217,12 +217,12 @@ public final class NettyTransport implements Transport {
     public Workers loops(Workers threads) {
         AtomicInteger started = new AtomicInteger();
         return name -> started.getAndIncrement() < config.ioThreads()
-                ? new LoopWorker(name, eventLoops().next())
+                ? new LoopWorker(name, getOrCreateEventLoops().next())
                 : threads.start(name);
     }
 
     /** Returns the event loops, creating them on first use. Each thread starts with its first task. */
-    private synchronized EventLoopGroup eventLoops() {
+    private synchronized EventLoopGroup getOrCreateEventLoops() {
         EventLoopGroup present = loops;
         if (present == null) {
             if (closed) {
@@ -256,26 +256,26 @@ public final class NettyTransport implements Transport {
             return null;
         }
         Peer peer = findPeer(memberId);
-        return peer == null ? connect(memberId, address) : peer;
+        return peer == null ? connectToPeer(memberId, address) : peer;
     }
 
-    private synchronized @Nullable Peer connect(long memberId, List<Address> address) {
+    private synchronized @Nullable Peer connectToPeer(long memberId, List<Address> address) {
         RunningState state = running;
         if (state == null) {
             return null;
         }
-        EventLoop loop = eventLoops().next();
+        EventLoop loop = getOrCreateEventLoops().next();
         SendQueue sendQueue = state.sendQueues.computeIfAbsent(loop, SendQueue::new);
         Peer peer = new Peer(state.context, memberId, address, loop, sendQueue);
         List<Peer> more = new ArrayList<>(List.of(peers));
         more.add(peer);
         peers = more.toArray(NO_PEERS);
-        loop.execute(peer::open);
+        loop.execute(peer::openConnections);
         return peer;
     }
 
     /** Writes the queued messages, then closes the connections to a member. */
-    private synchronized void disconnect(long memberId) {
+    private synchronized void disconnectPeer(long memberId) {
         Peer peer = findPeer(memberId);
         RunningState state = running;
         if (peer == null || state == null) {
@@ -284,8 +284,8 @@ public final class NettyTransport implements Transport {
         List<Peer> fewer = new ArrayList<>(List.of(peers));
         fewer.remove(peer);
         peers = fewer.toArray(NO_PEERS);
-        SendQueue sendQueue = state.sendQueues.get(peer.loop());
-        peer.loop().execute(() -> {
+        SendQueue sendQueue = state.sendQueues.get(peer.eventLoop());
+        peer.eventLoop().execute(() -> {
             if (sendQueue != null) {
                 sendQueue.drain();
             }
@@ -302,7 +302,7 @@ public final class NettyTransport implements Transport {
             if (state != null) {
                 state.acceptor.close();
                 for (Peer peer : peers) {
-                    disconnect(peer.memberId());
+                    disconnectPeer(peer.memberId());
                 }
                 state.context.resolver().close();
                 running = null;
@@ -354,7 +354,7 @@ public final class NettyTransport implements Transport {
                 Peer peer = findPeer(memberId);
                 if (peer != null && running != null) {
                     List<Address> advertised = advertisedAddresses.getOrDefault(memberId, List.of());
-                    peer.loop().execute(() -> peer.onInboundConnection(advertised));
+                    peer.eventLoop().execute(() -> peer.onInboundConnection(advertised));
                 }
             }
         }
@@ -375,7 +375,7 @@ public final class NettyTransport implements Transport {
             synchronized (NettyTransport.this) {
                 advertisedAddresses.remove(memberId);
                 if (!configuredAddresses.containsKey(memberId)) {
-                    disconnect(memberId);
+                    disconnectPeer(memberId);
                 }
             }
         }

@@ -60,12 +60,12 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
      * @param attempt the attempt number, which selects one of the peer's addresses
      */
     void dial(int attempt) {
-        Peer.Target target = link.peer().selectTarget(attempt);
-        Address address = target.address();
+        Peer.Target target = link.peer().selectAddressForAttempt(attempt);
+        Address address = target.formatAddresses();
         if (address.isUnixSocket()) {
             loop.execute(() -> {
                 if (!aborted) {
-                    connect(context.io().unixSocket(address.host()), address);
+                    connect(context.io().unixSocketAddress(address.host()), address);
                 }
             });
             return;
@@ -96,7 +96,9 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
     private void connect(SocketAddress target, Address asConfigured) {
         NettyTransportConfig config = context.config();
         Bootstrap bootstrap = new Bootstrap().group(loop);
-        context.io().configure(bootstrap, asConfigured, config.deadPeerTimeout().toMillis());
+        context.io()
+                .configureSocketOptions(
+                        bootstrap, asConfigured, config.deadPeerTimeout().toMillis());
         bootstrap
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
                         config.connectTimeout().toMillis())
@@ -155,7 +157,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
                 config.memberId(),
                 config.incarnation().getAsLong(),
                 link.peer().memberId(),
-                link.lane().number(),
+                link.lane().wireNumber(),
                 config.advertisedAddress());
         ByteBuf out = ctx.alloc().ioBuffer();
         HandshakeCodec.encode(hello, out);
@@ -166,24 +168,24 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf in = (ByteBuf) message;
         try {
-            assembler.read(in, frame -> {
+            assembler.readFrames(in, frame -> {
                 if (responseReceived) {
                     throw new IllegalStateException("the peer sent unexpected data after its handshake response: check"
                             + " that its address is the peer port of a member");
                 }
                 responseReceived = true;
-                onReply(ctx, HandshakeCodec.decodeReply(frame));
+                onHandshakeResponse(ctx, HandshakeCodec.decodeReply(frame));
             });
         } finally {
             ReferenceCountUtil.release(in);
         }
     }
 
-    private void onReply(ChannelHandlerContext ctx, HelloReply reply) {
+    private void onHandshakeResponse(ChannelHandlerContext ctx, HelloReply reply) {
         if (handshakeTimer != null) {
             handshakeTimer.cancel(false);
         }
-        String problem = validateResponse(reply);
+        String problem = validateHandshakeResponse(reply);
         String logKey = "refused by " + link.peer().memberId();
         if (problem.isEmpty()) {
             context.logSuppressor().reset(logKey);
@@ -195,7 +197,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
             LOG.warn(
                     "peer rejected the connection: peer={} address={} code={} reason={}",
                     link.peer().memberId(),
-                    link.peer().address(),
+                    link.peer().formatAddresses(),
                     reply.refusal(),
                     problem);
         }
@@ -207,7 +209,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
      * Returns the reason why the connection cannot be used, or an empty string. A response that accepts the connection
      * is validated too.
      */
-    private String validateResponse(HelloReply reply) {
+    private String validateHandshakeResponse(HelloReply reply) {
         NettyTransportConfig config = context.config();
         if (reply.refusal() != HandshakeRefusal.NONE) {
             return reply.reason();
@@ -225,7 +227,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (ctx.channel().isWritable()) {
-            link.write();
+            link.writeQueuedMessages();
         }
     }
 

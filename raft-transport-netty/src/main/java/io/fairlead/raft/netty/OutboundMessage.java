@@ -42,12 +42,12 @@ final class OutboundMessage {
      * Returns an upper bound for the frame size of {@code message}. Only a configuration with very long addresses can
      * exceed it.
      */
-    static int sizeOf(RaftMessage message) {
+    static int estimateEncodedSize(RaftMessage message) {
         if (message instanceof AppendEntries append) {
-            return FIELDS_BYTES + sizeOf(append.entries());
+            return FIELDS_BYTES + estimateEncodedSize(append.entries());
         }
         if (message instanceof ForwardProposals forward) {
-            return FIELDS_BYTES + sizeOf(forward.proposals());
+            return FIELDS_BYTES + estimateEncodedSize(forward.proposals());
         }
         if (message instanceof SnapshotChunk chunk) {
             return FIELDS_BYTES + chunk.data().remaining();
@@ -65,19 +65,19 @@ final class OutboundMessage {
             return FIELDS_BYTES + BYTES_PER_PART * bundle.parts().size();
         }
         if (message instanceof InstallSnapshot install) {
-            return FIELDS_BYTES + sizeOf(install.snapshot().configuration());
+            return FIELDS_BYTES + estimateEncodedSize(install.snapshot().configuration());
         }
         if (message instanceof RollCallReply reply) {
-            return FIELDS_BYTES + sizeOf(reply.configuration());
+            return FIELDS_BYTES + estimateEncodedSize(reply.configuration());
         }
         return FIELDS_BYTES;
     }
 
-    private static int sizeOf(Configuration configuration) {
+    private static int estimateEncodedSize(Configuration configuration) {
         return BYTES_PER_MEMBER * configuration.members().size();
     }
 
-    private static int sizeOf(List<Entry> entries) {
+    private static int estimateEncodedSize(List<Entry> entries) {
         int size = 0;
         for (int i = 0; i < entries.size(); i++) {
             size += entries.get(i).encodedLength();

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The outbound connections to another member: one link per lane, all on the same event loop.
  *
- * <p><b>Threads:</b> any thread may call {@link #link} and {@link #handshakeError}; all other methods run on the event
+ * <p><b>Threads:</b> any thread may call {@link #linkForLane} and {@link #handshakeError}; all other methods run on the event
  * loop.
  */
 final class Peer {
@@ -60,30 +60,30 @@ final class Peer {
         return counters;
     }
 
-    EventLoop loop() {
+    EventLoop eventLoop() {
         return loop;
     }
 
-    String address() {
+    String formatAddresses() {
         return Address.format(addresses);
     }
 
     /** An address to connect to, and the zero-based attempt number for that address. */
-    record Target(Address address, int attempt) {}
+    record Target(Address formatAddresses, int attempt) {}
 
     /**
      * Selects the address for a connection attempt, alternating between the configured and the fallback addresses. The
      * configured address can be outdated: after a member moves, each group reports the old address until its
      * configuration is changed.
      */
-    Target selectTarget(int attempt) {
+    Target selectAddressForAttempt(int attempt) {
         if (fallbackAddresses.isEmpty()) {
-            return selectTarget(addresses, attempt);
+            return selectAddressForAttempt(addresses, attempt);
         }
-        return selectTarget(attempt % 2 == 0 ? addresses : fallbackAddresses, attempt / 2);
+        return selectAddressForAttempt(attempt % 2 == 0 ? addresses : fallbackAddresses, attempt / 2);
     }
 
-    private static Target selectTarget(List<Address> candidates, int turn) {
+    private static Target selectAddressForAttempt(List<Address> candidates, int turn) {
         return new Target(candidates.get(turn % candidates.size()), turn / candidates.size());
     }
 
@@ -94,7 +94,7 @@ final class Peer {
         fallbackAddresses = List.copyOf(all);
     }
 
-    Link link(Lane lane) {
+    Link linkForLane(Lane lane) {
         Link link = links.get(lane);
         if (link == null) {
             throw new AssertionError("no link for " + lane);
@@ -103,10 +103,10 @@ final class Peer {
     }
 
     /** Opens the connections of all lanes that do not connect on demand. */
-    void open() {
+    void openConnections() {
         assert loop.inEventLoop();
         for (Link link : links.values()) {
-            link.open();
+            link.connectUnlessOnDemand();
         }
     }
 
@@ -114,7 +114,11 @@ final class Peer {
     void updateAddresses(List<Address> newAddresses) {
         assert loop.inEventLoop();
         if (!newAddresses.equals(addresses)) {
-            LOG.info("peer address changed: peer={} from={} to={}", memberId, address(), Address.format(newAddresses));
+            LOG.info(
+                    "peer address changed: peer={} from={} to={}",
+                    memberId,
+                    formatAddresses(),
+                    Address.format(newAddresses));
             previousAddresses.remove(newAddresses);
             previousAddresses.addFirst(addresses);
             if (previousAddresses.size() > MAX_PREVIOUS_ADDRESSES) {
@@ -122,7 +126,7 @@ final class Peer {
             }
             addresses = newAddresses;
             updateFallbackAddresses();
-            links.values().forEach(Link::reconnect);
+            links.values().forEach(Link::reconnectToNewAddress);
         }
     }
 
@@ -135,7 +139,7 @@ final class Peer {
         assert loop.inEventLoop();
         advertisedAddresses = advertised;
         updateFallbackAddresses();
-        links.values().forEach(Link::reconnectNow);
+        links.values().forEach(Link::reconnectWithoutBackoff);
     }
 
     void close() {
@@ -146,7 +150,7 @@ final class Peer {
 
     /** Records why the handshake with a reachable peer failed. */
     void onHandshakeFailed(String cause) {
-        handshakeError = "at " + address() + ": " + cause;
+        handshakeError = "at " + formatAddresses() + ": " + cause;
     }
 
     /**
@@ -158,7 +162,7 @@ final class Peer {
     }
 
     /** Resets the failure state when a connection becomes ready for messages. */
-    void onReady(Lane lane) {
+    void onConnectionReady(Lane lane) {
         handshakeError = "";
         if (lane == Lane.ENTRIES) {
             counters.setConnected(true);
@@ -167,19 +171,19 @@ final class Peer {
             LOG.info(
                     "peer reachable again: peer={} address={} lane={} after_ms={} attempts={}",
                     memberId,
-                    address(),
+                    formatAddresses(),
                     lane,
                     (System.nanoTime() - failingSinceNanos) / 1_000_000,
                     failures);
         } else {
-            LOG.debug("connected to peer: peer={} address={} lane={}", memberId, address(), lane);
+            LOG.debug("connected to peer: peer={} address={} lane={}", memberId, formatAddresses(), lane);
         }
         failures = 0;
         warned = false;
     }
 
     /** Handles a lost connection, a failed attempt or a full send buffer. Logs one warning if failures persist. */
-    void onFailure(Lane lane, String cause, boolean lostMessages) {
+    void onLinkFailure(Lane lane, String cause, boolean lostMessages) {
         if (lane == Lane.ENTRIES) {
             counters.setConnected(false);
         }
@@ -190,9 +194,10 @@ final class Peer {
         failures++;
         if (!warned && now - failingSinceNanos >= WARN_AFTER_NANOS) {
             warned = true;
-            LOG.warn("peer unreachable: peer={} address={} lane={} cause={}", memberId, address(), lane, cause);
+            LOG.warn("peer unreachable: peer={} address={} lane={} cause={}", memberId, formatAddresses(), lane, cause);
         } else {
-            LOG.debug("peer unreachable: peer={} address={} lane={} cause={}", memberId, address(), lane, cause);
+            LOG.debug(
+                    "peer unreachable: peer={} address={} lane={} cause={}", memberId, formatAddresses(), lane, cause);
         }
         if (lostMessages) {
             context.receiver().onUnreachable(memberId);

@@ -44,11 +44,11 @@ final class Resolver implements AutoCloseable {
             }
         }
         Promise<InetSocketAddress> promise = loop.newPromise();
-        executor.execute(() -> lookUp(address, attempt, promise));
+        executor.execute(() -> lookUpHostName(address, attempt, promise));
         return promise;
     }
 
-    private static void lookUp(Address address, int attempt, Promise<InetSocketAddress> promise) {
+    private static void lookUpHostName(Address address, int attempt, Promise<InetSocketAddress> promise) {
         try {
             InetAddress[] all = InetAddress.getAllByName(address.host());
             promise.setSuccess(new InetSocketAddress(all[Math.floorMod(attempt, all.length)], address.port()));

@@ -43,23 +43,23 @@ final class SendQueue {
     /** Passes all queued messages to their links, then lets each of those links write once. */
     void drain() {
         assert loop.inEventLoop();
-        OutboundMessage first = reverse(top.getAndSet(null));
+        OutboundMessage first = reverseMessageStack(top.getAndSet(null));
         while (first != null) {
             OutboundMessage next = first.next;
             first.next = null;
-            if (first.link.offer(first)) {
+            if (first.link.enqueueForWrite(first)) {
                 linksToWrite.add(first.link);
             }
             first = next;
         }
         for (int i = 0; i < linksToWrite.size(); i++) {
-            linksToWrite.get(i).write();
+            linksToWrite.get(i).writeQueuedMessages();
         }
         linksToWrite.clear();
     }
 
     /** Reverses the stack, so that the oldest message comes first. */
-    private static @Nullable OutboundMessage reverse(@Nullable OutboundMessage stack) {
+    private static @Nullable OutboundMessage reverseMessageStack(@Nullable OutboundMessage stack) {
         OutboundMessage reversed = null;
         OutboundMessage rest = stack;
         while (rest != null) {

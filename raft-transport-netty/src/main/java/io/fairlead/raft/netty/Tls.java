@@ -135,7 +135,7 @@ public final class Tls {
      * @return a short description of what the remote side did, for a log line
      */
     public static String explain(Throwable failure) {
-        Throwable cause = causeOf(failure);
+        Throwable cause = unwrapDecoderException(failure);
         if (cause instanceof NotSslRecordException) {
             return "the remote side does not use TLS, which this port requires";
         }
@@ -165,12 +165,12 @@ public final class Tls {
      * @return whether the remote side reported that it rejected the certificate
      */
     public static boolean isRefusedCertificate(Throwable failure) {
-        String message = String.valueOf(causeOf(failure).getMessage());
+        String message = String.valueOf(unwrapDecoderException(failure).getMessage());
         Matcher alert = ALERT.matcher(message);
         return message.startsWith(PLAIN_ALERT) || (alert.matches() && CERTIFICATE_ALERTS.contains(alert.group(1)));
     }
 
-    private static Throwable causeOf(Throwable failure) {
+    private static Throwable unwrapDecoderException(Throwable failure) {
         return failure instanceof DecoderException
                         && !(failure instanceof NotSslRecordException)
                         && failure.getCause() != null
@@ -186,7 +186,7 @@ public final class Tls {
 
     /** Creates the TLS handler for an outbound connection. */
     SslHandler newClientHandler(Channel channel, Address address) {
-        return client.newHandler(channel.alloc(), address.serverName(), address.port(), handshakes);
+        return client.newHandler(channel.alloc(), address.tlsServerName(), address.port(), handshakes);
     }
 
     /** Creates the TLS handler for an inbound connection. */

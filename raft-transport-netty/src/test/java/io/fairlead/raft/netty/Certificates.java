@@ -20,7 +20,8 @@ final class Certificates {
 
     /** Creates a CA, and writes its certificate to a file with the given name. */
     static Certificates createAuthority(Path directory, String name) throws Exception {
-        X509Bundle authority = builder(name).setIsCertificateAuthority(true).buildSelfSigned();
+        X509Bundle authority =
+                newCertificateBuilder(name).setIsCertificateAuthority(true).buildSelfSigned();
         Certificates certificates = new Certificates(directory, name, authority);
         Files.writeString(certificates.certificateFile(name), authority.getCertificatePEM());
         return certificates;
@@ -28,7 +29,7 @@ final class Certificates {
 
     /** Creates a key and a CA-signed certificate for a member. */
     void issueCertificate(String member, UnaryOperator<CertificateBuilder> alternativeName) throws Exception {
-        X509Bundle bundle = alternativeName.apply(builder(member)).buildIssuedBy(authority);
+        X509Bundle bundle = alternativeName.apply(newCertificateBuilder(member)).buildIssuedBy(authority);
         Files.writeString(certificateFile(member), bundle.getCertificatePEM());
         Files.writeString(keyFile(member), bundle.getPrivateKeyPEM());
     }
@@ -48,7 +49,7 @@ final class Certificates {
         return certificateFile(name);
     }
 
-    private static CertificateBuilder builder(String commonName) {
+    private static CertificateBuilder newCertificateBuilder(String commonName) {
         return new CertificateBuilder().ecp256().subject("CN=" + commonName);
     }
 }

@@ -76,19 +76,19 @@ class FirstStepsTest {
     }
 
     @AfterEach
-    void stop() {
+    void closeNodes() {
         nodes.values().forEach(RaftNode::close);
     }
 
-    private RaftGroup<Long> start(int member, long clusterId, Membership initial) {
-        RaftNode node = node(member, clusterId);
+    private RaftGroup<Long> startMember(int member, long clusterId, Membership initial) {
+        RaftNode node = createNode(member, clusterId);
         RaftGroup<Long> group = node.openGroup(initial, new Counter());
         groups.put(member, group);
         node.start();
         return group;
     }
 
-    private RaftNode node(int member, long clusterId) {
+    private RaftNode createNode(int member, long clusterId) {
         NettyTransport network =
                 new NettyTransport(NettyTransportConfig.builder(clusterId, member, addresses[member - 1])
                         .build());
@@ -102,7 +102,7 @@ class FirstStepsTest {
         return node;
     }
 
-    private RaftGroup<Long> group(int member) {
+    private RaftGroup<Long> raftGroupOnMember(int member) {
         return Objects.requireNonNull(groups.get(member));
     }
 
@@ -114,31 +114,32 @@ class FirstStepsTest {
         return ByteBuffer.allocate(8).putLong(0, 1);
     }
 
-    private RaftGroup<Long> leader() throws Exception {
-        awaitResult(group(1).readBarrier(Consistency.LINEARIZABLE));
-        return group((int) group(1).status().leader());
+    private RaftGroup<Long> awaitLeader() throws Exception {
+        awaitResult(raftGroupOnMember(1).readBarrier(Consistency.LINEARIZABLE));
+        return raftGroupOnMember((int) raftGroupOnMember(1).status().leader());
     }
 
     @Test
     void fourth_member_joins_without_initial_membership() throws Exception {
         for (int member = 1; member <= 3; member++) {
-            start(member, 1, initialMembers);
+            startMember(member, 1, initialMembers);
         }
-        start(4, 1, Membership.of());
+        startMember(4, 1, Membership.of());
 
-        awaitResult(leader().changeMembership(initialMembers.withVoter(4, addresses[3]), -1));
+        awaitResult(awaitLeader().changeMembership(initialMembers.withVoter(4, addresses[3]), -1));
 
-        assertThat(awaitResult(group(4).propose(incrementCommand()))).isEqualTo(1);
-        RaftGroup<Long> group = leader();
+        assertThat(awaitResult(raftGroupOnMember(4).propose(incrementCommand())))
+                .isEqualTo(1);
+        RaftGroup<Long> group = awaitLeader();
         Membership present = Membership.of(group.configuration());
         CompletionStage<Configuration> changed = group.changeMembership(present.without(4), -1);
         awaitResult(changed);
-        assertThat(Membership.of(group(1).configuration())).isEqualTo(initialMembers);
+        assertThat(Membership.of(raftGroupOnMember(1).configuration())).isEqualTo(initialMembers);
     }
 
     @Test
     void members_can_be_added_replaced_and_removed() throws Exception {
-        RaftGroup<Long> leader = start(1, 1, Membership.at(addresses[0]));
+        RaftGroup<Long> leader = startMember(1, 1, Membership.at(addresses[0]));
         awaitResult(leader.readBarrier(Consistency.LINEARIZABLE));
 
         startJoiningMember(4);
@@ -160,7 +161,7 @@ class FirstStepsTest {
     }
 
     private void startJoiningMember(int member) {
-        RaftNode node = node(member, 1);
+        RaftNode node = createNode(member, 1);
         RaftGroup<Long> newMember = node.openGroup(Membership.of(), new Counter());
         node.start();
         groups.put(member, newMember);
@@ -169,20 +170,21 @@ class FirstStepsTest {
     @Test
     void added_member_can_restart_with_initial_membership() throws Exception {
         for (int member = 1; member <= 3; member++) {
-            start(member, 1, initialMembers);
+            startMember(member, 1, initialMembers);
         }
-        start(4, 1, Membership.of());
-        awaitResult(leader().changeMembership(initialMembers.withVoter(4, addresses[3]), -1));
+        startMember(4, 1, Membership.of());
+        awaitResult(awaitLeader().changeMembership(initialMembers.withVoter(4, addresses[3]), -1));
         Objects.requireNonNull(nodes.remove(4)).close();
 
-        start(4, 1, initialMembers);
+        startMember(4, 1, initialMembers);
 
-        assertThat(awaitResult(group(4).propose(incrementCommand()))).isEqualTo(1);
+        assertThat(awaitResult(raftGroupOnMember(4).propose(incrementCommand())))
+                .isEqualTo(1);
     }
 
     @Test
     void blocking_on_proposal_inside_callback_fails_immediately() throws Exception {
-        RaftGroup<Long> alone = start(1, 1, Membership.at(addresses[0]));
+        RaftGroup<Long> alone = startMember(1, 1, Membership.at(addresses[0]));
         // Attach the stage before the future completes; otherwise it would run on the test thread.
         CompletableFuture<Long> first = new CompletableFuture<>();
         CompletionStage<Long> second = first.thenApply(
@@ -205,8 +207,8 @@ class FirstStepsTest {
 
     @Test
     void explain_reports_peer_with_different_cluster_id() throws Exception {
-        RaftGroup<Long> first = start(1, 1, initialMembers);
-        start(2, 2, initialMembers);
+        RaftGroup<Long> first = startMember(1, 1, initialMembers);
+        startMember(2, 2, initialMembers);
         awaitResult(first.propose(incrementCommand()).handle((sum, failure) -> true));
 
         assertThat(awaitResult(first.explain()))
@@ -216,9 +218,9 @@ class FirstStepsTest {
     /** The cluster works because each member advertises its own address in the handshake. */
     @Test
     void cluster_forms_although_one_member_has_two_peer_addresses_swapped() throws Exception {
-        RaftGroup<Long> first = start(1, 1, Membership.at(addresses[0], addresses[2], addresses[1]));
-        start(2, 1, initialMembers);
-        start(3, 1, initialMembers);
+        RaftGroup<Long> first = startMember(1, 1, Membership.at(addresses[0], addresses[2], addresses[1]));
+        startMember(2, 1, initialMembers);
+        startMember(3, 1, initialMembers);
 
         assertThat(awaitResult(first.propose(incrementCommand()))).isEqualTo(1);
     }

@@ -38,8 +38,8 @@ class HandshakeTest {
     class HandshakeRejection {
         @Test
         void peer_from_another_cluster_is_rejected() {
-            Node node1 = nodes.start(1, 0xBAD, "127.0.0.1:0", options -> options);
-            Node node2 = nodes.start(2);
+            Node node1 = nodes.startNode(1, 0xBAD, "127.0.0.1:0", options -> options);
+            Node node2 = nodes.startNode(2);
 
             node1.addPeer(node2);
 
@@ -48,8 +48,8 @@ class HandshakeTest {
 
         @Test
         void handshake_for_another_member_id_is_rejected() {
-            Node node1 = nodes.start(1);
-            Node node2 = nodes.start(2);
+            Node node1 = nodes.startNode(1);
+            Node node2 = nodes.startNode(2);
 
             node1.transport.addPeer(3, node2.address());
 
@@ -58,8 +58,8 @@ class HandshakeTest {
 
         @Test
         void peer_that_fails_peer_check_is_rejected() {
-            Node node1 = nodes.start(1, options -> options.incarnation(() -> 77));
-            Node node2 = nodes.start(
+            Node node1 = nodes.startNode(1, options -> options.incarnation(() -> 77));
+            Node node2 = nodes.startNode(
                     2,
                     options -> options.peerCheck((member, incarnation) ->
                             incarnation == 77 ? Optional.of("its disk was wiped") : Optional.empty()));
@@ -70,10 +70,10 @@ class HandshakeTest {
         }
 
         private void assertRejected(Node node1, Node node2) {
-            Nodes.await(
+            Nodes.awaitCondition(
                     "repeated rejections counted by the sender",
                     () -> node1.stats().handshakesRefusedByPeers() >= 3);
-            Nodes.await(
+            Nodes.awaitCondition(
                     "repeated rejections counted by the receiver",
                     () -> node2.stats().handshakesRefusedHere() >= 3);
             assertThat(node1.stats().connects()).isZero();
@@ -99,15 +99,17 @@ class HandshakeTest {
 
         @Test
         void handshake_with_invalid_sender_id_or_lane_is_rejected() throws IOException {
-            assertThat(sendRejectedHandshake(RawPeer.hello(0, 2)).refusal()).isEqualTo(HandshakeRefusal.BAD_SENDER);
-            assertThat(sendRejectedHandshake(RawPeer.hello(2, 2)).refusal()).isEqualTo(HandshakeRefusal.BAD_SENDER);
+            assertThat(sendRejectedHandshake(RawPeer.handshakeRequest(0, 2)).refusal())
+                    .isEqualTo(HandshakeRefusal.BAD_SENDER);
+            assertThat(sendRejectedHandshake(RawPeer.handshakeRequest(2, 2)).refusal())
+                    .isEqualTo(HandshakeRefusal.BAD_SENDER);
             assertThat(sendRejectedHandshake(new Hello(1, 1, 0, Nodes.CLUSTER, 1, 0, 2, 3, ""))
                             .refusal())
                     .isEqualTo(HandshakeRefusal.BAD_SENDER);
         }
 
         private HelloReply sendRejectedHandshake(Hello hello) throws IOException {
-            Node node2 = nodes.start(2);
+            Node node2 = nodes.startNode(2);
             try (Socket socket = RawPeer.dial(node2.address())) {
                 socket.getOutputStream().write(RawPeer.encode(hello));
                 HelloReply reply = decodeResponse(RawPeer.readHandshake(socket));
@@ -120,7 +122,7 @@ class HandshakeTest {
 
     @Test
     void newer_peer_negotiates_common_protocol_version() throws IOException {
-        Node node2 = nodes.start(2);
+        Node node2 = nodes.startNode(2);
         try (Socket socket = RawPeer.dial(node2.address())) {
             socket.getOutputStream().write(RawPeer.encode(new Hello(1, 9, -1, Nodes.CLUSTER, 1, 5, 2, 1, "")));
 
@@ -136,16 +138,16 @@ class HandshakeTest {
     @Test
     void rejected_peer_connects_once_peer_check_passes() throws InterruptedException {
         AtomicBoolean admit = new AtomicBoolean();
-        Node node1 = nodes.start(1);
-        Node node2 = nodes.start(
+        Node node1 = nodes.startNode(1);
+        Node node2 = nodes.startNode(
                 2,
                 options -> options.peerCheck(
                         (member, incarnation) -> admit.get() ? Optional.empty() : Optional.of("not yet")));
         node1.addPeer(node2);
-        Nodes.await("a refusal", () -> node1.stats().handshakesRefusedByPeers() >= 1);
+        Nodes.awaitCondition("a refusal", () -> node1.stats().handshakesRefusedByPeers() >= 1);
 
         admit.set(true);
-        node1.awaitConnects(2);
+        node1.awaitOutboundConnectionCount(2);
         node1.send(HEARTBEAT);
 
         assertThat(node2.awaitMessage()).isEqualTo(HEARTBEAT);
@@ -155,7 +157,7 @@ class HandshakeTest {
     class ConnectionClosing {
         @Test
         void connection_with_foreign_protocol_is_closed() throws IOException {
-            Node node2 = nodes.start(2);
+            Node node2 = nodes.startNode(2);
             try (Socket socket = RawPeer.dial(node2.address())) {
                 socket.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
                 RawPeer.awaitClose(socket);
@@ -165,7 +167,7 @@ class HandshakeTest {
 
         @Test
         void connection_is_closed_after_random_bytes() throws Exception {
-            Node node2 = nodes.start(2);
+            Node node2 = nodes.startNode(2);
             byte[] noise = new byte[10_000];
             new Random(3).nextBytes(noise);
             noise[0] = 0; // Keep the frame length within the limit.
@@ -181,7 +183,7 @@ class HandshakeTest {
 
         @Test
         void corrupt_frame_closes_connection() throws Exception {
-            Node node2 = nodes.start(2);
+            Node node2 = nodes.startNode(2);
             byte[] frame = RawPeer.encode(HEARTBEAT);
             frame[frame.length - 1] ^= 1;
             try (Socket socket = connectAndHandshake(node2)) {
@@ -197,7 +199,7 @@ class HandshakeTest {
 
         @Test
         void oversized_frame_closes_connection() throws IOException {
-            Node node2 = nodes.start(2, options -> options.maxFrameBytes(64 << 10));
+            Node node2 = nodes.startNode(2, options -> options.maxFrameBytes(64 << 10));
             try (Socket socket = connectAndHandshake(node2)) {
                 socket.getOutputStream().write(new byte[] {0, 1, 0, 1, 0, 0, 0, 0});
                 RawPeer.awaitClose(socket);
@@ -208,7 +210,7 @@ class HandshakeTest {
 
         @Test
         void handshake_timeout_closes_connection() throws IOException {
-            Node node2 = nodes.start(2, options -> options.handshakeTimeout(Duration.ofMillis(50)));
+            Node node2 = nodes.startNode(2, options -> options.handshakeTimeout(Duration.ofMillis(50)));
             try (Socket socket = RawPeer.dial(node2.address())) {
                 RawPeer.awaitClose(socket);
             }
@@ -217,7 +219,7 @@ class HandshakeTest {
 
         @Test
         void oldest_connection_is_closed_when_too_many_handshakes_are_pending() throws IOException {
-            Node node2 = nodes.start(2, options -> options.handshakeTimeout(Duration.ofHours(1)));
+            Node node2 = nodes.startNode(2, options -> options.handshakeTimeout(Duration.ofHours(1)));
             List<Socket> silent = new ArrayList<>();
             try (Socket member = connectAndHandshake(node2)) {
                 for (int i = 0; i < 2 * Acceptor.MAX_PENDING_HANDSHAKES; i++) {
@@ -226,7 +228,7 @@ class HandshakeTest {
 
                 RawPeer.awaitClose(silent.get(0));
                 member.getOutputStream().write(RawPeer.encode(HEARTBEAT));
-                Nodes.await("the message", () -> node2.received.get() == 1);
+                Nodes.awaitCondition("the message", () -> node2.received.get() == 1);
             } finally {
                 for (Socket socket : silent) {
                     socket.close();
@@ -236,18 +238,18 @@ class HandshakeTest {
 
         @Test
         void new_connection_from_same_peer_closes_old_one() throws IOException {
-            Node node2 = nodes.start(2);
+            Node node2 = nodes.startNode(2);
             try (Socket older = connectAndHandshake(node2);
                     Socket newer = connectAndHandshake(node2)) {
                 RawPeer.awaitClose(older);
                 newer.getOutputStream().write(RawPeer.encode(HEARTBEAT));
-                Nodes.await("the message", () -> node2.received.get() == 1);
+                Nodes.awaitCondition("the message", () -> node2.received.get() == 1);
             }
         }
 
         private Socket connectAndHandshake(Node node) throws IOException {
             Socket socket = RawPeer.dial(node.address());
-            socket.getOutputStream().write(RawPeer.encode(RawPeer.hello(1, node.id)));
+            socket.getOutputStream().write(RawPeer.encode(RawPeer.handshakeRequest(1, node.id)));
             assertThat(decodeResponse(RawPeer.readHandshake(socket)).refusal()).isEqualTo(HandshakeRefusal.NONE);
             return socket;
         }
@@ -256,7 +258,7 @@ class HandshakeTest {
     private static HelloReply decodeResponse(byte[] bytes) {
         List<HelloReply> replies = new ArrayList<>();
         new FrameAssembler(4096)
-                .read(Unpooled.wrappedBuffer(bytes), frame -> replies.add(HandshakeCodec.decodeReply(frame)));
+                .readFrames(Unpooled.wrappedBuffer(bytes), frame -> replies.add(HandshakeCodec.decodeReply(frame)));
         assertThat(replies).hasSize(1);
         return replies.get(0);
     }

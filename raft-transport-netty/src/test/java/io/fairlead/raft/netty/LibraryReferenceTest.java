@@ -41,27 +41,28 @@ class LibraryReferenceTest {
     void settings_page_lists_every_setting_with_its_default() throws Exception {
         NettyTransportConfig transport =
                 NettyTransportConfig.builder(1, 1, "127.0.0.1:0").build();
-        assertPage(
+        assertDocPageIsUpToDate(
                 "settings.md",
                 Map.of(
-                        "RaftNode", nodeTable(),
-                        "RaftConfig", configTable(CORE, RaftConfig.defaults(), RaftConfig.Builder.class),
-                        "NettyTransportConfig", configTable(NETTY, transport, NettyTransportConfig.Builder.class),
+                        "RaftNode", renderNodeSettingsTable(),
+                        "RaftConfig", renderConfigTable(CORE, RaftConfig.defaults(), RaftConfig.Builder.class),
+                        "NettyTransportConfig", renderConfigTable(NETTY, transport, NettyTransportConfig.Builder.class),
                         "SessionConfig",
-                                configTable(CORE, SessionConfig.of(ResultCodec.LONG), SessionConfig.Builder.class)));
+                                renderConfigTable(
+                                        CORE, SessionConfig.of(ResultCodec.LONG), SessionConfig.Builder.class)));
     }
 
     @Test
     void metrics_page_lists_every_metric() throws IOException {
-        StringBuilder table = new StringBuilder(header("Metric", "Kind", "Unit", "Description"));
+        StringBuilder table = new StringBuilder(markdownTableHeader("Metric", "Kind", "Unit", "Description"));
         for (Metric metric : Metric.values()) {
-            table.append(row(
+            table.append(markdownTableRow(
                     asInlineCode(metric.name()), lowercase(metric.kind()), lowercase(metric.unit()), metric.help()));
         }
-        assertPage("metrics.md", Map.of("Metric", table.toString()));
+        assertDocPageIsUpToDate("metrics.md", Map.of("Metric", table.toString()));
     }
 
-    private static void assertPage(String name, Map<String, String> tables) throws IOException {
+    private static void assertDocPageIsUpToDate(String name, Map<String, String> tables) throws IOException {
         String actual = Files.readString(PAGES.resolve(name)).replace("\r\n", "\n");
         String expected = actual;
         for (Map.Entry<String, String> table : tables.entrySet()) {
@@ -82,24 +83,24 @@ class LibraryReferenceTest {
      * Renders the Markdown table of the node's settings. The node has no getters for them, so the defaults come from
      * the Javadoc.
      */
-    private static String nodeTable() throws IOException {
-        StringBuilder table = new StringBuilder(header("Setting", "Description and default", "Argument"));
-        for (Javadoc setter : setters(javadocs(CORE, RaftNode.class), RaftNode.Builder.class)) {
-            String argument = setter.parameters().stream()
+    private static String renderNodeSettingsTable() throws IOException {
+        StringBuilder table = new StringBuilder(markdownTableHeader("Setting", "Description and default", "Argument"));
+        for (Javadoc setter : findSetterJavadocs(parseMethodJavadocs(CORE, RaftNode.class), RaftNode.Builder.class)) {
+            String argument = setter.parseParamTags().stream()
                     .map(parameter -> toSentence(parameter.group(2)))
                     .findFirst()
                     .orElse("None.");
-            table.append(row(asInlineCode(setter.method()), setter.description(), argument));
+            table.append(markdownTableRow(asInlineCode(setter.method()), setter.description(), argument));
         }
         return table.toString();
     }
 
-    private static String configTable(Path sources, Object defaults, Class<?> builder)
+    private static String renderConfigTable(Path sources, Object defaults, Class<?> builder)
             throws IOException, ReflectiveOperationException {
-        List<Javadoc> javadocs = javadocs(sources, defaults.getClass());
-        StringBuilder table = new StringBuilder(header("Setting", "Default", "Values", "Description"));
-        for (Javadoc setter : setters(javadocs, builder)) {
-            for (MatchResult parameter : setter.parameters()) {
+        List<Javadoc> javadocs = parseMethodJavadocs(sources, defaults.getClass());
+        StringBuilder table = new StringBuilder(markdownTableHeader("Setting", "Default", "Values", "Description"));
+        for (Javadoc setter : findSetterJavadocs(javadocs, builder)) {
+            for (MatchResult parameter : setter.parseParamTags()) {
                 String name = parameter.group(1);
                 Javadoc getter = javadocs.stream()
                         .filter(javadoc -> javadoc.method().equals(name))
@@ -111,12 +112,12 @@ class LibraryReferenceTest {
                 assertThat(statesDefault || Optional.empty().equals(value))
                         .as("@param %s must end with '; the default is ...'", name)
                         .isTrue();
-                table.append(row(
+                table.append(markdownTableRow(
                         asInlineCode(name)
                                 + (name.equals(setter.method())
                                         ? ""
                                         : " (set with " + asInlineCode(setter.method()) + ")"),
-                        statesDefault ? defaultOf(name, value, text.group(2)) : "none",
+                        statesDefault ? formatDefaultValue(name, value, text.group(2)) : "none",
                         toSentence(statesDefault ? text.group(1) : parameter.group(2)),
                         getter.description()));
             }
@@ -128,7 +129,7 @@ class LibraryReferenceTest {
      * Returns the actual default value. The Javadoc's description of it is included unless that is just a number or
      * boolean.
      */
-    private static String defaultOf(String name, Object value, String documented) {
+    private static String formatDefaultValue(String name, Object value, String documented) {
         String actual;
         if (value instanceof Duration duration) {
             actual = duration.toMillisPart() == 0 ? duration.toSeconds() + " s" : duration.toMillis() + " ms";
@@ -146,7 +147,7 @@ class LibraryReferenceTest {
     }
 
     /** Returns the Javadoc of the builder's setters, and checks that none is missing. */
-    private static List<Javadoc> setters(List<Javadoc> javadocs, Class<?> builder) {
+    private static List<Javadoc> findSetterJavadocs(List<Javadoc> javadocs, Class<?> builder) {
         List<Javadoc> setters = javadocs.stream()
                 .filter(javadoc -> javadoc.text().endsWith("@return this builder"))
                 .toList();
@@ -158,7 +159,7 @@ class LibraryReferenceTest {
         return setters;
     }
 
-    private static List<Javadoc> javadocs(Path sources, Class<?> type) throws IOException {
+    private static List<Javadoc> parseMethodJavadocs(Path sources, Class<?> type) throws IOException {
         String source = Files.readString(sources.resolve(type.getName().replace('.', '/') + ".java"));
         return DOCUMENTED_METHOD
                 .matcher(source)
@@ -182,7 +183,7 @@ class LibraryReferenceTest {
             return toSentence(text.replaceFirst(" @(param|return) .*", ""));
         }
 
-        List<MatchResult> parameters() {
+        List<MatchResult> parseParamTags() {
             return PARAMETER.matcher(text).results().toList();
         }
     }
@@ -191,11 +192,11 @@ class LibraryReferenceTest {
         return Character.toUpperCase(text.charAt(0)) + text.substring(1) + (text.endsWith(".") ? "" : ".");
     }
 
-    private static String header(String... columns) {
-        return row(columns) + "|---".repeat(columns.length) + "|\n";
+    private static String markdownTableHeader(String... columns) {
+        return markdownTableRow(columns) + "|---".repeat(columns.length) + "|\n";
     }
 
-    private static String row(String... cells) {
+    private static String markdownTableRow(String... cells) {
         return "| " + String.join(" | ", cells) + " |\n";
     }
 

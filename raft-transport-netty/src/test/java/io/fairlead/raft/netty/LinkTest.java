@@ -30,17 +30,17 @@ class LinkTest {
     void slow_connection_is_closed_only_when_it_stops_making_progress(int count, int bytes, int buffersPerTimeout) {
         SlowChannel channel = new SlowChannel();
         channel.freezeTime();
-        Link link = attachLink(channel);
+        Link link = createLinkOnChannel(channel);
         for (int i = 0; i < count; i++) {
             // Each message is larger than the last, so the backlog never appears to shrink.
             SnapshotChunk message = new SnapshotChunk(1, 2, 9, 0, ByteBuffer.allocate(bytes + i), 0);
-            link.send(new OutboundMessage(link, 1, message, OutboundMessage.sizeOf(message)));
+            link.send(new OutboundMessage(link, 1, message, OutboundMessage.estimateEncodedSize(message)));
         }
         channel.runPendingTasks();
 
         for (int i = 0; i < 20; i++) {
             channel.transmitBuffers(buffersPerTimeout);
-            link.write();
+            link.writeQueuedMessages();
             advanceByDeadPeerTimeout(channel);
             assertThat(channel.isWritable()).as("writable").isFalse();
             assertThat(channel.isOpen()).as("open after %d timeouts", i + 1).isTrue();
@@ -51,12 +51,12 @@ class LinkTest {
     }
 
     @SuppressWarnings("NullAway") // Passes null to match the link's current connection, since it never dials.
-    private Link attachLink(SlowChannel channel) {
+    private Link createLinkOnChannel(SlowChannel channel) {
         Nodes.Node receiver = new Nodes.Node(1, new NettyTransport(config));
         TransportContext context =
                 new TransportContext(config, IoBackend.NIO, resolver, new Counters(), new LogSuppressor(), receiver);
         Peer peer = new Peer(context, 2, List.of(), channel.eventLoop(), new SendQueue(channel.eventLoop()));
-        Link link = peer.link(Lane.ENTRIES);
+        Link link = peer.linkForLane(Lane.ENTRIES);
         link.onHandshakeAccepted(
                 null, channel, new HelloReply(HandshakeRefusal.NONE, "", 1, 0, Nodes.CLUSTER, 2, 0, 64 << 20));
         return link;

@@ -34,8 +34,8 @@ class LinkedProgramTest {
                 directory.resolve("module-info.java"), "module counter { requires io.fairlead.raft.netty; }");
         String counter = directory.resolve("counter").toString();
         String java = directory.resolve("java").toString();
-        run("javac", "-p", modules, "-d", counter, descriptor.toString(), COUNTER.resolve("Counter.java") + "");
-        run("jlink", "-p", modules + File.pathSeparator + counter, "--add-modules", "counter", "--output", java);
+        runJdkTool("javac", "-p", modules, "-d", counter, descriptor.toString(), COUNTER.resolve("Counter.java") + "");
+        runJdkTool("jlink", "-p", modules + File.pathSeparator + counter, "--add-modules", "counter", "--output", java);
 
         Process process = new ProcessBuilder(
                         Path.of(java, "bin", "java").toString(),
@@ -57,7 +57,7 @@ class LinkedProgramTest {
         }
     }
 
-    private static void run(String tool, String... arguments) {
+    private static void runJdkTool(String tool, String... arguments) {
         StringWriter output = new StringWriter();
         int status = ToolProvider.findFirst(tool)
                 .orElseThrow()

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Tests running consensus loops on the transport's event loops. */
 class LoopWorkerTest {
     private final Nodes nodes = new Nodes();
-    private final Node node1 = nodes.create(1, Nodes.CLUSTER, "127.0.0.1:0", options -> options);
+    private final Node node1 = nodes.createNode(1, Nodes.CLUSTER, "127.0.0.1:0", options -> options);
     private final List<String> fallbackWorkers = new ArrayList<>();
     private final Workers workers = node1.transport.loops(name -> {
         fallbackWorkers.add(name);
@@ -76,7 +76,7 @@ class LoopWorkerTest {
         });
 
         node1.transport.start(node1);
-        Node node2 = nodes.start(2);
+        Node node2 = nodes.startNode(2);
         node1.addPeer(node2);
 
         assertThat(node2.awaitMessage()).isEqualTo(new Heartbeat(1, 2, 3, 0, 0, 0));

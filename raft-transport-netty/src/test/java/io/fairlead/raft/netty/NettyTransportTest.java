@@ -40,10 +40,10 @@ class NettyTransportTest {
     @ParameterizedTest(name = "native io {0}")
     @ValueSource(booleans = {true, false})
     void every_message_type_is_delivered(boolean nativeIo) throws InterruptedException {
-        Node node1 = nodes.start(1, options -> options.nativeIo(nativeIo));
-        Node node2 = nodes.start(2, options -> options.nativeIo(nativeIo));
+        Node node1 = nodes.startNode(1, options -> options.nativeIo(nativeIo));
+        Node node2 = nodes.startNode(2, options -> options.nativeIo(nativeIo));
         node1.addPeer(node2);
-        node1.awaitConnects(2);
+        node1.awaitOutboundConnectionCount(2);
 
         TreeSet<String> sent = new TreeSet<>();
         for (RaftMessage message : Samples.fixedMessages()) {
@@ -56,7 +56,7 @@ class NettyTransportTest {
             received.add(Samples.describe(node2.awaitMessage()));
         }
         assertThat(received).isEqualTo(sent);
-        Nodes.await("the counters", () -> node2.stats().framesReceived() == sent.size());
+        Nodes.awaitCondition("the counters", () -> node2.stats().framesReceived() == sent.size());
         assertThat(node1.stats().framesSent()).isEqualTo(sent.size());
         assertThat(node2.stats().accepted()).isEqualTo(3);
         assertThat(node2.stats().bytesReceived()).isGreaterThan(node1.stats().bytesSent());
@@ -64,15 +64,15 @@ class NettyTransportTest {
 
     @Test
     void entries_and_heartbeats_each_arrive_in_order() throws InterruptedException {
-        Node node1 = nodes.start(1);
-        Node node2 = nodes.start(2);
+        Node node1 = nodes.startNode(1);
+        Node node2 = nodes.startNode(2);
         node1.addPeer(node2);
-        node1.awaitConnects(2);
+        node1.awaitOutboundConnectionCount(2);
         Random random = new Random(7);
         int count = 3000;
         for (int i = 1; i <= count; i++) {
             node1.send(appendEntriesRequest(1, i, 1 + random.nextInt(i % 100 == 0 ? 200_000 : 500)));
-            node1.send(heartbeat(1, 2, i));
+            node1.send(heartbeatMessage(1, 2, i));
         }
 
         long nextEntry = 1;
@@ -89,10 +89,10 @@ class NettyTransportTest {
 
     @Test
     void messages_queued_together_share_one_flush() throws InterruptedException {
-        Node node1 = nodes.start(1);
-        Node node2 = nodes.start(2);
+        Node node1 = nodes.startNode(1);
+        Node node2 = nodes.startNode(2);
         node1.addPeer(node2);
-        node1.awaitConnects(2);
+        node1.awaitOutboundConnectionCount(2);
         int count = 1000;
 
         // The event loop cannot drain the queue while it runs this task.
@@ -103,22 +103,22 @@ class NettyTransportTest {
                 .start("sender")
                 .execute(() -> {
                     for (int term = 1; term <= count; term++) {
-                        node1.send(heartbeat(1, 2, term));
+                        node1.send(heartbeatMessage(1, 2, term));
                     }
                 });
 
         for (int term = 1; term <= count; term++) {
-            assertThat(node2.awaitMessage()).isEqualTo(heartbeat(1, 2, term));
+            assertThat(node2.awaitMessage()).isEqualTo(heartbeatMessage(1, 2, term));
         }
         assertThat(node1.stats().flushes()).isEqualTo(1);
     }
 
     @Test
     void large_frames_are_delivered() throws InterruptedException {
-        Node node1 = nodes.start(1);
-        Node node2 = nodes.start(2);
+        Node node1 = nodes.startNode(1);
+        Node node2 = nodes.startNode(2);
         node1.addPeer(node2);
-        node1.awaitConnects(2);
+        node1.awaitOutboundConnectionCount(2);
         byte[] large = new byte[20 << 20];
         new Random(1).nextBytes(large);
 
@@ -136,31 +136,31 @@ class NettyTransportTest {
 
     @Test
     void unsendable_messages_are_dropped_and_counted() {
-        Node node1 = nodes.start(1, options -> options.maxFrameBytes(64 << 10));
-        Node node2 = nodes.start(2, options -> options.maxFrameBytes(64 << 10));
+        Node node1 = nodes.startNode(1, options -> options.maxFrameBytes(64 << 10));
+        Node node2 = nodes.startNode(2, options -> options.maxFrameBytes(64 << 10));
 
-        node1.send(heartbeat(1, 2, 1));
+        node1.send(heartbeatMessage(1, 2, 1));
         assertThat(node1.stats().dropped(DropCause.UNKNOWN_PEER)).isEqualTo(1);
 
         node1.addPeer(node2);
-        node1.awaitConnects(2);
+        node1.awaitOutboundConnectionCount(2);
         node1.send(appendEntriesRequest(1, 1, 100_000));
-        Nodes.await("the drop", () -> node1.stats().dropped(DropCause.TOO_LARGE) == 1);
+        Nodes.awaitCondition("the drop", () -> node1.stats().dropped(DropCause.TOO_LARGE) == 1);
 
         node1.transport.removePeer(2);
-        node1.send(heartbeat(1, 2, 1));
+        node1.send(heartbeatMessage(1, 2, 1));
         assertThat(node1.stats().dropped(DropCause.UNKNOWN_PEER)).isEqualTo(2);
     }
 
     @Test
     void queued_messages_are_sent_before_peer_is_removed() throws InterruptedException {
-        Node node1 = nodes.start(1);
-        Node node2 = nodes.start(2);
+        Node node1 = nodes.startNode(1);
+        Node node2 = nodes.startNode(2);
         node1.addPeer(node2);
-        node1.awaitConnects(2);
+        node1.awaitOutboundConnectionCount(2);
 
         for (int i = 1; i <= 100; i++) {
-            node1.send(heartbeat(1, 2, i));
+            node1.send(heartbeatMessage(1, 2, i));
         }
         node1.transport.removePeer(2);
 
@@ -171,18 +171,18 @@ class NettyTransportTest {
 
     @Test
     void unsent_messages_are_reported_to_sender() throws InterruptedException {
-        Node node1 = nodes.start(1);
-        node1.transport.addPeer(2, RawPeer.freeAddress());
-        node1.send(heartbeat(1, 2, 3));
-        node1.send(heartbeat(1, 9, 4)); // Member 9 has no known address.
+        Node node1 = nodes.startNode(1);
+        node1.transport.addPeer(2, RawPeer.findUnusedAddress());
+        node1.send(heartbeatMessage(1, 2, 3));
+        node1.send(heartbeatMessage(1, 9, 4)); // Member 9 has no known address.
 
         assertThat(List.of(node1.notSent.take(), node1.notSent.take()))
-                .containsExactlyInAnyOrder(heartbeat(1, 2, 3), heartbeat(1, 9, 4));
+                .containsExactlyInAnyOrder(heartbeatMessage(1, 2, 3), heartbeatMessage(1, 9, 4));
     }
 
     @Test
     void bind_failure_reports_listen_address() {
-        Node node1 = nodes.start(1);
+        Node node1 = nodes.startNode(1);
         NettyTransport second = new NettyTransport(
                 NettyTransportConfig.builder(Nodes.CLUSTER, 2, node1.address()).build());
 
@@ -218,54 +218,54 @@ class NettyTransportTest {
     class RestartedPeer {
         @Test
         void restarted_peer_is_reported_unreachable_and_then_reconnected() throws InterruptedException {
-            Node node1 = nodes.start(1);
-            Node node2 = nodes.start(2);
+            Node node1 = nodes.startNode(1);
+            Node node2 = nodes.startNode(2);
             String address = node2.address();
             node1.addPeer(node2);
-            node1.awaitConnects(2);
+            node1.awaitOutboundConnectionCount(2);
 
             node2.transport.close();
             assertThat(node1.unreachable.take()).isEqualTo(2L);
-            Nodes.await("both lanes lost", () -> node1.stats().connectionsLost() == 2);
-            Node restarted = nodes.start(2, Nodes.CLUSTER, address, options -> options);
-            node1.awaitConnects(4);
-            node1.send(heartbeat(1, 2, 3));
+            Nodes.awaitCondition("both lanes lost", () -> node1.stats().connectionsLost() == 2);
+            Node restarted = nodes.startNode(2, Nodes.CLUSTER, address, options -> options);
+            node1.awaitOutboundConnectionCount(4);
+            node1.send(heartbeatMessage(1, 2, 3));
 
-            assertThat(restarted.awaitMessage()).isEqualTo(heartbeat(1, 2, 3));
+            assertThat(restarted.awaitMessage()).isEqualTo(heartbeatMessage(1, 2, 3));
         }
 
         @Test
         void inbound_connection_from_restarted_peer_skips_reconnect_backoff() throws InterruptedException {
-            Node node1 = nodes.start(1, options -> options.backoff(Duration.ofHours(1), Duration.ofHours(1)));
-            Node node2 = nodes.start(2);
+            Node node1 = nodes.startNode(1, options -> options.backoff(Duration.ofHours(1), Duration.ofHours(1)));
+            Node node2 = nodes.startNode(2);
             String address = node2.address();
             node1.addPeer(node2);
-            node1.awaitConnects(2);
+            node1.awaitOutboundConnectionCount(2);
             node2.transport.close();
-            Nodes.await("both lanes lost", () -> node1.stats().connectionsLost() == 2);
+            Nodes.awaitCondition("both lanes lost", () -> node1.stats().connectionsLost() == 2);
 
-            Node restarted = nodes.start(2, Nodes.CLUSTER, address, options -> options);
+            Node restarted = nodes.startNode(2, Nodes.CLUSTER, address, options -> options);
             restarted.addPeer(node1);
 
-            node1.awaitConnects(4);
-            node1.send(heartbeat(1, 2, 3));
-            assertThat(restarted.awaitMessage()).isEqualTo(heartbeat(1, 2, 3));
+            node1.awaitOutboundConnectionCount(4);
+            node1.send(heartbeatMessage(1, 2, 3));
+            assertThat(restarted.awaitMessage()).isEqualTo(heartbeatMessage(1, 2, 3));
         }
 
         @Test
         void peer_restarted_at_new_address_is_reached() throws InterruptedException {
-            Node node1 = nodes.start(1);
-            Node node2 = nodes.start(2);
+            Node node1 = nodes.startNode(1);
+            Node node2 = nodes.startNode(2);
             node1.addPeer(node2);
-            node1.awaitConnects(2);
+            node1.awaitOutboundConnectionCount(2);
             node2.transport.close();
 
-            Node moved = nodes.start(2);
+            Node moved = nodes.startNode(2);
             node1.addPeer(moved);
 
-            node1.awaitConnects(4);
-            node1.send(heartbeat(1, 2, 3));
-            assertThat(moved.awaitMessage()).isEqualTo(heartbeat(1, 2, 3));
+            node1.awaitOutboundConnectionCount(4);
+            node1.send(heartbeatMessage(1, 2, 3));
+            assertThat(moved.awaitMessage()).isEqualTo(heartbeatMessage(1, 2, 3));
         }
     }
 
@@ -273,33 +273,33 @@ class NettyTransportTest {
     class WrongPeerAddress {
         @Test
         void wrong_configured_address_falls_back_to_advertised_address() throws Exception {
-            Node node2 = nodes.start(2);
-            node2.transport.addPeer(1, RawPeer.freeAddress());
-            String address = RawPeer.freeAddress();
-            Node node1 = nodes.start(1, Nodes.CLUSTER, address, options -> options.advertisedAddress(address));
+            Node node2 = nodes.startNode(2);
+            node2.transport.addPeer(1, RawPeer.findUnusedAddress());
+            String address = RawPeer.findUnusedAddress();
+            Node node1 = nodes.startNode(1, Nodes.CLUSTER, address, options -> options.advertisedAddress(address));
             node1.addPeer(node2);
 
-            node2.awaitConnects(2);
-            node2.send(heartbeat(2, 1, 4));
+            node2.awaitOutboundConnectionCount(2);
+            node2.send(heartbeatMessage(2, 1, 4));
 
-            assertThat(node1.awaitMessage()).isEqualTo(heartbeat(2, 1, 4));
+            assertThat(node1.awaitMessage()).isEqualTo(heartbeatMessage(2, 1, 4));
         }
 
         @Test
         void wrong_configured_address_falls_back_to_previous_address() throws Exception {
-            Node node1 = nodes.start(1);
-            Node node2 = nodes.start(2);
+            Node node1 = nodes.startNode(1);
+            Node node2 = nodes.startNode(2);
             node2.transport.addPeer(1, node1.address());
-            node2.awaitConnects(2);
+            node2.awaitOutboundConnectionCount(2);
 
             // Each address change closes both connections. Wait for them to reopen, so that the count is deterministic.
-            node2.transport.addPeer(1, RawPeer.freeAddress());
-            node2.awaitConnects(4);
-            node2.transport.addPeer(1, RawPeer.freeAddress());
-            node2.awaitConnects(6);
-            node2.send(heartbeat(2, 1, 4));
+            node2.transport.addPeer(1, RawPeer.findUnusedAddress());
+            node2.awaitOutboundConnectionCount(4);
+            node2.transport.addPeer(1, RawPeer.findUnusedAddress());
+            node2.awaitOutboundConnectionCount(6);
+            node2.send(heartbeatMessage(2, 1, 4));
 
-            assertThat(node1.awaitMessage()).isEqualTo(heartbeat(2, 1, 4));
+            assertThat(node1.awaitMessage()).isEqualTo(heartbeatMessage(2, 1, 4));
         }
     }
 
@@ -309,17 +309,17 @@ class NettyTransportTest {
         @ValueSource(booleans = {false, true})
         void unconfigured_peer_is_reached_at_its_advertised_or_listen_address(boolean advertises)
                 throws InterruptedException {
-            Node node2 = nodes.start(2);
-            String address = RawPeer.freeAddress();
-            Node node1 = nodes.start(
+            Node node2 = nodes.startNode(2);
+            String address = RawPeer.findUnusedAddress();
+            Node node1 = nodes.startNode(
                     1, Nodes.CLUSTER, address, options -> advertises ? options.advertisedAddress(address) : options);
             node1.addPeer(node2);
-            node1.send(heartbeat(1, 2, 3));
+            node1.send(heartbeatMessage(1, 2, 3));
             node2.awaitMessage();
 
-            node2.send(heartbeat(2, 1, 4));
+            node2.send(heartbeatMessage(2, 1, 4));
 
-            assertThat(node1.awaitMessage()).isEqualTo(heartbeat(2, 1, 4));
+            assertThat(node1.awaitMessage()).isEqualTo(heartbeatMessage(2, 1, 4));
         }
 
         @ParameterizedTest
@@ -341,19 +341,19 @@ class NettyTransportTest {
         @Test
         void heartbeats_are_delivered_while_entry_buffer_is_full() throws Exception {
             try (RawPeer.StalledPeer stalled = new RawPeer.StalledPeer(2)) {
-                Node node1 = nodes.start(
+                Node node1 = nodes.startNode(
                         1, options -> options.bulkBufferBytes(1 << 20).deadPeerTimeout(Duration.ofHours(1)));
                 node1.transport.addPeer(2, stalled.address());
-                node1.awaitConnects(2);
+                node1.awaitOutboundConnectionCount(2);
 
                 int index = 1;
                 while (node1.stats().dropped(DropCause.BUFFER_FULL) == 0) {
                     node1.send(appendEntriesRequest(1, index++, 100_000));
                 }
-                node1.send(heartbeat(1, 2, 1));
+                node1.send(heartbeatMessage(1, 2, 1));
 
-                int expected = RawPeer.encode(heartbeat(1, 2, 1)).length;
-                Nodes.await("the heartbeat", () -> stalled.urgentBytes() == expected);
+                int expected = RawPeer.encode(heartbeatMessage(1, 2, 1)).length;
+                Nodes.awaitCondition("the heartbeat", () -> stalled.urgentBytesReceived() == expected);
                 assertThat(node1.unreachable.take()).as("the loss is reported").isEqualTo(2L);
             }
         }
@@ -362,17 +362,18 @@ class NettyTransportTest {
         @ValueSource(booleans = {true, false})
         void stalled_connection_is_closed_after_timeout(boolean nativeIo) throws Exception {
             try (RawPeer.StalledPeer stalled = new RawPeer.StalledPeer(2)) {
-                Node node1 =
-                        nodes.start(1, options -> options.nativeIo(nativeIo).deadPeerTimeout(Duration.ofMillis(300)));
+                Node node1 = nodes.startNode(
+                        1, options -> options.nativeIo(nativeIo).deadPeerTimeout(Duration.ofMillis(300)));
                 node1.transport.addPeer(2, stalled.address());
-                node1.awaitConnects(2);
+                node1.awaitOutboundConnectionCount(2);
 
                 for (int index = 1; index < 400; index++) {
                     node1.send(appendEntriesRequest(1, index, 100_000));
                 }
 
-                Nodes.await("the end of the connection", () -> node1.stats().connectionsLost() >= 1);
-                Nodes.await(
+                Nodes.awaitCondition(
+                        "the end of the connection", () -> node1.stats().connectionsLost() >= 1);
+                Nodes.awaitCondition(
                         "queued messages to be dropped", () -> node1.stats().dropped(DropCause.CONNECTION_LOST) > 0);
             }
         }
@@ -383,18 +384,18 @@ class NettyTransportTest {
     @CsvSource({"300, 100000", "1, 30000000"})
     void slow_peer_stays_connected_while_it_makes_progress(int count, int bytes) throws Exception {
         try (RawPeer.StalledPeer slow = new RawPeer.StalledPeer(2, 8_000_000)) {
-            Node node1 = nodes.start(1, options -> options.deadPeerTimeout(Duration.ofSeconds(1)));
+            Node node1 = nodes.startNode(1, options -> options.deadPeerTimeout(Duration.ofSeconds(1)));
             node1.transport.addPeer(2, slow.address());
-            node1.awaitConnects(2);
+            node1.awaitOutboundConnectionCount(2);
 
             for (int index = 1; index <= count; index++) {
                 // Each message is larger than the last, so the backlog never appears to shrink.
                 node1.send(appendEntriesRequest(1, index, bytes + index));
             }
 
-            Nodes.await(
+            Nodes.awaitCondition(
                     "all data to arrive or the connection to close",
-                    () -> slow.bulkBytes() >= (long) count * bytes
+                    () -> slow.bulkBytesReceived() >= (long) count * bytes
                             || node1.stats().connectionsLost() > 0);
             assertThat(node1.stats().connectionsLost()).isZero();
         }
@@ -402,20 +403,20 @@ class NettyTransportTest {
 
     @Test
     void snapshot_connection_opens_on_demand_and_closes_when_idle() throws InterruptedException {
-        Node node1 = nodes.start(1, options -> options.idleTimeout(Duration.ofMillis(20)));
-        Node node2 = nodes.start(2);
+        Node node1 = nodes.startNode(1, options -> options.idleTimeout(Duration.ofMillis(20)));
+        Node node2 = nodes.startNode(2);
         node1.addPeer(node2);
-        node1.awaitConnects(2);
+        node1.awaitOutboundConnectionCount(2);
         List<RaftMessage> received = new ArrayList<>();
 
         for (int round = 1; round <= 2; round++) {
             node1.send(new SnapshotChunk(1, 2, 9, round, ByteBuffer.wrap(new byte[10]), 0));
             received.add(node2.awaitMessage());
-            node1.awaitConnects(2 + round);
-            Nodes.await(
+            node1.awaitOutboundConnectionCount(2 + round);
+            Nodes.awaitCondition(
                     "both sides to close it",
                     () -> node1.transport.stats().connectionsLost() == 0
-                            && node2.transport.openInboundConnections() == 2);
+                            && node2.transport.inboundConnectionCount() == 2);
         }
 
         assertThat(received).hasSize(2);
@@ -432,7 +433,7 @@ class NettyTransportTest {
                 1, 2, term, index == 1 ? EntryId.ZERO : new EntryId(term, index - 1), 0, 0, 0, List.of(entry));
     }
 
-    private static Heartbeat heartbeat(long from, long to, long term) {
+    private static Heartbeat heartbeatMessage(long from, long to, long term) {
         return new Heartbeat(from, to, term, 0, 0, 0);
     }
 }

@@ -77,27 +77,27 @@ final class Nodes implements AutoCloseable {
         }
 
         /** Waits until this member has established {@code count} outbound connections in total. */
-        void awaitConnects(long count) {
-            await("connections of member " + id, () -> stats().connects() >= count);
+        void awaitOutboundConnectionCount(long count) {
+            awaitCondition("connections of member " + id, () -> stats().connects() >= count);
         }
     }
 
-    Node start(long id) {
-        return start(id, CLUSTER, "127.0.0.1:0", builder -> builder);
+    Node startNode(long id) {
+        return startNode(id, CLUSTER, "127.0.0.1:0", builder -> builder);
     }
 
-    Node start(long id, UnaryOperator<NettyTransportConfig.Builder> options) {
-        return start(id, CLUSTER, "127.0.0.1:0", options);
+    Node startNode(long id, UnaryOperator<NettyTransportConfig.Builder> options) {
+        return startNode(id, CLUSTER, "127.0.0.1:0", options);
     }
 
-    Node start(long id, long clusterId, String address, UnaryOperator<NettyTransportConfig.Builder> options) {
-        Node node = create(id, clusterId, address, options);
+    Node startNode(long id, long clusterId, String address, UnaryOperator<NettyTransportConfig.Builder> options) {
+        Node node = createNode(id, clusterId, address, options);
         node.transport.start(node);
         return node;
     }
 
     /** Creates a member without starting it. Its timeouts are too long to expire, unless a test overrides them. */
-    Node create(long id, long clusterId, String address, UnaryOperator<NettyTransportConfig.Builder> options) {
+    Node createNode(long id, long clusterId, String address, UnaryOperator<NettyTransportConfig.Builder> options) {
         NettyTransportConfig config = options.apply(NettyTransportConfig.builder(clusterId, id, address)
                         .connectTimeout(Duration.ofHours(1))
                         .handshakeTimeout(Duration.ofHours(1))
@@ -109,7 +109,7 @@ final class Nodes implements AutoCloseable {
         return node;
     }
 
-    static void await(String description, BooleanSupplier condition) {
+    static void awaitCondition(String description, BooleanSupplier condition) {
         long deadline = System.nanoTime() + TIMEOUT_NANOS;
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime() - deadline)

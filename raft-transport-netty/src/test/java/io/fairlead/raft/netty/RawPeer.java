@@ -39,7 +39,7 @@ final class RawPeer {
     }
 
     /** Returns a valid handshake request from member {@code from} to member {@code to}. */
-    static Hello hello(long from, long to) {
+    static Hello handshakeRequest(long from, long to) {
         return new Hello(1, 1, 0, Nodes.CLUSTER, from, 0, to, 0, "");
     }
 
@@ -78,7 +78,7 @@ final class RawPeer {
     }
 
     /** Returns a loopback address with an unused port. */
-    static String freeAddress() {
+    static String findUnusedAddress() {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return "127.0.0.1:" + socket.getLocalPort();
         } catch (IOException e) {
@@ -112,15 +112,15 @@ final class RawPeer {
                 while (true) {
                     Socket socket = server.accept();
                     sockets.add(socket);
-                    runInBackground(() -> serve(socket));
+                    runInBackground(() -> serveConnection(socket));
                 }
             });
         }
 
-        private void serve(Socket socket) throws IOException {
+        private void serveConnection(Socket socket) throws IOException {
             AtomicBoolean urgent = new AtomicBoolean();
             new FrameAssembler(4096)
-                    .read(
+                    .readFrames(
                             Unpooled.wrappedBuffer(readHandshake(socket)),
                             frame ->
                                     urgent.set(HandshakeCodec.decodeHello(frame).lane() == 0));
@@ -145,7 +145,7 @@ final class RawPeer {
         }
 
         /** Returns the number of bytes received on the entry and snapshot connections. */
-        long bulkBytes() {
+        long bulkBytesReceived() {
             return bulkBytes.get();
         }
 
@@ -168,7 +168,7 @@ final class RawPeer {
         }
 
         /** Returns the number of bytes received on the connection for urgent messages. */
-        long urgentBytes() {
+        long urgentBytesReceived() {
             return urgentBytes.get();
         }
 

@@ -29,10 +29,10 @@ class TlsTest {
         trustedCa.issueCertificate("elsewhere", builder -> builder.addSanDnsName("elsewhere.example"));
         Certificates untrustedCa = Certificates.createAuthority(directory, "stranger");
         untrustedCa.issueCertificate("intruder", builder -> builder.addSanIpAddress("127.0.0.1"));
-        Tls local = tls(trustedCa, "local", true);
+        Tls local = loadTlsSettings(trustedCa, "local", true);
         try (Nodes nodes = new Nodes()) {
-            Node node1 = nodes.start(1, options -> options.tls(local));
-            Node node2 = nodes.start(2, options -> options.tls(local));
+            Node node1 = nodes.startNode(1, options -> options.tls(local));
+            Node node2 = nodes.startNode(2, options -> options.tls(local));
 
             assertEveryMessageArrives(node1, node2);
             assertUntrustedPeersAreRejected(nodes, node2, untrustedCa, trustedCa);
@@ -42,7 +42,7 @@ class TlsTest {
 
     private static void assertEveryMessageArrives(Node node1, Node node2) throws InterruptedException {
         node1.addPeer(node2);
-        node1.awaitConnects(2);
+        node1.awaitOutboundConnectionCount(2);
         TreeSet<String> sent = new TreeSet<>();
         Random random = new Random(5);
         for (int i = 0; i < 500; i++) {
@@ -65,21 +65,22 @@ class TlsTest {
                 untrustedCa.keyFile("intruder"),
                 trustedCa.caCertificateFile(),
                 true);
-        Node node3 = nodes.start(3, options -> options.tls(intruder));
-        Node node4 = nodes.start(4);
+        Node node3 = nodes.startNode(3, options -> options.tls(intruder));
+        Node node4 = nodes.startNode(4);
         long accepted = node2.stats().accepted();
         long malformed = node2.stats().malformedFrames();
 
         node3.addPeer(node2);
         node4.addPeer(node2);
 
-        Nodes.await(
+        Nodes.awaitCondition(
                 "the intruder to be turned away",
                 () -> node3.stats().connectFailures() + node3.stats().connectionsLost() >= 2);
-        Nodes.await("the one without TLS to be turned away", () -> node4.stats().connectFailures() >= 2);
-        Nodes.await("both to be counted", () -> node2.stats().malformedFrames() >= malformed + 2);
+        Nodes.awaitCondition(
+                "the one without TLS to be turned away", () -> node4.stats().connectFailures() >= 2);
+        Nodes.awaitCondition("both to be counted", () -> node2.stats().malformedFrames() >= malformed + 2);
         try (Socket socket = RawPeer.dial(node2.address())) {
-            socket.getOutputStream().write(RawPeer.encode(RawPeer.hello(1, 2)));
+            socket.getOutputStream().write(RawPeer.encode(RawPeer.handshakeRequest(1, 2)));
             RawPeer.awaitClose(socket);
         }
         assertThat(node2.stats().accepted()).isEqualTo(accepted);
@@ -87,24 +88,24 @@ class TlsTest {
 
     private static void assertHostNamesAreVerified(Nodes nodes, Node node1, Certificates trustedCa)
             throws InterruptedException {
-        Tls elsewhere = tls(trustedCa, "elsewhere", false);
-        Node node5 = nodes.start(5, options -> options.tls(elsewhere));
+        Tls elsewhere = loadTlsSettings(trustedCa, "elsewhere", false);
+        Node node5 = nodes.startNode(5, options -> options.tls(elsewhere));
         long failures = node1.stats().connectFailures();
         long connects = node1.stats().connects();
 
         node1.addPeer(node5);
         node5.addPeer(node1);
 
-        Nodes.await(
+        Nodes.awaitCondition(
                 "a certificate for another host to be refused",
                 () -> node1.stats().connectFailures() >= failures + 2);
         assertThat(node1.stats().connects()).isEqualTo(connects);
-        node5.awaitConnects(2);
+        node5.awaitOutboundConnectionCount(2);
         node5.send(new Heartbeat(5, 1, 1, 1, 1, 1));
         assertThat(node1.awaitMessage()).isEqualTo(new Heartbeat(5, 1, 1, 1, 1, 1));
     }
 
-    private static Tls tls(Certificates authority, String member, boolean checkHostNames) {
+    private static Tls loadTlsSettings(Certificates authority, String member, boolean checkHostNames) {
         return Tls.ofPem(
                 authority.certificateFile(member),
                 authority.keyFile(member),

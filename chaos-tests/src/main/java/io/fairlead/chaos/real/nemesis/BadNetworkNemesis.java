@@ -21,7 +21,7 @@ final class BadNetworkNemesis extends NetworkNemesis {
         List<Member> all = cluster.members();
         for (Member from : all) {
             for (Member to : all) {
-                network.link(from, to).setDelayAndLoss(delay, jitter, loss);
+                network.linkBetween(from, to).setDelayAndLoss(delay, jitter, loss);
             }
         }
         return "delays packets by " + delay + " to " + (delay + jitter) + " ms and drops " + loss + "%";

@@ -32,7 +32,7 @@ final class ClockNemesis implements Nemesis {
     private final Map<Member, MemberClock> clocks = new LinkedHashMap<>();
 
     @Override
-    public Optional<String> prepare(Cluster cluster) throws Exception {
+    public Optional<String> prepareCluster(Cluster cluster) throws Exception {
         if (!cluster.runsOnJvm()) {
             return Optional.of("Go programs bypass libc, so their clocks cannot be changed");
         }
@@ -54,7 +54,7 @@ final class ClockNemesis implements Nemesis {
 
     @Override
     public String inject(Cluster cluster, RandomGenerator random) throws Exception {
-        List<Member> chosen = TargetSelector.ANY.choose(cluster, random);
+        List<Member> chosen = TargetSelector.ANY.chooseMembers(cluster, random);
         if (random.nextBoolean()) {
             int seconds = random.nextInt(-MAX_SECONDS, MAX_SECONDS + 1);
             skewClocks(chosen, Duration.ofSeconds(seconds), 0);

@@ -13,8 +13,8 @@ final class CompactionNemesis implements Nemesis {
     @Override
     public String inject(Cluster cluster, RandomGenerator random) throws Exception {
         Member member = cluster.shuffledMembers(random).get(0);
-        long revision =
-                Math.max(1, member.status().at("/header/revision").asLong() - random.nextInt(MAX_RETAINED_REVISIONS));
+        long revision = Math.max(
+                1, member.fetchStatus().at("/header/revision").asLong() - random.nextInt(MAX_RETAINED_REVISIONS));
         try {
             member.gateway().post("/v3/kv/compaction", "{\"revision\":" + revision + ",\"physical\":true}");
             member.gateway().post("/v3/maintenance/defragment", "{}");

@@ -32,12 +32,12 @@ final class CorruptionNemesis implements Nemesis {
 
     @Override
     public String inject(Cluster cluster, RandomGenerator random) throws Exception {
-        Member chosen = cluster.expendableMembers()
-                .get(random.nextInt(cluster.expendableMembers().size()));
+        Member chosen = cluster.membersAllowedToLoseData()
+                .get(random.nextInt(cluster.membersAllowedToLoseData().size()));
         chosen.kill();
         chosen.setCorrupt(true);
         corrupted.add(chosen);
-        List<Path> files = filesOf(chosen);
+        List<Path> files = listNonEmptyDataFiles(chosen);
         if (files.isEmpty()) {
             return "finds no file to corrupt on " + chosen;
         }
@@ -58,7 +58,7 @@ final class CorruptionNemesis implements Nemesis {
         }
     }
 
-    private static List<Path> filesOf(Member member) throws IOException {
+    private static List<Path> listNonEmptyDataFiles(Member member) throws IOException {
         try (Stream<Path> all = Files.walk(member.dataDirectory())) {
             return all.filter(file -> Files.isRegularFile(file) && file.toFile().length() > 0)
                     .sorted()

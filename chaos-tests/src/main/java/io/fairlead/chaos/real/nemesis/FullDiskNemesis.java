@@ -10,15 +10,15 @@ import java.util.random.RandomGenerator;
 /** Fills the disks of members, which may make them exit. Healing frees the space and restarts them. */
 final class FullDiskNemesis implements Nemesis {
     @Override
-    public Optional<String> prepare(Cluster cluster) throws Exception {
-        return cluster.useVolumes();
+    public Optional<String> prepareCluster(Cluster cluster) throws Exception {
+        return cluster.mountVolumePerMember();
     }
 
     @Override
     public String inject(Cluster cluster, RandomGenerator random) throws Exception {
-        List<Member> chosen = TargetSelector.ANY.choose(cluster, random);
+        List<Member> chosen = TargetSelector.ANY.chooseMembers(cluster, random);
         for (Member member : chosen) {
-            member.allowExit();
+            member.markExitExpected();
             member.volume().fillDisk();
         }
         return "fills the disks of " + TargetSelector.joinNames(chosen);

@@ -16,7 +16,7 @@ final class KillNemesis implements Nemesis {
 
     @Override
     public String inject(Cluster cluster, RandomGenerator random) throws Exception {
-        List<Member> chosen = targets.choose(cluster, random);
+        List<Member> chosen = targets.chooseMembers(cluster, random);
         for (Member member : chosen) {
             member.kill();
         }

@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
 /** The base class of nemeses that disrupt the network between members. */
 abstract class NetworkNemesis implements Nemesis {
     @Override
-    public final Optional<String> prepare(Cluster cluster) {
+    public final Optional<String> prepareCluster(Cluster cluster) {
         return cluster.network().isPresent()
                 ? Optional.empty()
                 : Optional.of("/proc/net is needed to identify the member that opened a connection");

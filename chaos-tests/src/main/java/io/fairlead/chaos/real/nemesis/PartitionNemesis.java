@@ -21,7 +21,7 @@ final class PartitionNemesis extends NetworkNemesis {
     String inject(Cluster cluster, Network network, RandomGenerator random) throws InterruptedException {
         List<Member> all = cluster.shuffledMembers(random);
         if (random.nextInt(4) > 0) {
-            cluster.leader().ifPresent(leader -> {
+            cluster.findLeader().ifPresent(leader -> {
                 all.remove(leader);
                 all.add(0, leader);
             });

@@ -24,7 +24,7 @@ enum PartitionTopology {
     RECEIVE_ONLY {
         @Override
         String cutLinks(Network network, List<Member> all) {
-            network.cut(all.subList(0, 1), all.subList(1, all.size()));
+            network.cutLinks(all.subList(0, 1), all.subList(1, all.size()));
             return "blocks all messages from " + all.get(0);
         }
     },
@@ -32,7 +32,7 @@ enum PartitionTopology {
     SEND_ONLY {
         @Override
         String cutLinks(Network network, List<Member> all) {
-            network.cut(all.subList(1, all.size()), all.subList(0, 1));
+            network.cutLinks(all.subList(1, all.size()), all.subList(0, 1));
             return "blocks all messages to " + all.get(0);
         }
     },
@@ -78,7 +78,7 @@ enum PartitionTopology {
     }
 
     private static void cutBothDirections(Network network, List<Member> left, List<Member> right) {
-        network.cut(left, right);
-        network.cut(right, left);
+        network.cutLinks(left, right);
+        network.cutLinks(right, left);
     }
 }

@@ -10,8 +10,8 @@ import java.util.random.RandomGenerator;
 /** Simulates a power failure: kills members and discards the data that they had not synced. */
 final class PowerLossNemesis implements Nemesis {
     @Override
-    public Optional<String> prepare(Cluster cluster) throws Exception {
-        return cluster.useVolumes();
+    public Optional<String> prepareCluster(Cluster cluster) throws Exception {
+        return cluster.mountVolumePerMember();
     }
 
     /**
@@ -20,9 +20,10 @@ final class PowerLossNemesis implements Nemesis {
      */
     @Override
     public String inject(Cluster cluster, RandomGenerator random) throws Exception {
-        List<Member> chosen = random.nextBoolean() ? cluster.members() : TargetSelector.ANY.choose(cluster, random);
+        List<Member> chosen =
+                random.nextBoolean() ? cluster.members() : TargetSelector.ANY.chooseMembers(cluster, random);
         for (Member member : chosen) {
-            member.allowExit();
+            member.markExitExpected();
             member.volume().losePower();
         }
         for (Member member : chosen) {

@@ -19,8 +19,8 @@ final class ReplacementNemesis implements Nemesis {
 
     @Override
     public String inject(Cluster cluster, RandomGenerator random) throws Exception {
-        Member chosen = cluster.expendableMembers()
-                .get(random.nextInt(cluster.expendableMembers().size()));
+        Member chosen = cluster.membersAllowedToLoseData()
+                .get(random.nextInt(cluster.membersAllowedToLoseData().size()));
         chosen.kill();
         lost.add(chosen);
         return chosen + " loses its disk";
@@ -44,7 +44,7 @@ final class ReplacementNemesis implements Nemesis {
         member.kill();
         member.wipeData();
         Condition isRemoved = () -> {
-            cluster.restartOtherMembers(member);
+            cluster.restartOtherExitedMembers(member);
             List<String> ids = findMemberIds(cluster, member);
             for (String id : ids) {
                 cluster.postToAnyMember("/v3/cluster/member/remove", "{\"ID\":\"" + id + "\"}");
@@ -61,7 +61,7 @@ final class ReplacementNemesis implements Nemesis {
         if (!isRemoved.awaitTrue(TIMEOUT) || !isAdded.awaitTrue(TIMEOUT)) {
             throw new IllegalStateException("timed out replacing member " + member);
         }
-        member.joinExistingCluster();
+        member.setJoinExistingCluster();
         member.start();
     }
 

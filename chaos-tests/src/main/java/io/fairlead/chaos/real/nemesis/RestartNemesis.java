@@ -29,8 +29,8 @@ final class RestartNemesis implements Nemesis {
     }
 
     @Override
-    public Optional<String> prepare(Cluster cluster) {
-        return upgrades && cluster.upgradeTarget().isEmpty()
+    public Optional<String> prepareCluster(Cluster cluster) {
+        return upgrades && cluster.upgradeProgram().isEmpty()
                 ? Optional.of("no earlier build to upgrade from: specify one with --from")
                 : Optional.empty();
     }
@@ -38,7 +38,7 @@ final class RestartNemesis implements Nemesis {
     @Override
     public String inject(Cluster cluster, RandomGenerator random) throws Exception {
         boolean allServing = true;
-        Optional<Program> build = upgrades ? cluster.upgradeTarget() : Optional.empty();
+        Optional<Program> build = upgrades ? cluster.upgradeProgram() : Optional.empty();
         for (Member member : cluster.shuffledMembers(random)) {
             member.stop();
             build.ifPresent(member::setProgram);

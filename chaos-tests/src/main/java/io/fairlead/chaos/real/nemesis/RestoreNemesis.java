@@ -36,7 +36,7 @@ final class RestoreNemesis implements Nemesis {
     private @Nullable Path backup;
 
     @Override
-    public Optional<String> prepare(Cluster cluster) {
+    public Optional<String> prepareCluster(Cluster cluster) {
         return cluster.runsOnJvm()
                 ? Shell.findMissingProgram("etcdctl", "timeout")
                 : Optional.of("restoring is not supported with --target etcd");

@@ -33,17 +33,17 @@ final class SyscallNemesis implements Nemesis {
     }
 
     @Override
-    public Optional<String> prepare(Cluster cluster) {
+    public Optional<String> prepareCluster(Cluster cluster) {
         return Shell.findMissingProgram("strace");
     }
 
     @Override
     public String inject(Cluster cluster, RandomGenerator random) throws Exception {
-        List<Member> chosen = TargetSelector.ANY.choose(cluster, random);
+        List<Member> chosen = TargetSelector.ANY.chooseMembers(cluster, random);
         for (Member member : chosen) {
             if (member.isRunning()) {
                 if (isFatal) {
-                    member.allowExit();
+                    member.markExitExpected();
                 }
                 String pid = Long.toString(member.pid());
                 tracers.add(new ProcessBuilder(

@@ -13,11 +13,11 @@ enum TargetSelector {
     /** Randomly selects the leader, one member, a majority or all members. */
     ANY;
 
-    List<Member> choose(Cluster cluster, RandomGenerator random) throws InterruptedException {
+    List<Member> chooseMembers(Cluster cluster, RandomGenerator random) throws InterruptedException {
         List<Member> all = cluster.shuffledMembers(random);
         int size = all.size();
         return switch (this == LEADER ? 0 : random.nextInt(5)) {
-            case 0, 1 -> List.of(cluster.leader().orElse(all.get(0)));
+            case 0, 1 -> List.of(cluster.findLeader().orElse(all.get(0)));
             case 2 -> all.subList(0, 1);
             case 3 -> all.subList(0, size / 2 + 1);
             default -> all;

@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
 final class TransferNemesis implements Nemesis {
     @Override
     public String inject(Cluster cluster, RandomGenerator random) throws Exception {
-        Optional<Member> leader = cluster.leader();
+        Optional<Member> leader = cluster.findLeader();
         Member next = cluster.shuffledMembers(random).stream()
                 .filter(member -> !leader.equals(Optional.of(member)))
                 .findFirst()
@@ -19,7 +19,7 @@ final class TransferNemesis implements Nemesis {
         if (leader.isEmpty()) {
             return "finds no leader";
         }
-        String id = next.status().at("/header/member_id").asText();
+        String id = next.fetchStatus().at("/header/member_id").asText();
         try {
             leader.get().gateway().post("/v3/maintenance/transfer-leadership", "{\"targetID\":\"" + id + "\"}");
             return leader.get() + " transfers leadership to " + next;

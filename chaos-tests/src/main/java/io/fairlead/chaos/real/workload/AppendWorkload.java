@@ -29,15 +29,15 @@ final class AppendWorkload implements Workload {
 
     @Override
     public void runClient(ClientSession session) throws Exception {
-        try (Client client = session.connect()) {
+        try (Client client = session.connectEtcdClient()) {
             KV kv = client.getKVClient();
             while (session.awaitNextCall()) {
                 List<Step> steps = randomSteps(session);
                 Set<String> lists = new LinkedHashSet<>();
                 steps.forEach(step -> lists.add(step.list));
-                session.call(
+                session.callAndRecord(
                         Map.of("f", "txn", "value", toHistorySteps(steps, Map.of())),
-                        () -> KeySnapshot.update(kv, lists, read -> applyAppends(steps, read.values())),
+                        () -> KeySnapshot.readModifyWrite(kv, lists, read -> applyAppends(steps, read.values())),
                         read -> Map.of("value", toHistorySteps(steps, read.values())));
             }
         }
@@ -89,7 +89,7 @@ final class AppendWorkload implements Workload {
     }
 
     @Override
-    public String checkName() {
+    public String checkedPropertyName() {
         return "strict serializability";
     }
 

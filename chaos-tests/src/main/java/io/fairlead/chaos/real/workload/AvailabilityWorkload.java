@@ -31,7 +31,7 @@ final class AvailabilityWorkload implements Workload {
     }
 
     @Override
-    public void prepare(ClientSession session) {
+    public void setUp(ClientSession session) {
         resetOutageTimer();
     }
 
@@ -45,13 +45,13 @@ final class AvailabilityWorkload implements Workload {
     public void runClient(ClientSession session) throws Exception {
         if (session.clientIndex() == members) {
             resetOutageTimer();
-            measureOutages(session);
+            trackLongestOutage(session);
             return;
         }
         String put = "{\"key\":\"" + SetWorkload.base64("available/" + session.clientIndex()) + "\"}";
         while (session.awaitNextCallAfter(INTERVAL)) {
             // Without a short timeout, a write that waits for a lost leader would hide that others succeed.
-            session.call(
+            session.callAndRecord(
                             Map.of("f", "put"),
                             () -> HttpCalls.callGateway(session, "kv/put", put).orTimeout(2, TimeUnit.SECONDS),
                             done -> Map.of())
@@ -59,7 +59,7 @@ final class AvailabilityWorkload implements Workload {
         }
     }
 
-    private void measureOutages(ClientSession session) throws InterruptedException {
+    private void trackLongestOutage(ClientSession session) throws InterruptedException {
         while (session.awaitNextCallAfter(INTERVAL)) {
             long now = System.nanoTime();
             Duration gap = Duration.ofNanos(now - gapStartNanos.get());
@@ -86,7 +86,7 @@ final class AvailabilityWorkload implements Workload {
     }
 
     @Override
-    public String checkName() {
+    public String checkedPropertyName() {
         return "writes succeed while a majority is available";
     }
 

@@ -19,13 +19,13 @@ final class BankWorkload implements Workload {
     private static final int MAX_AMOUNT = 20;
 
     @Override
-    public void prepare(ClientSession session) throws Exception {
+    public void setUp(ClientSession session) throws Exception {
         Map<String, String> balances = new LinkedHashMap<>();
         ACCOUNTS.forEach(account -> balances.put(account, Integer.toString(BALANCE)));
-        try (Client client = session.connect()) {
-            boolean isOpen = session.call(
+        try (Client client = session.connectEtcdClient()) {
+            boolean isOpen = session.callAndRecord(
                             Map.of("f", "open", "value", parseBalances(balances)),
-                            () -> KeySnapshot.update(client.getKVClient(), ACCOUNTS, nothing -> balances),
+                            () -> KeySnapshot.readModifyWrite(client.getKVClient(), ACCOUNTS, nothing -> balances),
                             done -> Map.of())
                     .isPresent();
             if (!isOpen) {
@@ -36,7 +36,7 @@ final class BankWorkload implements Workload {
 
     @Override
     public void runClient(ClientSession session) throws Exception {
-        try (Client client = session.connect()) {
+        try (Client client = session.connectEtcdClient()) {
             KV kv = client.getKVClient();
             while (session.awaitNextCall()) {
                 if (session.random().nextBoolean()) {
@@ -49,7 +49,7 @@ final class BankWorkload implements Workload {
     }
 
     private static void readBalances(ClientSession session, KV kv) throws Exception {
-        session.call(
+        session.callAndRecord(
                 Map.of("f", "read"),
                 () -> KeySnapshot.read(kv, ACCOUNTS),
                 read -> Map.of("value", parseBalances(read.values())));
@@ -60,9 +60,9 @@ final class BankWorkload implements Workload {
         String to = ACCOUNTS.get(session.random().nextInt(ACCOUNTS.size()));
         int amount = 1 + session.random().nextInt(MAX_AMOUNT);
         if (!from.equals(to)) {
-            session.call(
+            session.callAndRecord(
                     Map.of("f", "transfer", "from", from, "to", to, "amount", amount),
-                    () -> KeySnapshot.update(
+                    () -> KeySnapshot.readModifyWrite(
                             kv,
                             List.of(from, to),
                             read -> balancesAfterTransfer(parseBalances(read.values()), from, to, amount)),
@@ -86,14 +86,14 @@ final class BankWorkload implements Workload {
     }
 
     @Override
-    public void finish(ClientSession session) throws Exception {
-        try (Client client = session.connect()) {
+    public void readFinalState(ClientSession session) throws Exception {
+        try (Client client = session.connectEtcdClient()) {
             readBalances(session, client.getKVClient());
         }
     }
 
     @Override
-    public String checkName() {
+    public String checkedPropertyName() {
         return "the total balance is preserved";
     }
 

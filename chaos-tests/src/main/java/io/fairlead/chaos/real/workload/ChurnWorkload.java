@@ -65,20 +65,21 @@ final class ChurnWorkload implements Workload {
             ZooKeeper zooKeeper = ZooKeeperClients.connect(session, event -> {});
             try {
                 String node = "/churn" + ids.incrementAndGet();
-                call(
+                callWhenDue(
                         session,
                         "create znode",
-                        () -> ZooKeeperClients.create(zooKeeper, node, new byte[0], CreateMode.EPHEMERAL));
+                        () -> ZooKeeperClients.createZnodeIfAbsent(zooKeeper, node, new byte[0], CreateMode.EPHEMERAL));
                 for (int i = 0; i < ROUNDS_PER_ZOOKEEPER_SESSION && session.awaitNextCall(); i++) {
                     deployInstance(session, deployed, round++);
                     runInstanceLifecycle(session, protocols.get(i % protocols.size()));
                     String name =
                             "c" + session.clientIndex() + "-" + session.random().nextInt(DOCUMENTS_PER_CLIENT);
-                    call(
+                    callWhenDue(
                             session,
                             "publish",
-                            () -> send(session, "PUT", "/config/v1/documents/" + name, randomValue(session)));
-                    call(session, "write znode", () -> writeZnode(zooKeeper, node, randomValue(session)));
+                            () -> sendHttpExpectingSuccess(
+                                    session, "PUT", "/config/v1/documents/" + name, randomValue(session)));
+                    callWhenDue(session, "write znode", () -> writeZnode(zooKeeper, node, randomValue(session)));
                 }
             } finally {
                 zooKeeper.close();
@@ -95,30 +96,32 @@ final class ChurnWorkload implements Workload {
         for (String status : List.of("UP", "DOWN", "UP")) {
             String instance = "{\"host\":\"127.0.0.1\",\"ttlSeconds\":3600,\"status\":\"" + status
                     + "\",\"metadata\":{\"build\":\"" + round + "\"}}";
-            call(session, "register", () -> send(session, "PUT", path, instance));
+            callWhenDue(session, "register", () -> sendHttpExpectingSuccess(session, "PUT", path, instance));
         }
         deployed.add(path);
         if (deployed.size() > INSTANCES_PER_SERVICE) {
             String oldest = deployed.remove();
-            call(session, "deregister", () -> send(session, "DELETE", oldest, ""));
+            callWhenDue(session, "deregister", () -> sendHttpExpectingSuccess(session, "DELETE", oldest, ""));
         }
     }
 
     private void runInstanceLifecycle(ClientSession session, TtlWorkload protocol) throws Exception {
         long id = ids.incrementAndGet();
-        call(session, "register", () -> protocol.create(session, id).thenApply(done -> true));
-        call(session, "heartbeat", () -> protocol.renew(session, id));
-        call(session, "deregister", () -> protocol.revoke(session, id).thenApply(done -> true));
+        callWhenDue(
+                session, "register", () -> protocol.createWithTtl(session, id).thenApply(done -> true));
+        callWhenDue(session, "heartbeat", () -> protocol.renew(session, id));
+        callWhenDue(session, "deregister", () -> protocol.revoke(session, id).thenApply(done -> true));
     }
 
-    private static void call(ClientSession session, String name, Supplier<CompletableFuture<Boolean>> request)
+    private static void callWhenDue(ClientSession session, String name, Supplier<CompletableFuture<Boolean>> request)
             throws Exception {
         if (session.awaitNextCall()) {
-            session.call(Map.of("f", name), request, done -> Map.of());
+            session.callAndRecord(Map.of("f", name), request, done -> Map.of());
         }
     }
 
-    private static CompletableFuture<Boolean> send(ClientSession session, String method, String path, String body) {
+    private static CompletableFuture<Boolean> sendHttpExpectingSuccess(
+            ClientSession session, String method, String path, String body) {
         return HttpCalls.send(session, method, path, body)
                 .thenApply(HttpCalls::requireSuccessBody)
                 .thenApply(any -> true);
@@ -130,7 +133,7 @@ final class ChurnWorkload implements Workload {
                 node,
                 value.getBytes(StandardCharsets.UTF_8),
                 -1,
-                (code, path, context, stat) -> ZooKeeperClients.complete(done, code, true),
+                (code, path, context, stat) -> ZooKeeperClients.completeFromResultCode(done, code, true),
                 null);
         return done;
     }
@@ -152,15 +155,15 @@ final class ChurnWorkload implements Workload {
     }
 
     @Override
-    public String checkName() {
+    public String checkedPropertyName() {
         return "no request fails and resource usage is stable";
     }
 
     @Override
     public Verdict checkHistory(HistoryRecorder recorder) {
-        return recorder.failures() > 0
+        return recorder.failureCount() > 0
                 ? new Verdict.NotLinearizable(
-                        recorder.failures() + " requests failed; the last: " + recorder.lastFailure())
-                : resources.checkGrowth();
+                        recorder.failureCount() + " requests failed; the last: " + recorder.lastFailure())
+                : resources.checkUsageStoppedGrowing();
     }
 }

@@ -30,26 +30,27 @@ final class ConfigurationWorkload implements Workload {
                     + (call / CALLS_PER_ROTATION * DOCUMENTS + session.random().nextInt(DOCUMENTS));
             switch (session.random().nextInt(4)) {
                 case 0 ->
-                    session.call(
+                    session.callAndRecord(
                             Map.of("f", "write", "key", name, "value", Long.toString(call)),
-                            () -> publish(session, name, Long.toString(call)),
+                            () -> publishDocument(session, name, Long.toString(call)),
                             response -> Map.of());
                 case 1 -> {
-                    Optional<HttpResponse<String>> current = read(session, name);
+                    Optional<HttpResponse<String>> current = readDocument(session, name);
                     if (current.isPresent() && current.get().statusCode() == 200) {
                         compareAndSet(session, name, current.get(), call);
                     }
                 }
-                default -> read(session, name);
+                default -> readDocument(session, name);
             }
         }
     }
 
     /** Publishes a document, and retries if it conflicts with a concurrent publication. */
-    private static CompletableFuture<HttpResponse<String>> publish(ClientSession session, String name, String text) {
+    private static CompletableFuture<HttpResponse<String>> publishDocument(
+            ClientSession session, String name, String text) {
         return sendDocumentRequest("PUT", session, name, text)
                 .thenCompose(response -> response.statusCode() == CONFLICT
-                        ? publish(session, name, text)
+                        ? publishDocument(session, name, text)
                         : CompletableFuture.completedFuture(response));
     }
 
@@ -65,8 +66,8 @@ final class ConfigurationWorkload implements Workload {
                 });
     }
 
-    private static Optional<HttpResponse<String>> read(ClientSession session, String name) throws Exception {
-        return session.call(
+    private static Optional<HttpResponse<String>> readDocument(ClientSession session, String name) throws Exception {
+        return session.callAndRecord(
                 Map.of("f", "read", "key", name),
                 () -> sendDocumentRequest("GET", session, name, ""),
                 response -> Collections.<String, @Nullable Object>singletonMap(
@@ -76,14 +77,14 @@ final class ConfigurationWorkload implements Workload {
     private static void compareAndSet(ClientSession session, String name, HttpResponse<String> known, long value)
             throws Exception {
         String version = known.headers().firstValue("etag").orElse("");
-        session.call(
+        session.callAndRecord(
                 Map.of("f", "cas", "key", name, "expected", known.body(), "value", Long.toString(value)),
                 () -> sendDocumentRequest("PUT", session, name, Long.toString(value), "If-Match", version),
                 response -> Map.of("done", response.statusCode() == 200));
     }
 
     @Override
-    public String checkName() {
+    public String checkedPropertyName() {
         return "linearizability";
     }
 

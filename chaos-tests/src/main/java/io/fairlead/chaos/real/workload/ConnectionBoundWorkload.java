@@ -64,26 +64,26 @@ abstract class ConnectionBoundWorkload implements Workload {
     public void runClient(ClientSession session) throws Exception {
         while (session.awaitNextCall()) {
             Connection connection = connect(session);
-            String host = newHost();
+            String host = newUniqueHostName();
             try {
                 for (int i = 1; i < INSTANCES_PER_CONNECTION && registerAndVerify(session, connection, host); i++) {
                     String held = host;
                     if (!retryUntilSuccess(session, connection, "deregister", () -> connection.deregister(held))) {
                         break;
                     }
-                    awaitListingState(session, connection, host, false);
-                    host = newHost();
+                    awaitListedOrUnlisted(session, connection, host, false);
+                    host = newUniqueHostName();
                 }
                 var unused = registerAndVerify(session, connection, host);
             } finally {
                 connection.close();
             }
-            awaitListingState(session, connection, host, false);
+            awaitListedOrUnlisted(session, connection, host, false);
         }
     }
 
     /** Returns a unique host name. It need not resolve, because the server does not probe ephemeral instances. */
-    private String newHost() {
+    private String newUniqueHostName() {
         return "i" + ids.incrementAndGet() + ".invalid";
     }
 
@@ -94,7 +94,7 @@ abstract class ConnectionBoundWorkload implements Workload {
             return false;
         }
         for (int i = 0; i < LOOKUPS_PER_INSTANCE; i++) {
-            awaitListingState(session, connection, host, true);
+            awaitListedOrUnlisted(session, connection, host, true);
         }
         return true;
     }
@@ -103,21 +103,24 @@ abstract class ConnectionBoundWorkload implements Workload {
             ClientSession session, Connection connection, String name, Supplier<CompletableFuture<Boolean>> request)
             throws IOException, InterruptedException {
         while (!connection.isExpired() && session.awaitNextCall()) {
-            if (session.call(Map.of("f", name), request, done -> Map.of()).isPresent()) {
+            if (session.callAndRecord(Map.of("f", name), request, done -> Map.of())
+                    .isPresent()) {
                 return true;
             }
         }
         return false;
     }
 
-    private void awaitListingState(ClientSession session, Connection connection, String host, boolean shouldBeListed)
+    private void awaitListedOrUnlisted(
+            ClientSession session, Connection connection, String host, boolean shouldBeListed)
             throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         long term = 0;
         long termStartNanos = startNanos;
         while (session.awaitNextCall() && !(shouldBeListed && connection.isExpired())) {
             boolean isLate = System.nanoTime() - startNanos > MAX_DELAY.toNanos();
-            Optional<Boolean> isListed = lookUp(session).map(instances -> instances.contains('"' + host + '"'));
+            Optional<Boolean> isListed =
+                    fetchServiceInstances(session).map(instances -> instances.contains('"' + host + '"'));
             if (isListed.isPresent() && isListed.get() == shouldBeListed) {
                 return;
             } else if (isListed.isPresent() && isLate && shouldBeListed) {
@@ -125,7 +128,7 @@ abstract class ConnectionBoundWorkload implements Workload {
                 return;
             } else if (isListed.isPresent() && isLate) {
                 long current =
-                        session.assignedMember().status().path("raftTerm").asLong();
+                        session.assignedMember().fetchStatus().path("raftTerm").asLong();
                 if (current != term || current == 0) {
                     term = current;
                     termStartNanos = System.nanoTime();
@@ -137,8 +140,8 @@ abstract class ConnectionBoundWorkload implements Workload {
         }
     }
 
-    private Optional<String> lookUp(ClientSession session) throws IOException, InterruptedException {
-        return session.call(
+    private Optional<String> fetchServiceInstances(ClientSession session) throws IOException, InterruptedException {
+        return session.callAndRecord(
                 Map.of("f", "lookup"),
                 () -> HttpCalls.send(session, "GET", "/registry/v1/services/" + service + "?consistent", "")
                         .thenApply(response -> HttpCalls.isFound(response) ? response.body() : ""),
@@ -146,16 +149,17 @@ abstract class ConnectionBoundWorkload implements Workload {
     }
 
     @Override
-    public void finish(ClientSession session) throws Exception {
-        Condition isEmpty =
-                () -> lookUp(session).filter(body -> !body.contains(".invalid")).isPresent();
+    public void readFinalState(ClientSession session) throws Exception {
+        Condition isEmpty = () -> fetchServiceInstances(session)
+                .filter(body -> !body.contains(".invalid"))
+                .isPresent();
         if (!isEmpty.awaitTrue(MAX_DELAY)) {
             anomalies.add("an instance remains after all clients have closed");
         }
     }
 
     @Override
-    public String checkName() {
+    public String checkedPropertyName() {
         return "the registry lists exactly the connected instances";
     }
 

@@ -26,7 +26,7 @@ final class ConsulLockWorkload implements Workload {
             String lock = "locks/" + session.random().nextInt(LOCKS);
             // Record the session's creation as a release, which the checker ignores, because the session holds no lock
             // yet.
-            Optional<String> id = session.call(
+            Optional<String> id = session.callAndRecord(
                     Map.of("f", "release", "key", lock),
                     () -> HttpCalls.send(
                                     session, "PUT", "/v1/session/create", "{\"TTL\":\"10s\",\"LockDelay\":\"1ms\"}")
@@ -36,7 +36,7 @@ final class ConsulLockWorkload implements Workload {
                     created -> Map.of());
             if (id.isPresent()) {
                 acquireAndWrite(session, lock, id.get());
-                session.call(
+                session.callAndRecord(
                         Map.of("f", "release", "key", lock),
                         () -> HttpCalls.send(session, "PUT", "/v1/session/destroy/" + id.get(), "")
                                 .thenApply(HttpCalls::requireSuccessBody),
@@ -46,17 +46,17 @@ final class ConsulLockWorkload implements Workload {
     }
 
     private static void acquireAndWrite(ClientSession session, String lock, String id) throws Exception {
-        Optional<Long> fence = session.call(
+        Optional<Long> fence = session.callAndRecord(
                 Map.of("f", "acquire", "key", lock),
-                () -> transact(session, kvOperationJson("lock", lock, id))
+                () -> sendTransaction(session, kvOperationJson("lock", lock, id))
                         .thenApply(
                                 result -> result.orElseThrow().path("LockIndex").asLong()),
                 index -> Map.of("fence", index));
         boolean isHolder = fence.isPresent();
         for (int i = 0; i < WRITES && isHolder && session.awaitNextCall(); i++) {
-            isHolder = session.call(
+            isHolder = session.callAndRecord(
                             Map.of("f", "write", "key", lock),
-                            () -> transact(
+                            () -> sendTransaction(
                                     session,
                                     kvOperationJson("check-session", lock, id) + ","
                                             + kvOperationJson("set", "data/" + lock, "")),
@@ -79,7 +79,7 @@ final class ConsulLockWorkload implements Workload {
     /**
      * Sends a Consul transaction. Returns the key-value entry of its last operation, or empty if it was rolled back.
      */
-    private static CompletableFuture<Optional<JsonNode>> transact(ClientSession session, String operations) {
+    private static CompletableFuture<Optional<JsonNode>> sendTransaction(ClientSession session, String operations) {
         return HttpCalls.send(session, "PUT", "/v1/txn", "[" + operations + "]").thenApply(response -> {
             if (response.statusCode() == CONFLICT) {
                 return Optional.empty();
@@ -91,7 +91,7 @@ final class ConsulLockWorkload implements Workload {
     }
 
     @Override
-    public String checkName() {
+    public String checkedPropertyName() {
         return "former lock holders cannot write";
     }
 

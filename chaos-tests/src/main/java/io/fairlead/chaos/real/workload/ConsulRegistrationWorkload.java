@@ -20,12 +20,12 @@ final class ConsulRegistrationWorkload extends TtlWorkload {
     }
 
     @Override
-    public void finish(ClientSession session) throws Exception {
+    public void readFinalState(ClientSession session) throws Exception {
         awaitAllExpired(session);
     }
 
     @Override
-    CompletableFuture<?> create(ClientSession session, long id) {
+    CompletableFuture<?> createWithTtl(ClientSession session, long id) {
         String service =
                 "{\"ID\":\"c" + id + "\",\"Name\":\"consul-app\",\"Address\":\"127.0.0.1\",\"Check\":{\"TTL\":\""
                         + TTL_SECONDS + "s\",\"DeregisterCriticalServiceAfter\":\"1m\"}}";

@@ -27,7 +27,7 @@ final class ElectionWorkload implements Workload {
 
     @Override
     public void runClient(ClientSession session) throws Exception {
-        try (Client client = session.connect()) {
+        try (Client client = session.connectEtcdClient()) {
             Election election = client.getElectionClient();
             while (session.awaitNextCall()) {
                 String name = "e" + session.random().nextInt(ELECTIONS);
@@ -35,7 +35,7 @@ final class ElectionWorkload implements Workload {
                     queryLeader(session, election, name);
                     continue;
                 }
-                Optional<LeaderKey> elected = session.call(
+                Optional<LeaderKey> elected = session.callAndRecord(
                         Map.of("f", "acquire", "key", name),
                         () -> campaign(client, name),
                         leader -> Map.of("fence", leader.getRevision()));
@@ -59,7 +59,7 @@ final class ElectionWorkload implements Workload {
         boolean leads = true;
         for (int i = 0; i < PROCLAMATIONS && leads && session.awaitNextCall(); i++) {
             String value = Integer.toString(i);
-            leads = session.call(
+            leads = session.callAndRecord(
                             Map.of("f", "write", "key", name),
                             () -> election.proclaim(leader, bytes(value)),
                             done -> Map.of(
@@ -69,12 +69,12 @@ final class ElectionWorkload implements Workload {
                                     done.getHeader().getRevision()))
                     .isPresent();
         }
-        session.call(Map.of("f", "release", "key", name), () -> election.resign(leader), done -> Map.of());
+        session.callAndRecord(Map.of("f", "release", "key", name), () -> election.resign(leader), done -> Map.of());
     }
 
     /** Queries the current leader, and records the result as a write by that leader at the response's revision. */
     private static void queryLeader(ClientSession session, Election election, String name) throws Exception {
-        session.call(
+        session.callAndRecord(
                 Map.of("f", "write", "key", name),
                 () -> election.leader(bytes(name)).handle((found, failure) -> Optional.ofNullable(found)),
                 found -> found.map(ElectionWorkload::toHistoryFields)
@@ -90,7 +90,7 @@ final class ElectionWorkload implements Workload {
     }
 
     @Override
-    public String checkName() {
+    public String checkedPropertyName() {
         return "former leaders cannot proclaim";
     }
 

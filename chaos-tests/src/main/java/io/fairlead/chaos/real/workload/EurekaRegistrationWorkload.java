@@ -8,7 +8,7 @@ final class EurekaRegistrationWorkload extends TtlWorkload {
     private static final String APP = "CHAOS";
 
     @Override
-    CompletableFuture<?> create(ClientSession session, long id) {
+    CompletableFuture<?> createWithTtl(ClientSession session, long id) {
         String instance = "{\"instance\":{\"instanceId\":\"" + id + "\",\"hostName\":\"localhost\",\"app\":\"" + APP
                 + "\",\"ipAddr\":\"127.0.0.1\",\"status\":\"UP\",\"dataCenterInfo\":{\"name\":\"MyOwn\"},"
                 + "\"leaseInfo\":{\"durationInSecs\":" + TTL_SECONDS + "}}}";
@@ -18,15 +18,15 @@ final class EurekaRegistrationWorkload extends TtlWorkload {
 
     @Override
     CompletableFuture<Boolean> renew(ClientSession session, long id) {
-        return HttpCalls.send(session, "PUT", path(id), "").thenApply(HttpCalls::isFound);
+        return HttpCalls.send(session, "PUT", instancePath(id), "").thenApply(HttpCalls::isFound);
     }
 
     @Override
     CompletableFuture<?> revoke(ClientSession session, long id) {
-        return HttpCalls.send(session, "DELETE", path(id), "").thenApply(HttpCalls::isFound);
+        return HttpCalls.send(session, "DELETE", instancePath(id), "").thenApply(HttpCalls::isFound);
     }
 
-    private static String path(long id) {
+    private static String instancePath(long id) {
         return "/eureka/apps/" + APP + "/" + id;
     }
 

@@ -38,7 +38,7 @@ final class HttpCalls {
                     if (headers.length > 0) {
                         request.headers(headers);
                     }
-                    return gateway.client().sendAsync(request.build(), BodyHandlers.ofString());
+                    return gateway.httpClient().sendAsync(request.build(), BodyHandlers.ofString());
                 })
                 .thenCompose(response -> {
                     gateway.discardExpiredToken(response);
@@ -57,9 +57,9 @@ final class HttpCalls {
             if (user.isEmpty()) {
                 return CompletableFuture.completedFuture(request);
             } else if (path.startsWith("/v3/")) {
-                request.header("Authorization", member.gateway().token());
+                request.header("Authorization", member.gateway().getOrFetchToken());
             } else if (path.startsWith("/nacos/")) {
-                request.header("accessToken", member.gateway().token());
+                request.header("accessToken", member.gateway().getOrFetchToken());
             } else {
                 request.header("Authorization", "Basic " + SetWorkload.base64(user + ":" + user));
             }
@@ -103,7 +103,7 @@ final class HttpCalls {
     static void streamFromGateway(Member member, String method, String body, Flow.Subscriber<String> lines) {
         var unused = newRequest(member, "/v3/" + method)
                 .thenCompose(request -> member.gateway()
-                        .client()
+                        .httpClient()
                         .sendAsync(
                                 request.POST(BodyPublishers.ofString(body)).build(),
                                 BodyHandlers.fromLineSubscriber(lines)))

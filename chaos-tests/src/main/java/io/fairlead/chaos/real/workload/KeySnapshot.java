@@ -34,10 +34,10 @@ record KeySnapshot(Map<String, String> values, Map<String, Long> revisions) {
                         .map(key -> Op.get(bytes(key), GetOption.DEFAULT))
                         .toArray(Op[]::new))
                 .commit()
-                .thenApply(response -> of(names, response));
+                .thenApply(response -> fromTxnResponse(names, response));
     }
 
-    private static KeySnapshot of(List<String> keys, TxnResponse response) {
+    private static KeySnapshot fromTxnResponse(List<String> keys, TxnResponse response) {
         Map<String, String> values = new LinkedHashMap<>();
         Map<String, Long> revisions = new LinkedHashMap<>();
         List<GetResponse> found = response.getGetResponses();
@@ -57,7 +57,7 @@ record KeySnapshot(Map<String, String> values, Map<String, Long> revisions) {
      * @param change computes the values to write from those read; an empty map writes nothing
      * @return the values that the successful attempt read
      */
-    static CompletableFuture<KeySnapshot> update(
+    static CompletableFuture<KeySnapshot> readModifyWrite(
             KV kv, Collection<String> keys, Function<KeySnapshot, Map<String, String>> change) {
         return read(kv, keys).thenCompose(read -> {
             Map<String, String> changed = change.apply(read);
@@ -66,7 +66,7 @@ record KeySnapshot(Map<String, String> values, Map<String, Long> revisions) {
                     : read.writeIfUnchanged(kv, changed)
                             .thenCompose(done -> done.isSucceeded()
                                     ? CompletableFuture.completedFuture(read)
-                                    : update(kv, keys, change));
+                                    : readModifyWrite(kv, keys, change));
         });
     }
 

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 /** Grants, renews and revokes etcd leases through the JSON gateway. */
 final class LeaseWorkload extends TtlWorkload {
     @Override
-    CompletableFuture<?> create(ClientSession session, long id) {
+    CompletableFuture<?> createWithTtl(ClientSession session, long id) {
         return HttpCalls.callGateway(session, "lease/grant", "{\"ID\":" + id + ",\"TTL\":" + TTL_SECONDS + "}");
     }
 
@@ -28,7 +28,7 @@ final class LeaseWorkload extends TtlWorkload {
     }
 
     @Override
-    public void finish(ClientSession session) throws Exception {
+    public void readFinalState(ClientSession session) throws Exception {
         awaitAllExpired(session);
     }
 }

@@ -34,10 +34,10 @@ final class LockWorkload implements Workload {
 
     @Override
     public void runClient(ClientSession session) throws Exception {
-        try (Client client = session.connect()) {
+        try (Client client = session.connectEtcdClient()) {
             while (session.awaitNextCall()) {
                 String lock = "l" + session.random().nextInt(LOCKS);
-                Optional<HeldLock> acquired = session.call(
+                Optional<HeldLock> acquired = session.callAndRecord(
                         Map.of("f", "acquire", "key", lock),
                         () -> acquire(client, lock),
                         owned -> Map.of("fence", owned.fence));
@@ -65,7 +65,7 @@ final class LockWorkload implements Workload {
             throws Exception {
         boolean isOwner = true;
         for (int i = 0; i < WRITES && isOwner && session.awaitNextCall(); i++) {
-            isOwner = session.call(
+            isOwner = session.callAndRecord(
                             Map.of("f", "write", "key", lock),
                             () -> writeIfOwner(client.getKVClient(), lock, owned),
                             response -> Map.of(
@@ -75,7 +75,7 @@ final class LockWorkload implements Workload {
                     .filter(TxnResponse::isSucceeded)
                     .isPresent();
         }
-        session.call(
+        session.callAndRecord(
                 Map.of("f", "release", "key", lock),
                 () -> client.getLeaseClient().revoke(owned.lease),
                 done -> Map.of());
@@ -89,7 +89,7 @@ final class LockWorkload implements Workload {
     }
 
     @Override
-    public String checkName() {
+    public String checkedPropertyName() {
         return "former lock holders cannot write";
     }
 

@@ -41,7 +41,7 @@ final class MembershipWorkload implements Workload {
 
     private void addOrRemoveLearner(ClientSession session, Learner known) throws Exception {
         if (known.url != null) {
-            remove(session, known);
+            removeLearner(session, known);
             return;
         }
         added++;
@@ -52,22 +52,22 @@ final class MembershipWorkload implements Workload {
             changeMembership(session, url, "cluster/member/add", "{\"peerURLs\":[\"" + url + "\"],\"isLearner\":true}");
             Optional<Learner> current = readLearner(session);
             if (current.isPresent() && current.get().url != null) {
-                remove(session, current.get());
+                removeLearner(session, current.get());
             }
         }
     }
 
-    private static void remove(ClientSession session, Learner learner) throws Exception {
+    private static void removeLearner(ClientSession session, Learner learner) throws Exception {
         changeMembership(
                 session, null, "cluster/member/remove", "{\"ID\":\"" + Long.toUnsignedString(learner.id) + "\"}");
     }
 
     private static Optional<Learner> readLearner(ClientSession session) throws Exception {
-        return session.call(
+        return session.callAndRecord(
                 Map.of("f", "read"),
                 () -> HttpCalls.callGateway(session, "cluster/member/list", "{\"linearizable\":true}")
                         .thenApply(MembershipWorkload::findLearner),
-                learner -> valueField(learner.url));
+                learner -> toHistoryValueField(learner.url));
     }
 
     private static Learner findLearner(JsonNode response) {
@@ -81,28 +81,28 @@ final class MembershipWorkload implements Workload {
         return Learner.NONE;
     }
 
-    private static Map<String, @Nullable Object> valueField(@Nullable String url) {
+    private static Map<String, @Nullable Object> toHistoryValueField(@Nullable String url) {
         return Collections.singletonMap("value", url);
     }
 
     private static void changeMembership(ClientSession session, @Nullable String url, String method, String body)
             throws Exception {
-        Map<String, @Nullable Object> requestFields = new java.util.HashMap<>(valueField(url));
+        Map<String, @Nullable Object> requestFields = new java.util.HashMap<>(toHistoryValueField(url));
         requestFields.put("f", "write");
-        session.call(requestFields, () -> HttpCalls.callGateway(session, method, body), done -> Map.of());
+        session.callAndRecord(requestFields, () -> HttpCalls.callGateway(session, method, body), done -> Map.of());
     }
 
     /** Removes a remaining learner, so that the cluster ends with its initial members. */
     @Override
-    public void finish(ClientSession session) throws Exception {
+    public void readFinalState(ClientSession session) throws Exception {
         Optional<Learner> learner = readLearner(session);
         if (learner.isPresent() && learner.get().url != null) {
-            remove(session, learner.get());
+            removeLearner(session, learner.get());
         }
     }
 
     @Override
-    public String checkName() {
+    public String checkedPropertyName() {
         return "linearizability";
     }
 

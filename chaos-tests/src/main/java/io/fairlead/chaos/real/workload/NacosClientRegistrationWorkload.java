@@ -43,7 +43,7 @@ final class NacosClientRegistrationWorkload extends ConnectionBoundWorkload {
 
     /** Configures the Nacos client settings that can only be set for the whole JVM. */
     @Override
-    public void prepare(ClientSession session) {
+    public void setUp(ClientSession session) {
         GRPC_LOG.setLevel(Level.WARNING);
         System.setProperty("nacos.server.grpc.port.offset", "0");
         System.setProperty(
@@ -55,7 +55,7 @@ final class NacosClientRegistrationWorkload extends ConnectionBoundWorkload {
         session.assignedMember()
                 .tls()
                 .ifPresent(tls -> HttpsURLConnection.setDefaultSSLSocketFactory(
-                        tls.clientContext().getSocketFactory()));
+                        tls.clientSslContext().getSocketFactory()));
     }
 
     @Override
@@ -74,18 +74,18 @@ final class NacosClientRegistrationWorkload extends ConnectionBoundWorkload {
             properties.setProperty("nacos.remote.client.rpc.tls.provider", "JDK");
             properties.setProperty("nacos.remote.client.rpc.tls.trustCollectionChainPath", "file:" + tls.certificate());
         });
-        return new Client(create(properties), Executors.newSingleThreadExecutor());
+        return new Client(createNamingService(properties), Executors.newSingleThreadExecutor());
     }
 
     /** Nacos' service loader is not thread-safe: a second thread can see its cache half filled. */
-    private static synchronized NamingService create(Properties properties) throws NacosException {
+    private static synchronized NamingService createNamingService(Properties properties) throws NacosException {
         return NacosFactory.createNamingService(properties);
     }
 
     private record Client(NamingService naming, ExecutorService thread) implements Connection {
         @Override
         public CompletableFuture<Boolean> register(String host) {
-            return run(() -> {
+            return runOnClientThread(() -> {
                 naming.registerInstance(SERVICE, host, 1);
                 return true;
             });
@@ -93,14 +93,14 @@ final class NacosClientRegistrationWorkload extends ConnectionBoundWorkload {
 
         @Override
         public CompletableFuture<Boolean> deregister(String host) {
-            return run(() -> {
+            return runOnClientThread(() -> {
                 naming.deregisterInstance(SERVICE, host, 1);
                 return true;
             });
         }
 
         /** Runs a request on the client's thread. A request that is cancelled while it is queued is not sent. */
-        private CompletableFuture<Boolean> run(Callable<Boolean> request) {
+        private CompletableFuture<Boolean> runOnClientThread(Callable<Boolean> request) {
             return CompletableFuture.supplyAsync(
                     () -> {
                         try {

@@ -22,19 +22,19 @@ final class NacosRegistrationWorkload extends TtlWorkload {
     }
 
     @Override
-    public void finish(ClientSession session) throws Exception {
+    public void readFinalState(ClientSession session) throws Exception {
         awaitAllExpired(session);
     }
 
     @Override
-    CompletableFuture<?> create(ClientSession session, long id) {
-        return HttpCalls.send(session, "POST", "/nacos/v1/ns/instance" + query(id), "")
+    CompletableFuture<?> createWithTtl(ClientSession session, long id) {
+        return HttpCalls.send(session, "POST", "/nacos/v1/ns/instance" + instanceQueryString(id), "")
                 .thenApply(HttpCalls::requireSuccessBody);
     }
 
     @Override
     CompletableFuture<Boolean> renew(ClientSession session, long id) {
-        return HttpCalls.send(session, "PUT", "/nacos/v1/ns/instance/beat" + query(id), "")
+        return HttpCalls.send(session, "PUT", "/nacos/v1/ns/instance/beat" + instanceQueryString(id), "")
                 .thenApply(response -> {
                     int code = HttpCalls.parseJson(HttpCalls.requireSuccessBody(response))
                             .path("code")
@@ -48,7 +48,7 @@ final class NacosRegistrationWorkload extends TtlWorkload {
 
     @Override
     CompletableFuture<?> revoke(ClientSession session, long id) {
-        return HttpCalls.send(session, "DELETE", "/nacos/v1/ns/instance" + query(id), "")
+        return HttpCalls.send(session, "DELETE", "/nacos/v1/ns/instance" + instanceQueryString(id), "")
                 .thenApply(HttpCalls::requireSuccessBody);
     }
 
@@ -57,18 +57,18 @@ final class NacosRegistrationWorkload extends TtlWorkload {
     CompletableFuture<Boolean> isAlive(ClientSession session, long id) {
         return HttpCalls.send(session, "GET", "/registry/v1/services/nacos?consistent", "")
                 .thenApply(response ->
-                        HttpCalls.isFound(response) && response.body().contains('"' + host(id) + '"'));
+                        HttpCalls.isFound(response) && response.body().contains('"' + hostNameForId(id) + '"'));
     }
 
-    private static String query(long id) {
-        return "?serviceName=nacos&port=1&ip=" + host(id);
+    private static String instanceQueryString(long id) {
+        return "?serviceName=nacos&port=1&ip=" + hostNameForId(id);
     }
 
     /**
      * Returns a unique host name, because Nacos identifies an instance by its address. Ephemeral instances are never
      * probed.
      */
-    private static String host(long id) {
+    private static String hostNameForId(long id) {
         return "i" + id + ".invalid";
     }
 }

@@ -8,7 +8,7 @@ final class NativeRegistrationWorkload extends TtlWorkload {
     private static final String INSTANCES = "/registry/v1/services/native/instances/";
 
     @Override
-    CompletableFuture<?> create(ClientSession session, long id) {
+    CompletableFuture<?> createWithTtl(ClientSession session, long id) {
         String instance = "{\"host\":\"127.0.0.1\",\"ttlSeconds\":" + TTL_SECONDS + "}";
         return HttpCalls.send(session, "PUT", INSTANCES + id, instance).thenApply(HttpCalls::requireSuccessBody);
     }

@@ -34,7 +34,7 @@ final class RegisterWorkload implements Workload {
 
     @Override
     public void runClient(ClientSession session) throws Exception {
-        try (Client client = session.connect()) {
+        try (Client client = session.connectEtcdClient()) {
             KV kv = client.getKVClient();
             while (session.awaitNextCall()) {
                 long call = calls.incrementAndGet();
@@ -56,7 +56,7 @@ final class RegisterWorkload implements Workload {
 
     private static Optional<String> read(ClientSession session, KV kv, String key) throws Exception {
         Map<String, Object> responseFields = new HashMap<>();
-        session.call(Map.of("f", "read", "key", key), () -> kv.get(bytes(key)), response -> {
+        session.callAndRecord(Map.of("f", "read", "key", key), () -> kv.get(bytes(key)), response -> {
             List<KeyValue> found = response.getKvs();
             responseFields.put(
                     "value", found.isEmpty() ? null : found.get(0).getValue().toString(UTF_8));
@@ -66,7 +66,7 @@ final class RegisterWorkload implements Workload {
     }
 
     private static void write(ClientSession session, KV kv, String key, long value) throws Exception {
-        session.call(
+        session.callAndRecord(
                 Map.of("f", "write", "key", key, "value", Long.toString(value)),
                 () -> kv.put(bytes(key), bytes(Long.toString(value))),
                 response -> Map.of());
@@ -74,7 +74,7 @@ final class RegisterWorkload implements Workload {
 
     private static void compareAndSet(ClientSession session, KV kv, String key, String expected, long value)
             throws Exception {
-        session.call(
+        session.callAndRecord(
                 Map.of("f", "cas", "key", key, "expected", expected, "value", Long.toString(value)),
                 () -> kv.txn()
                         .If(new Cmp(bytes(key), Cmp.Op.EQUAL, CmpTarget.value(bytes(expected))))
@@ -88,7 +88,7 @@ final class RegisterWorkload implements Workload {
     }
 
     @Override
-    public String checkName() {
+    public String checkedPropertyName() {
         return "linearizability";
     }
 

@@ -41,7 +41,7 @@ final class ResourceMonitor {
                     .timeout(Duration.ofSeconds(30))
                     .build();
             String page = member.gateway()
-                    .client()
+                    .httpClient()
                     .send(request, HttpResponse.BodyHandlers.ofString())
                     .body();
             double heap = sumMetric(page, "jvm_memory_pool_collection_used_bytes");
@@ -49,12 +49,12 @@ final class ResourceMonitor {
             largest.merge("resident memory, MiB", sumMetric(page, "process_resident_memory_bytes") / MIB, Math::max);
             largest.merge("file descriptors", sumMetric(page, "process_open_fds"), Math::max);
             largest.merge("threads", sumMetric(page, "jvm_threads_current"), Math::max);
-            largest.merge("disk, MiB", sizeOf(member.dataDirectory().toFile()) / MIB, Math::max);
+            largest.merge("disk, MiB", diskUsageBytes(member.dataDirectory().toFile()) / MIB, Math::max);
         }
-        largest.forEach(this::add);
+        largest.forEach(this::addSample);
     }
 
-    void add(String resource, double value) {
+    void addSample(String resource, double value) {
         samples.computeIfAbsent(resource, any -> new ArrayList<>()).add(value);
     }
 
@@ -68,14 +68,14 @@ final class ResourceMonitor {
     }
 
     /** Returns the total size of a directory tree. Unlike {@link Files#walk}, this tolerates concurrent deletions. */
-    private static long sizeOf(File file) {
+    private static long diskUsageBytes(File file) {
         File[] children = file.listFiles();
         return children == null
                 ? file.length()
-                : Stream.of(children).mapToLong(ResourceMonitor::sizeOf).sum();
+                : Stream.of(children).mapToLong(ResourceMonitor::diskUsageBytes).sum();
     }
 
-    private static double average(List<Double> values, int quarter) {
+    private static double averageOfQuarter(List<Double> values, int quarter) {
         return values.subList(values.size() * quarter / QUARTERS, values.size() * (quarter + 1) / QUARTERS).stream()
                 .mapToDouble(value -> value)
                 .average()
@@ -85,18 +85,18 @@ final class ResourceMonitor {
     List<String> measurements() {
         List<String> lines = new ArrayList<>();
         samples.forEach((resource, values) -> lines.add(IntStream.range(0, QUARTERS)
-                .mapToObj(quarter -> Long.toString(Math.round(average(values, quarter))))
+                .mapToObj(quarter -> Long.toString(Math.round(averageOfQuarter(values, quarter))))
                 .collect(Collectors.joining(", ", resource + ", by quarter of the run: ", ""))));
         return lines;
     }
 
-    Verdict checkGrowth() {
+    Verdict checkUsageStoppedGrowing() {
         if (samples.isEmpty() || samples.values().iterator().next().size() < MIN_SAMPLES) {
             return new Verdict.Unknown("no request failed, but the run is too short to check resource usage");
         }
         List<String> growing = samples.entrySet().stream()
-                .filter(each ->
-                        average(each.getValue(), 3) > average(each.getValue(), 2) * (1 + TOLERANCE_PERCENT / 100.0))
+                .filter(each -> averageOfQuarter(each.getValue(), 3)
+                        > averageOfQuarter(each.getValue(), 2) * (1 + TOLERANCE_PERCENT / 100.0))
                 .map(Map.Entry::getKey)
                 .toList();
         return growing.isEmpty()

@@ -33,8 +33,8 @@ final class RoleWorkload implements Workload {
     private static final List<String> ROLES = List.of("role0", "role1");
 
     @Override
-    public void prepare(ClientSession session) throws Exception {
-        try (Client client = session.connect()) {
+    public void setUp(ClientSession session) throws Exception {
+        try (Client client = session.connectEtcdClient()) {
             Auth auth = client.getAuthClient();
             for (String role : ROLES) {
                 auth.roleAdd(bytes(role)).get();
@@ -53,7 +53,7 @@ final class RoleWorkload implements Workload {
     }
 
     /** Connects to the session's member as the given user, whose password equals the name. */
-    private static Client connect(ClientSession session, String user) {
+    private static Client connectAsUser(ClientSession session, String user) {
         return ClientSession.etcdClientBuilder(session.assignedMember())
                 .user(bytes(user))
                 .password(bytes(user))
@@ -64,14 +64,14 @@ final class RoleWorkload implements Workload {
     public void runClient(ClientSession session) throws Exception {
         String user = userName(session.clientIndex() % USERS);
         boolean managesRoles = session.clientIndex() < USERS - 1;
-        try (Client root = session.connect();
-                Client client = connect(session, user)) {
+        try (Client root = session.connectEtcdClient();
+                Client client = connectAsUser(session, user)) {
             while (session.awaitNextCall()) {
                 String role = ROLES.get(session.random().nextInt(ROLES.size()));
                 if (session.random().nextBoolean()) {
                     recordRoleRead(session, user, role, () -> tryWrite(client, role));
                 } else {
-                    Boolean hasRole = recordRoleRead(session, user, role, () -> hasRole(root, user, role));
+                    Boolean hasRole = recordRoleRead(session, user, role, () -> queryUserHasRole(root, user, role));
                     if (hasRole != null && managesRoles && session.random().nextBoolean()) {
                         grantOrRevoke(session, root.getAuthClient(), user, role, !hasRole);
                     }
@@ -83,16 +83,17 @@ final class RoleWorkload implements Workload {
     private static @Nullable Boolean recordRoleRead(
             ClientSession session, String user, String role, Supplier<CompletableFuture<Boolean>> hasRole)
             throws Exception {
-        return session.call(Map.of("f", "read", "key", user + " as " + role), hasRole, RoleWorkload::valueField)
+        return session.callAndRecord(
+                        Map.of("f", "read", "key", user + " as " + role), hasRole, RoleWorkload::toHistoryValueField)
                 .orElse(null);
     }
 
     private static void grantOrRevoke(ClientSession session, Auth auth, String user, String role, boolean grants)
             throws Exception {
-        Map<String, @Nullable Object> requestFields = new HashMap<>(valueField(grants));
+        Map<String, @Nullable Object> requestFields = new HashMap<>(toHistoryValueField(grants));
         requestFields.put("f", "write");
         requestFields.put("key", user + " as " + role);
-        session.call(
+        session.callAndRecord(
                 requestFields,
                 () -> grants
                         ? auth.userGrantRole(bytes(user), bytes(role)).thenApply(done -> true)
@@ -100,7 +101,7 @@ final class RoleWorkload implements Workload {
                 done -> Map.of());
     }
 
-    private static CompletableFuture<Boolean> hasRole(Client root, String user, String role) {
+    private static CompletableFuture<Boolean> queryUserHasRole(Client root, String user, String role) {
         return root.getAuthClient()
                 .userGet(bytes(user))
                 .thenApply(response -> response.getRoles().contains(role));
@@ -108,24 +109,24 @@ final class RoleWorkload implements Workload {
 
     private static CompletableFuture<Boolean> tryWrite(Client client, String role) {
         return client.getKVClient().put(bytes(role), bytes("")).handle((done, failure) -> {
-            if (failure != null && !isDenial(failure)) {
+            if (failure != null && !isPermissionDenied(failure)) {
                 throw new CompletionException(failure);
             }
             return failure == null;
         });
     }
 
-    private static boolean isDenial(Throwable failure) {
+    private static boolean isPermissionDenied(Throwable failure) {
         return EtcdExceptionFactory.toEtcdException(failure).getErrorCode() == ErrorCode.PERMISSION_DENIED;
     }
 
     /** Encodes role membership for the history. A missing role is null, like a register that was never written. */
-    private static Map<String, @Nullable Object> valueField(boolean hasRole) {
+    private static Map<String, @Nullable Object> toHistoryValueField(boolean hasRole) {
         return Collections.singletonMap("value", hasRole ? true : null);
     }
 
     @Override
-    public String checkName() {
+    public String checkedPropertyName() {
         return "linearizability";
     }
 

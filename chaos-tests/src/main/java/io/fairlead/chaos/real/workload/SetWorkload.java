@@ -28,25 +28,25 @@ final class SetWorkload implements Workload {
         while (session.awaitNextCall()) {
             long call = calls.incrementAndGet();
             if (session.random().nextBoolean()) {
-                add(session, call / CALLS_PER_SET, call);
+                addToSet(session, call / CALLS_PER_SET, call);
             } else {
-                read(session, call / CALLS_PER_SET);
+                readSet(session, call / CALLS_PER_SET);
             }
         }
     }
 
-    private static void add(ClientSession session, long set, long value) throws Exception {
+    private static void addToSet(ClientSession session, long set, long value) throws Exception {
         String body = "{\"key\":\"" + base64("s" + set + "/" + value) + "\",\"value\":\"\"}";
-        session.call(
+        session.callAndRecord(
                 Map.of("f", "add", "key", set, "value", value),
                 () -> HttpCalls.callGateway(session, "kv/put", body),
                 done -> Map.of());
     }
 
-    private static void read(ClientSession session, long set) throws Exception {
+    private static void readSet(ClientSession session, long set) throws Exception {
         String body = "{\"key\":\"" + base64("s" + set + "/") + "\",\"range_end\":\"" + base64("s" + set + "0")
                 + "\",\"keys_only\":true}";
-        session.call(
+        session.callAndRecord(
                 Map.of("f", "read", "key", set),
                 () -> HttpCalls.callGateway(session, "kv/range", body),
                 response -> Map.of("value", parseValues(response)));
@@ -66,14 +66,14 @@ final class SetWorkload implements Workload {
     }
 
     @Override
-    public void finish(ClientSession session) throws Exception {
+    public void readFinalState(ClientSession session) throws Exception {
         for (long set = 0; set <= calls.get() / CALLS_PER_SET; set++) {
-            read(session, set);
+            readSet(session, set);
         }
     }
 
     @Override
-    public String checkName() {
+    public String checkedPropertyName() {
         return "every added key is listed";
     }
 

@@ -44,7 +44,7 @@ abstract class TtlWorkload implements Workload {
     }
 
     /** Creates a new lease or instance. */
-    abstract CompletableFuture<?> create(ClientSession session, long id);
+    abstract CompletableFuture<?> createWithTtl(ClientSession session, long id);
 
     /** Renews a lease or instance, and returns whether it still existed. */
     abstract CompletableFuture<Boolean> renew(ClientSession session, long id);
@@ -62,7 +62,7 @@ abstract class TtlWorkload implements Workload {
             if (known.size() < LEASES_PER_CLIENT) {
                 newest += ID_STRIDE;
                 long id = newest;
-                session.call(grantFields(id), () -> create(session, id), done -> Map.of());
+                session.callAndRecord(grantHistoryFields(id), () -> createWithTtl(session, id), done -> Map.of());
                 known.add(id);
                 createdIds.add(id);
                 continue;
@@ -71,14 +71,19 @@ abstract class TtlWorkload implements Workload {
             long id = known.get(index);
             switch (session.random().nextInt(20)) {
                 case 0 -> {
-                    session.call(requestFields("revoke", id), () -> revoke(session, id), done -> Map.of());
+                    session.callAndRecord(
+                            requestHistoryFields("revoke", id), () -> revoke(session, id), done -> Map.of());
                     known.remove(index);
                 }
                 case 1 -> known.remove(index); // Abandon the lease, so that it expires.
                 case 2, 3, 4, 5 ->
-                    session.call(requestFields("renew", id), () -> renew(session, id), done -> Map.of("done", done));
+                    session.callAndRecord(
+                            requestHistoryFields("renew", id), () -> renew(session, id), done -> Map.of("done", done));
                 default ->
-                    session.call(requestFields("get", id), () -> isAlive(session, id), alive -> Map.of("alive", alive));
+                    session.callAndRecord(
+                            requestHistoryFields("get", id),
+                            () -> isAlive(session, id),
+                            alive -> Map.of("alive", alive));
             }
         }
     }
@@ -93,8 +98,10 @@ abstract class TtlWorkload implements Workload {
         while (!createdIds.isEmpty() && !isOver) {
             isOver = System.nanoTime() > deadline;
             for (long id : List.copyOf(createdIds)) {
-                Optional<Boolean> alive = session.call(
-                        requestFields("get", id), () -> isAlive(session, id), response -> Map.of("alive", response));
+                Optional<Boolean> alive = session.callAndRecord(
+                        requestHistoryFields("get", id),
+                        () -> isAlive(session, id),
+                        response -> Map.of("alive", response));
                 if (alive.isPresent() && !alive.get()) {
                     createdIds.remove(id);
                 }
@@ -103,18 +110,18 @@ abstract class TtlWorkload implements Workload {
         haveAllExpired = createdIds.isEmpty();
     }
 
-    private static Map<String, ?> requestFields(String function, long id) {
+    private static Map<String, ?> requestHistoryFields(String function, long id) {
         return Map.of("f", function, "lease", id);
     }
 
-    private Map<String, ?> grantFields(long id) {
+    private Map<String, ?> grantHistoryFields(long id) {
         long lifetimeNanos = lifetimeSeconds() * SECOND;
         long promisedNanos = lifetimeNanos * 9 / 10; // A leader's clock may run 10% too fast.
         return Map.of("f", "grant", "lease", id, "ttl", promisedNanos, "grace", GRACE_LIFETIMES * lifetimeNanos);
     }
 
     @Override
-    public String checkName() {
+    public String checkedPropertyName() {
         return "TTLs expire neither early nor late";
     }
 

@@ -38,16 +38,16 @@ final class WatchWorkload implements Workload {
         if (session.clientIndex() % 2 == 0) {
             writeKeys(session);
         } else {
-            watch(session);
+            watchMembersInTurn(session);
         }
     }
 
     private void writeKeys(ClientSession session) throws Exception {
-        try (Client client = session.connect()) {
+        try (Client client = session.connectEtcdClient()) {
             while (session.awaitNextCall()) {
                 String key = "w/" + session.random().nextInt(KEYS);
                 long value = changes.incrementAndGet();
-                session.call(
+                session.callAndRecord(
                         Map.of("f", "put", "value", value),
                         () -> client.getKVClient().put(bytes(key), bytes(Long.toString(value))),
                         response -> Map.of("revision", response.getHeader().getRevision()));
@@ -55,16 +55,16 @@ final class WatchWorkload implements Workload {
         }
     }
 
-    private static void watch(ClientSession session) throws Exception {
+    private static void watchMembersInTurn(ClientSession session) throws Exception {
         long next = 1;
         for (int i = session.clientIndex(); session.awaitNextCall(); i++) {
             List<Member> members = session.cluster().members();
-            next = watch(session, members.get(i % members.size()), next);
+            next = watchOneMember(session, members.get(i % members.size()), next);
         }
     }
 
     /** Watches at one member for a while, and returns the revision from which to resume. */
-    private static long watch(ClientSession session, Member member, long from) throws Exception {
+    private static long watchOneMember(ClientSession session, Member member, long from) throws Exception {
         EventBuffer buffer = new EventBuffer();
         HttpCalls.streamFromGateway(
                 member,
@@ -75,7 +75,7 @@ final class WatchWorkload implements Workload {
         long next = from;
         try {
             for (int i = 0; i < RESPONSES_PER_WATCH && session.awaitNextCall(); i++) {
-                Optional<List<List<Long>>> events = session.call(
+                Optional<List<List<Long>>> events = session.callAndRecord(
                         Map.of("f", "watch", "from", next), buffer::nextEvents, seen -> Map.of("events", seen));
                 if (events.isEmpty()) {
                     return Math.max(next, buffer.compactRevision());
@@ -171,7 +171,7 @@ final class WatchWorkload implements Workload {
     }
 
     @Override
-    public String checkName() {
+    public String checkedPropertyName() {
         return "no watch event is lost, duplicated or reordered";
     }
 

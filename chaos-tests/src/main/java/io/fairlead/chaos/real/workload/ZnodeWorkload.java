@@ -1,7 +1,7 @@
 package io.fairlead.chaos.real.workload;
 
 import static io.fairlead.chaos.real.workload.ZooKeeperClients.TIMEOUT_MILLIS;
-import static io.fairlead.chaos.real.workload.ZooKeeperClients.complete;
+import static io.fairlead.chaos.real.workload.ZooKeeperClients.completeFromResultCode;
 
 import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.real.ClientSession;
@@ -56,13 +56,13 @@ final class ZnodeWorkload implements Workload {
         while (session.awaitNextCall()) {
             Client client = new Client(session);
             for (int round = 0; round < ROUNDS && client.zk.getState().isAlive() && session.awaitNextCall(); round++) {
-                client.runRound();
+                client.readWriteAndCheckOnce();
             }
             client.zk.getTestable().injectSessionExpiration();
         }
     }
 
-    private void require(boolean holds, String violation) {
+    private void recordViolationUnless(boolean holds, String violation) {
         if (!holds) {
             violations.add(violation);
         }
@@ -88,10 +88,10 @@ final class ZnodeWorkload implements Workload {
                     session, event -> watchedVersion = SHARED.equals(event.getPath()) ? -1 : watchedVersion);
         }
 
-        private <T> Optional<T> call(String operation, Consumer<CompletableFuture<T>> send)
+        private <T> Optional<T> callAndRecord(String operation, Consumer<CompletableFuture<T>> send)
                 throws IOException, InterruptedException {
             long sentAt = System.nanoTime();
-            Optional<T> result = session.call(
+            Optional<T> result = session.callAndRecord(
                     Map.of("f", operation),
                     () -> {
                         CompletableFuture<T> response = new CompletableFuture<>();
@@ -105,49 +105,50 @@ final class ZnodeWorkload implements Workload {
             return result;
         }
 
-        private boolean create(String path, CreateMode mode) throws IOException, InterruptedException {
-            return call(
+        private boolean createZnode(String path, CreateMode mode) throws IOException, InterruptedException {
+            return callAndRecord(
                             "create",
                             response -> zk.create(
                                     path,
                                     new byte[0],
                                     Ids.OPEN_ACL_UNSAFE,
                                     mode,
-                                    (code, same, context, createdPath) -> complete(response, code, true),
+                                    (code, same, context, createdPath) -> completeFromResultCode(response, code, true),
                                     null))
                     .isPresent();
         }
 
-        void runRound() throws IOException, InterruptedException {
+        void readWriteAndCheckOnce() throws IOException, InterruptedException {
             hasEphemeralNode = hasEphemeralNode
-                    || (create(SHARED, CreateMode.PERSISTENT) && create(SHARED + "/" + name, CreateMode.EPHEMERAL));
-            call(
+                    || (createZnode(SHARED, CreateMode.PERSISTENT)
+                            && createZnode(SHARED + "/" + name, CreateMode.EPHEMERAL));
+            callAndRecord(
                     "read",
                     response -> zk.getData(
                             SHARED,
                             true,
                             (code, path, context, data, stat) -> {
                                 if (code == 0) {
-                                    require(
+                                    recordViolationUnless(
                                             watchedVersion < 0 || watchedVersion == stat.getVersion(),
                                             "a change was read before its watch had fired");
-                                    require(
+                                    recordViolationUnless(
                                             stat.getVersion() >= newestVersion,
                                             "a session read an older version than before");
                                     newestVersion = stat.getVersion();
                                     watchedVersion = newestVersion;
                                 }
-                                complete(response, code, true);
+                                completeFromResultCode(response, code, true);
                             },
                             null));
             Map<String, Long> alive = Map.copyOf(lastSuccessNanos);
-            if (write()) { // After its own write, this session sees all earlier changes.
+            if (writeSharedNodeAndCheckVersion()) { // After its own write, this session sees all earlier changes.
                 listEphemeralNodes()
                         .ifPresent(listed -> alive.forEach((other, at) ->
                                 // A client assumes that its session is valid for two thirds of the timeout after a
                                 // successful
                                 // request.
-                                require(
+                                recordViolationUnless(
                                         listed.contains(other)
                                                 || System.nanoTime() - at
                                                         > TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS) * 2 / 3,
@@ -155,48 +156,52 @@ final class ZnodeWorkload implements Workload {
             }
         }
 
-        boolean write() throws IOException, InterruptedException {
+        boolean writeSharedNodeAndCheckVersion() throws IOException, InterruptedException {
             int before = acknowledged.get();
-            Optional<Stat> written = call(
+            Optional<Stat> written = callAndRecord(
                     "write",
                     response -> zk.setData(
                             SHARED,
                             new byte[0],
                             -1,
-                            (code, path, context, stat) -> complete(response, code, stat),
+                            (code, path, context, stat) -> completeFromResultCode(response, code, stat),
                             null));
             written.ifPresent(stat -> {
-                require(stat.getVersion() > before && versions.add(stat.getVersion()), "an acknowledged write is lost");
+                recordViolationUnless(
+                        stat.getVersion() > before && versions.add(stat.getVersion()), "an acknowledged write is lost");
                 acknowledged.accumulateAndGet(stat.getVersion(), Math::max);
             });
             return written.isPresent();
         }
 
         Optional<List<String>> listEphemeralNodes() throws IOException, InterruptedException {
-            return call(
+            return callAndRecord(
                     "list",
                     response -> zk.getChildren(
-                            SHARED, false, (code, path, context, names) -> complete(response, code, names), null));
+                            SHARED,
+                            false,
+                            (code, path, context, names) -> completeFromResultCode(response, code, names),
+                            null));
         }
     }
 
     @Override
-    public void finish(ClientSession session) throws Exception {
+    public void readFinalState(ClientSession session) throws Exception {
         Condition allAreGone = () -> {
             Client last = new Client(session);
             try {
-                return last.create(SHARED, CreateMode.PERSISTENT)
-                        && last.write()
+                return last.createZnode(SHARED, CreateMode.PERSISTENT)
+                        && last.writeSharedNodeAndCheckVersion()
                         && last.listEphemeralNodes().filter(List::isEmpty).isPresent();
             } finally {
                 last.zk.close();
             }
         };
-        require(allAreGone.awaitTrue(Duration.ofMinutes(1)), "an ephemeral node outlives its session");
+        recordViolationUnless(allAreGone.awaitTrue(Duration.ofMinutes(1)), "an ephemeral node outlives its session");
     }
 
     @Override
-    public String checkName() {
+    public String checkedPropertyName() {
         return "ZooKeeper ordering and session guarantees";
     }
 

@@ -44,15 +44,20 @@ final class ZooKeeperClients {
     }
 
     /** Creates a znode with an open ACL, unless it already exists. */
-    static CompletableFuture<Boolean> create(ZooKeeper client, String node, byte[] data, CreateMode mode) {
+    static CompletableFuture<Boolean> createZnodeIfAbsent(ZooKeeper client, String node, byte[] data, CreateMode mode) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         client.create(
-                node, data, Ids.OPEN_ACL_UNSAFE, mode, (code, path, context, name) -> complete(done, code, true), null);
+                node,
+                data,
+                Ids.OPEN_ACL_UNSAFE,
+                mode,
+                (code, path, context, name) -> completeFromResultCode(done, code, true),
+                null);
         return done;
     }
 
     /** Completes a future with the result code of a request. A node that exists already is not an error. */
-    static <T> void complete(CompletableFuture<T> response, int code, T value) {
+    static <T> void completeFromResultCode(CompletableFuture<T> response, int code, T value) {
         if (code == 0 || code == KeeperException.Code.NODEEXISTS.intValue()) {
             response.complete(value);
         } else {

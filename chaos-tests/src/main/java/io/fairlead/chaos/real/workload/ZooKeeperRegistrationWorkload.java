@@ -33,9 +33,11 @@ final class ZooKeeperRegistrationWorkload extends ConnectionBoundWorkload {
         public CompletableFuture<Boolean> register(String host) {
             String instance = "{\"name\":\"" + SERVICE + "\",\"id\":\"" + host + "\",\"address\":\"" + host
                     + "\",\"port\":1,\"serviceType\":\"DYNAMIC\"}";
-            var unusedRoot = ZooKeeperClients.create(zooKeeper, "/services", new byte[0], CreateMode.PERSISTENT);
-            var unusedParent = ZooKeeperClients.create(zooKeeper, PARENT, new byte[0], CreateMode.PERSISTENT);
-            return ZooKeeperClients.create(
+            var unusedRoot =
+                    ZooKeeperClients.createZnodeIfAbsent(zooKeeper, "/services", new byte[0], CreateMode.PERSISTENT);
+            var unusedParent =
+                    ZooKeeperClients.createZnodeIfAbsent(zooKeeper, PARENT, new byte[0], CreateMode.PERSISTENT);
+            return ZooKeeperClients.createZnodeIfAbsent(
                     zooKeeper, PARENT + "/" + host, instance.getBytes(StandardCharsets.UTF_8), CreateMode.EPHEMERAL);
         }
 
@@ -45,8 +47,8 @@ final class ZooKeeperRegistrationWorkload extends ConnectionBoundWorkload {
             zooKeeper.delete(
                     PARENT + "/" + host,
                     -1,
-                    (code, path, context) ->
-                            ZooKeeperClients.complete(done, code == Code.NONODE.intValue() ? 0 : code, true),
+                    (code, path, context) -> ZooKeeperClients.completeFromResultCode(
+                            done, code == Code.NONODE.intValue() ? 0 : code, true),
                     null);
             return done;
         }

@@ -11,11 +11,11 @@ class ResourceMonitorTest {
     void resource_usage_that_plateaus_or_cycles_passes() {
         ResourceMonitor resources = new ResourceMonitor();
         for (int i = 0; i < 400; i++) {
-            resources.add("heap", Math.min(i, 150));
-            resources.add("disk", 100 + i % 30);
+            resources.addSample("heap", Math.min(i, 150));
+            resources.addSample("disk", 100 + i % 30);
         }
 
-        assertThat(resources.checkGrowth().isLinearizable()).isTrue();
+        assertThat(resources.checkUsageStoppedGrowing().isLinearizable()).isTrue();
         assertThat(resources.measurements()).contains("heap, by quarter of the run: 50, 137, 150, 150");
     }
 
@@ -23,18 +23,19 @@ class ResourceMonitorTest {
     void steadily_growing_resource_is_reported_by_name() {
         ResourceMonitor resources = new ResourceMonitor();
         for (int i = 0; i < 400; i++) {
-            resources.add("heap", 100);
-            resources.add("threads", 200 + i);
+            resources.addSample("heap", 100);
+            resources.addSample("threads", 200 + i);
         }
 
-        assertThat(resources.checkGrowth()).isEqualTo(new Verdict.NotLinearizable("still growing at the end: threads"));
+        assertThat(resources.checkUsageStoppedGrowing())
+                .isEqualTo(new Verdict.NotLinearizable("still growing at the end: threads"));
     }
 
     @Test
     void resource_check_is_undecided_for_a_short_run() {
         ResourceMonitor resources = new ResourceMonitor();
-        resources.add("heap", 100);
+        resources.addSample("heap", 100);
 
-        assertThat(resources.checkGrowth()).isInstanceOf(Verdict.Unknown.class);
+        assertThat(resources.checkUsageStoppedGrowing()).isInstanceOf(Verdict.Unknown.class);
     }
 }

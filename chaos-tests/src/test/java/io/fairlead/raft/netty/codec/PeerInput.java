@@ -51,18 +51,18 @@ public final class PeerInput {
         return List.of(
                 new Decoder(
                         "peer: hello",
-                        List.of(encodeBody(out -> HandshakeCodec.encode(
+                        List.of(encodeWithoutFrameHeader(out -> HandshakeCodec.encode(
                                 new Hello(1, 1, 3, 0xC1, 0xA, 0xF00D, 0xB, 2, "10.0.0.1:2380"), out))),
                         MalformedFrameException.class,
-                        body -> encodeBody(
+                        body -> encodeWithoutFrameHeader(
                                 out -> HandshakeCodec.encode(decodeFrame(body, HandshakeCodec::decodeHello), out))),
                 new Decoder(
                         "peer: hello response",
-                        List.of(encodeBody(out -> HandshakeCodec.encode(
+                        List.of(encodeWithoutFrameHeader(out -> HandshakeCodec.encode(
                                 new HelloReply(HandshakeRefusal.VERSION, "too old", 1, 0, 0xC1, 0xB, 7, 1 << 20),
                                 out))),
                         MalformedFrameException.class,
-                        body -> encodeBody(
+                        body -> encodeWithoutFrameHeader(
                                 out -> HandshakeCodec.encode(decodeFrame(body, HandshakeCodec::decodeReply), out))),
                 new Decoder(
                         "peer: messages",
@@ -73,12 +73,13 @@ public final class PeerInput {
                         "peer: any bytes",
                         sampleMessages().stream()
                                 .map(PeerInput::encode)
-                                .map(body -> ByteBufUtil.getBytes(wrapInFrame(body, payloadBytes(body))))
+                                .map(body -> ByteBufUtil.getBytes(wrapInFrame(body, payloadLength(body))))
                                 .toList(),
                         MalformedFrameException.class,
                         bytes -> {
                             MessageDecoder decoder = new MessageDecoder(1, 2);
-                            new FrameAssembler(MAX_FRAME_BYTES).read(Unpooled.wrappedBuffer(bytes), decoder::decode);
+                            new FrameAssembler(MAX_FRAME_BYTES)
+                                    .readFrames(Unpooled.wrappedBuffer(bytes), decoder::decode);
                             return null;
                         }));
     }
@@ -86,7 +87,8 @@ public final class PeerInput {
     private static List<RaftMessage> sampleMessages() {
         Configuration configuration = Configuration.ofVoters(List.of(Member.of(1, "a:1"), Member.of(2, "b:2")));
         EntryId last = new EntryId(7, 1234);
-        List<Entry> entries = List.of(entry("put").stamp(6, 41), entry("delete").stamp(7, 42));
+        List<Entry> entries = List.of(
+                newProposalEntry("put").stamp(6, 41), newProposalEntry("delete").stamp(7, 42));
         return List.of(
                 new AppendEntries(1, 2, 7, new EntryId(6, 40), 39, 12, -5, entries),
                 new AppendEntriesReply(1, 2, 7, false, 40, last, 12, 123_456_789, 250_000),
@@ -100,25 +102,25 @@ public final class PeerInput {
                                 new HeartbeatBundle.Part(9, new HeartbeatReply(1, 2, 7, 12, 123, 250)))),
                 new RequestVote(1, 2, 8, last, true),
                 new RequestVoteReply(1, 2, 8, Refusal.NONE, 0),
-                new ForwardProposals(1, 2, 7, 0x11, 5, List.of(entry("put"))),
+                new ForwardProposals(1, 2, 7, 0x11, 5, List.of(newProposalEntry("put"))),
                 new ForwardProposalsReply(1, 2, 0xCAFE, List.of(1L, 2L, 300L), Refusal.NOT_LEADER),
                 new InstallSnapshot(1, 2, 7, new SnapshotMeta(0xFEED, last, configuration, 3, 1 << 20, 7)),
-                new SnapshotChunk(1, 2, 0xFEED, 4096, bytes("snapshot"), 0x12345678),
+                new SnapshotChunk(1, 2, 0xFEED, 4096, utf8Buffer("snapshot"), 0x12345678),
                 new RollCallReply(1, 2, 0x11, 0xCAFE, 7, true, configuration),
-                new LeaderQuestion(1, 2, 0x11, bytes("renew")),
-                new LeaderAnswer(1, 2, 0x11, Refusal.NONE, true, bytes("renewed")));
+                new LeaderQuestion(1, 2, 0x11, utf8Buffer("renew")),
+                new LeaderAnswer(1, 2, 0x11, Refusal.NONE, true, utf8Buffer("renewed")));
     }
 
-    private static Entry entry(String command) {
-        return Entry.proposal(EntryKind.COMMAND, 0xCAFE, 1, bytes(command));
+    private static Entry newProposalEntry(String command) {
+        return Entry.proposal(EntryKind.COMMAND, 0xCAFE, 1, utf8Buffer(command));
     }
 
-    private static ByteBuffer bytes(String text) {
+    private static ByteBuffer utf8Buffer(String text) {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Encodes a frame, and returns it without the leading magic number, length and checksum. */
-    private static byte[] encodeBody(Consumer<ByteBuf> encoding) {
+    private static byte[] encodeWithoutFrameHeader(Consumer<ByteBuf> encoding) {
         ByteBuf frame = Unpooled.buffer();
         encoding.accept(frame);
         return ByteBufUtil.getBytes(frame.skipBytes(Integer.BYTES + Wire.HEADER_BYTES));
@@ -137,13 +139,13 @@ public final class PeerInput {
     private static byte @Nullable [] roundTrip(byte[] body) {
         MessageDecoder decoder = new MessageDecoder(1, 2);
         RaftMessage message = decodeFrame(body, decoder::decode);
-        return message == null ? null : encode(decoder.group(), message);
+        return message == null ? null : encode(decoder.lastDecodedGroupId(), message);
     }
 
     private static <T> T decodeFrame(byte[] body, Function<Frame, T> decoding) {
         Object[] decoded = new Object[1];
         new FrameAssembler(MAX_FRAME_BYTES)
-                .read(wrapInFrame(body, payloadBytes(body)), frame -> decoded[0] = decoding.apply(frame));
+                .readFrames(wrapInFrame(body, payloadLength(body)), frame -> decoded[0] = decoding.apply(frame));
         @SuppressWarnings("unchecked") // The array holds the decoded value of the only frame.
         T result = (T) decoded[0];
         return result;
@@ -163,19 +165,20 @@ public final class PeerInput {
                 .writeBytes(body);
     }
 
-    private static int payloadBytes(byte[] body) {
+    private static int payloadLength(byte[] body) {
         ProtoReader fields = new ProtoReader();
         try {
             fields.reset(body, 0, body.length);
             int payloadField = 0;
-            while (fields.next()) {
-                payloadField =
-                        fields.field() == Wire.APPEND_ENTRIES ? 8 : fields.field() == Wire.SNAPSHOT_CHUNK ? 4 : 0;
+            while (fields.nextField()) {
+                payloadField = fields.fieldNumber() == Wire.APPEND_ENTRIES
+                        ? 8
+                        : fields.fieldNumber() == Wire.SNAPSHOT_CHUNK ? 4 : 0;
             }
             int bytes = 0;
-            fields.reset(body, fields.offset(), fields.length());
-            while (payloadField != 0 && fields.next()) {
-                bytes = fields.field() == payloadField ? fields.length() : bytes;
+            fields.reset(body, fields.valueOffset(), fields.valueLength());
+            while (payloadField != 0 && fields.nextField()) {
+                bytes = fields.fieldNumber() == payloadField ? fields.valueLength() : bytes;
             }
             return bytes;
         } catch (MalformedMessageException e) {

@@ -15,7 +15,7 @@ public final class ConsulFilterInput {
     /** Returns the fuzz target for filters. Its samples use every operator and every kind of selector. */
     public static List<Decoder> decoders() {
         return List.of(
-                FuzzedMember.ofText(
+                FuzzedMember.newTextFuzzTarget(
                         "consul: filtered lookups",
                         (member, input) -> member.sendHttp(
                                 "GET",

@@ -27,22 +27,22 @@ public final class DnsInput {
 
     /** Returns the DNS fuzz target, with a sample query for each supported record type. */
     public static List<Decoder> decoders() {
-        return List.of(FuzzedMember.decoder(
+        return List.of(FuzzedMember.newFuzzTarget(
                 "dns: queries",
                 List.of(
-                        query("web.public.fairlead.", Type.A),
-                        query("web.fairlead.", Type.TXT),
-                        query("_web._tcp.public.fairlead.", Type.SRV),
-                        query("7f000001.addr.fairlead.", Type.ANY),
-                        query("v1.web.service.dc1.consul.", Type.SRV),
-                        query("_web._tcp.consul.", Type.ANY),
-                        query("127.0.0.1.node.consul.", Type.TXT),
-                        query("1.0.0.127.in-addr.arpa.", Type.PTR),
-                        query("fairlead.", Type.SOA)),
-                DnsInput::send));
+                        encodeQuery("web.public.fairlead.", Type.A),
+                        encodeQuery("web.fairlead.", Type.TXT),
+                        encodeQuery("_web._tcp.public.fairlead.", Type.SRV),
+                        encodeQuery("7f000001.addr.fairlead.", Type.ANY),
+                        encodeQuery("v1.web.service.dc1.consul.", Type.SRV),
+                        encodeQuery("_web._tcp.consul.", Type.ANY),
+                        encodeQuery("127.0.0.1.node.consul.", Type.TXT),
+                        encodeQuery("1.0.0.127.in-addr.arpa.", Type.PTR),
+                        encodeQuery("fairlead.", Type.SOA)),
+                DnsInput::sendQueryAndParseResponse));
     }
 
-    private static byte[] query(String name, int type) {
+    private static byte[] encodeQuery(String name, int type) {
         Message query = new Message(1);
         query.addRecord(Record.newRecord(Name.fromConstantString(name), type, DClass.IN), Section.QUESTION);
         query.addRecord(
@@ -58,7 +58,7 @@ public final class DnsInput {
     }
 
     /** Sends an input that has a DNS query header, and checks that the response can be parsed. */
-    private static void send(FuzzedMember member, byte[] input) throws IOException {
+    private static void sendQueryAndParseResponse(FuzzedMember member, byte[] input) throws IOException {
         if (input.length < Header.LENGTH || input.length > MAX_ANSWERED_BYTES || input[2] < 0) {
             return;
         }

@@ -16,9 +16,9 @@ public final class Etcd2Input {
 
     /** Returns the etcd v2 fuzz target. Each input has three lines: the HTTP method, the key and the form. */
     public static List<Decoder> decoders() {
-        return List.of(FuzzedMember.ofText(
+        return List.of(FuzzedMember.newTextFuzzTarget(
                 "etcd v2: requests",
-                Etcd2Input::send,
+                Etcd2Input::sendKeysRequest,
                 "PUT\na/b\nvalue=1&ttl=5",
                 "PUT\na/b\nvalue=2&prevValue=1&prevIndex=3&prevExist=true&noValueOnSuccess=true",
                 "PUT\na/b\nrefresh=true&ttl=9",
@@ -30,7 +30,7 @@ public final class Etcd2Input {
                 "DELETE\ne\nrecursive=true&dir=true"));
     }
 
-    private static void send(FuzzedMember member, byte[] input) throws Exception {
+    private static void sendKeysRequest(FuzzedMember member, byte[] input) throws Exception {
         String[] lines = new String(input, UTF_8).split("\n", 3);
         if (lines.length == 3 && METHODS.contains(lines[0])) {
             member.sendHttp(

@@ -34,11 +34,12 @@ public final class EurekaInput {
     /** Returns fuzz targets for registrations in JSON or XML, and for peer replication batches. */
     public static List<Decoder> decoders() {
         return List.of(
-                Decoder.ofText("eureka: registrations", WebException.class, EurekaInput::roundTrip, JSON, XML),
-                Decoder.ofText("eureka: peer replication", WebException.class, EurekaInput::readBatch, BATCH));
+                Decoder.withTextSamples("eureka: registrations", WebException.class, EurekaInput::roundTrip, JSON, XML),
+                Decoder.withTextSamples(
+                        "eureka: peer replication", WebException.class, EurekaInput::parseReplicationBatch, BATCH));
     }
 
-    private static byte @Nullable [] readBatch(byte[] input) {
+    private static byte @Nullable [] parseReplicationBatch(byte[] input) {
         for (JsonNode message : EurekaBodyParser.parse(input).path("replicationList")) {
             var unused = ReplicationMessage.parse(message);
         }

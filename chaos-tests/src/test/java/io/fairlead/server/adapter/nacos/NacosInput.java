@@ -27,24 +27,27 @@ public final class NacosInput {
     public static List<Decoder> decoders() throws IOException {
         String metadata = "metadata:\n- {dataId: a, group: G, type: yaml}\n";
         return List.of(
-                Decoder.ofText(
+                Decoder.withTextSamples(
                         "nacos: instances",
                         IllegalArgumentException.class,
-                        WebInput.decodeOnly(NacosInput::parseInstance),
+                        WebInput.withoutRoundTripCheck(NacosInput::parseInstance),
                         "{\"ip\":\"10.0.0.1\",\"port\":80,\"weight\":1.5,\"metadata\":{\"preserved.ip.delete.timeout\":\"9000\"}}"),
-                Decoder.ofText(
+                Decoder.withTextSamples(
                         "nacos: listeners",
                         IllegalArgumentException.class,
-                        WebInput.decodeOnly(input -> LongPollHandler.parseDigests(new String(input, UTF_8))),
+                        WebInput.withoutRoundTripCheck(input -> LongPollHandler.parseDigests(new String(input, UTF_8))),
                         "a\2G\2\1b\2G\2f00\2dev\1",
                         "a%02G%02%01"),
                 new Decoder(
                         "nacos: exports",
-                        List.of(zip(metadata.getBytes(UTF_8))),
+                        List.of(buildExportZip(metadata.getBytes(UTF_8))),
                         WebException.class,
                         NacosInput::unpackExport),
-                Decoder.ofText(
-                        "nacos: metadata of exports", WebException.class, input -> unpackExport(zip(input)), metadata));
+                Decoder.withTextSamples(
+                        "nacos: metadata of exports",
+                        WebException.class,
+                        input -> unpackExport(buildExportZip(input)),
+                        metadata));
     }
 
     /**
@@ -73,7 +76,7 @@ public final class NacosInput {
                 NacosGrpcRequest.of(Caller.SERVER, payload.build()).json()));
     }
 
-    private static byte[] zip(byte[] metadata) throws IOException {
+    private static byte[] buildExportZip(byte[] metadata) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
             for (String name : List.of("G/a", ".metadata.yml")) {

@@ -61,8 +61,9 @@ public final class NacosRequestInput {
     /** Returns fuzz targets for HTTP forms and gRPC payloads. */
     public static List<Decoder> decoders() {
         return List.of(
-                FuzzedMember.ofText("nacos: forms", NacosRequestInput::sendForm, FORMS.toArray(String[]::new)),
-                FuzzedMember.ofText(
+                FuzzedMember.newTextFuzzTarget(
+                        "nacos: forms", NacosRequestInput::sendForm, FORMS.toArray(String[]::new)),
+                FuzzedMember.newTextFuzzTarget(
                         "nacos: gRPC payloads",
                         NacosRequestInput::sendPayload,
                         PAYLOADS.stream()
@@ -85,13 +86,14 @@ public final class NacosRequestInput {
     private static void sendPayload(FuzzedMember member, byte[] input) throws Exception {
         String[] lines = new String(input, UTF_8).split("\n", 2);
         if (lines.length == 2 && !registersPersistentInstance(lines[0], lines[1])) {
-            byte[] payload = payload(lines[0], lines[1]);
+            byte[] payload = encodeGrpcPayload(lines[0], lines[1]);
             var stream = member.sendGrpc(
-                    "BiRequestStream/requestBiStream", payload("ConnectionSetupRequest", "{\"abilityTable\":{}}"));
+                    "BiRequestStream/requestBiStream",
+                    encodeGrpcPayload("ConnectionSetupRequest", "{\"abilityTable\":{}}"));
             member.sendGrpc("Request/request", payload).cancel("done", null);
             stream.sendMessage(payload);
             // The connection delivers in order, so the stream's message has been read when this is answered.
-            member.sendGrpc("Request/request", payload("HealthCheckRequest", "{}"))
+            member.sendGrpc("Request/request", encodeGrpcPayload("HealthCheckRequest", "{}"))
                     .cancel("done", null);
             stream.cancel("done", null);
         }
@@ -107,7 +109,7 @@ public final class NacosRequestInput {
         }
     }
 
-    private static byte[] payload(String type, String json) {
+    private static byte[] encodeGrpcPayload(String type, String json) {
         Payload.Builder payload = Payload.newBuilder();
         payload.getMetadataBuilder().setType(type);
         payload.getBodyBuilder().setValue(ByteString.copyFromUtf8(json));

@@ -20,13 +20,13 @@ public final class RestInput {
     /** Returns fuzz targets for instance registrations and patches. */
     public static List<Decoder> decoders() {
         return List.of(
-                Decoder.ofText(
+                Decoder.withTextSamples(
                         "registry: registrations",
                         IllegalArgumentException.class,
                         input -> Json.MAPPER.writeValueAsBytes(InstanceJson.read(input)),
                         "{\"service\":\"orders\",\"id\":\"i-1\",\"host\":\"10.0.0.1\",\"port\":8080,\"weight\":1.5,"
                                 + "\"status\":\"UP\",\"metadata\":{\"a\":\"b\"},\"ttlSeconds\":30}"),
-                Decoder.ofText(
+                Decoder.withTextSamples(
                         "registry: changes of instances",
                         WebException.class,
                         input -> {

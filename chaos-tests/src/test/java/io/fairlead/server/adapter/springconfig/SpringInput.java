@@ -19,7 +19,7 @@ public final class SpringInput {
     /** Returns fuzz targets for YAML and properties documents. */
     public static List<Decoder> decoders() {
         return List.of(
-                decoderFor(ContentType.YAML, """
+                fuzzTargetForContentType(ContentType.YAML, """
                         servers: &all
                           - {host: a, port: 1}
                         spring: {config.import: 'optional:../${x:a}.yml;b/', profiles: {include: a, group.a: [b]}}
@@ -29,14 +29,14 @@ public final class SpringInput {
                         spring.config.activate.on-profile: "prod & (eu | !cloud)"
                         "[a.b]": 2026-01-31
                         """),
-                decoderFor(
+                fuzzTargetForContentType(
                         ContentType.PROPERTIES,
                         "servers[0].host=a\nservers[0].port=1\n#---\nspring.config.activate.on-profile=!(a|b)\nx.y=z\n"));
     }
 
-    private static Decoder decoderFor(ContentType type, String sample) {
+    private static Decoder fuzzTargetForContentType(ContentType type, String sample) {
         String name = "application." + type.extension();
-        return Decoder.ofText(
+        return Decoder.withTextSamples(
                 "spring: " + type.label(),
                 WebException.class,
                 input -> {

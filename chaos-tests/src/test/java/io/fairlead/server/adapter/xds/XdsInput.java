@@ -17,7 +17,7 @@ public final class XdsInput {
     /** Returns fuzz targets for state-of-the-world and delta xDS requests. */
     public static List<Decoder> decoders() {
         return List.of(
-                decoder(
+                newStreamFuzzTarget(
                         "xds: state of the world",
                         "StreamAggregatedResources",
                         TYPES.stream()
@@ -29,7 +29,7 @@ public final class XdsInput {
                                         .build()
                                         .toByteArray())
                                 .toList()),
-                decoder(
+                newStreamFuzzTarget(
                         "xds: deltas",
                         "DeltaAggregatedResources",
                         TYPES.stream()
@@ -47,8 +47,8 @@ public final class XdsInput {
      * Creates the fuzz target for an xDS stream. A valid request is sent after each input, because a request for an
      * unknown type gets no response.
      */
-    private static Decoder decoder(String name, String method, List<byte[]> samples) {
-        return FuzzedMember.decoder(
+    private static Decoder newStreamFuzzTarget(String name, String method, List<byte[]> samples) {
+        return FuzzedMember.newFuzzTarget(
                 name,
                 samples,
                 (member, input) ->

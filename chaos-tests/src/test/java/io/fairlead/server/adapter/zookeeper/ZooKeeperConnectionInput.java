@@ -91,7 +91,7 @@ public final class ZooKeeperConnectionInput {
                 encodeOperation(OpCode.PING),
                 encodeOperation(OpCode.CLOSE_SESSION));
         return List.of(
-                FuzzedMember.decoder(
+                FuzzedMember.newFuzzTarget(
                         "zookeeper: frames and handshakes",
                         List.of(
                                 encodeFrames(encode(HANDSHAKE), encodeOperation(OpCode.PING)),
@@ -99,7 +99,8 @@ public final class ZooKeeperConnectionInput {
                                 "mntr".getBytes(UTF_8),
                                 "cons".getBytes(UTF_8)),
                         ZooKeeperConnectionInput::sendRaw),
-                FuzzedMember.decoder("zookeeper: operations", operations, ZooKeeperConnectionInput::sendOperation));
+                FuzzedMember.newFuzzTarget(
+                        "zookeeper: operations", operations, ZooKeeperConnectionInput::sendOperation));
     }
 
     private static byte[] encodeOperation(int code, Record... body) throws IOException {

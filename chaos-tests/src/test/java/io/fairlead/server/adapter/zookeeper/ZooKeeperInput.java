@@ -42,20 +42,20 @@ public final class ZooKeeperInput {
                         "zookeeper: writes",
                         List.of(multi.toByteArray()),
                         TreeException.class,
-                        ZooKeeperInput::execute),
-                Decoder.ofText(
+                        ZooKeeperInput::parseAndApplyWriteRequest),
+                Decoder.withTextSamples(
                         "zookeeper: services of Curator",
                         TreeException.class,
                         input -> parseServiceNode("/services/a/b", input),
                         "{\"address\":\"10.0.0.1\",\"port\":80,\"payload\":{\"metadata\":{\"dubbo.endpoints\":\"[]\"}}}"),
-                Decoder.ofText(
+                Decoder.withTextSamples(
                         "zookeeper: providers of Dubbo",
                         TreeException.class,
                         input -> parseServiceNode("/dubbo/a.B/providers/" + new String(input, UTF_8), input),
                         "dubbo%3A%2F%2F10.0.0.1%3A20880%2Fa.B%3Fversion%3D1%26group%3Dg"));
     }
 
-    private static byte @Nullable [] execute(byte[] input) {
+    private static byte @Nullable [] parseAndApplyWriteRequest(byte[] input) {
         WriteRequest write;
         try {
             write = WriteRequest.read(Unpooled.wrappedBuffer(input), 1);

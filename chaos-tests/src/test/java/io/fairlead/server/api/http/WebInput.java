@@ -37,7 +37,7 @@ public final class WebInput {
     }
 
     /** Adapts a parser that has no matching encoder, so that the round-trip check is skipped. */
-    public static Decoder.DecodeFunction decodeOnly(Function<byte[], ?> read) {
+    public static Decoder.DecodeFunction withoutRoundTripCheck(Function<byte[], ?> read) {
         return input -> {
             var unused = read.apply(input);
             return null;
@@ -47,15 +47,15 @@ public final class WebInput {
     /** Returns fuzz targets for URL-encoded and multipart forms. */
     public static List<Decoder> decoders() {
         return List.of(
-                Decoder.ofText(
+                Decoder.withTextSamples(
                         "web: forms",
                         WebException.class,
-                        decodeOnly(input -> parseForm("application/x-www-form-urlencoded", input)),
+                        withoutRoundTripCheck(input -> parseForm("application/x-www-form-urlencoded", input)),
                         "a=1&b=%E5%90%8D+x&c&"),
-                Decoder.ofText(
+                Decoder.withTextSamples(
                         "web: uploads",
                         WebException.class,
-                        decodeOnly(input -> parseForm("multipart/form-data; boundary=b", input)),
+                        withoutRoundTripCheck(input -> parseForm("multipart/form-data; boundary=b", input)),
                         "--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a\"\r\n\r\nx\r\n--b--\r\n"));
     }
 }

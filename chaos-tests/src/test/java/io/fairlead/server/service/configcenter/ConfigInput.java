@@ -17,15 +17,15 @@ public final class ConfigInput {
     /** Returns fuzz targets for each document format, and for stored keys and values. */
     public static List<Decoder> decoders() {
         List<Decoder> decoders = new ArrayList<>(List.of(
-                documentDecoder(
+                documentFuzzTarget(
                         ContentType.YAML,
                         "servers: &all\n  - {host: a, port: 1}\n  - host: b\nothers: *all\n---\ntext: |\n  one\n  two\n"),
-                documentDecoder(
+                documentFuzzTarget(
                         ContentType.JSON, "{\"servers\":[{\"host\":\"a\",\"port\":1e3}],\"on\":true,\"none\":null}"),
-                documentDecoder(
+                documentFuzzTarget(
                         ContentType.TOML, "[servers.a]\nport = 1\ntimes = [2026-01-31T10:32:00Z]\n[[all]]\nx = 'y'\n"),
-                documentDecoder(ContentType.PROPERTIES, "# C:\\users\na.b=\\u0041 c\\\n  d\nlong : x\n"),
-                documentDecoder(ContentType.TEXT, "\uFEFFGrüße, 你好\r\n\tnoch eine\n")));
+                documentFuzzTarget(ContentType.PROPERTIES, "# C:\\users\na.b=\\u0041 c\\\n  d\nlong : x\n"),
+                documentFuzzTarget(ContentType.TEXT, "\uFEFFGrüße, 你好\r\n\tnoch eine\n")));
         DocumentVersion version = DocumentVersion.of(
                 3, DocumentVersion.Action.PUBLISHED, new Author("ann", "", ""), ContentType.TEXT, "x", null);
         decoders.add(new Decoder(
@@ -51,8 +51,8 @@ public final class ConfigInput {
         return decoders;
     }
 
-    private static Decoder documentDecoder(ContentType type, String sample) {
-        return Decoder.ofText(
+    private static Decoder documentFuzzTarget(ContentType type, String sample) {
+        return Decoder.withTextSamples(
                 "config: " + type.label(),
                 ConfigException.class,
                 input -> {

@@ -26,7 +26,7 @@ public final class RegistryInput {
                         List.of(key.substring(InstanceKey.KEY_PREFIX.length()).toByteArray()),
                         NeverThrownException.class,
                         path -> {
-                            read(
+                            decodeInstanceRecord(
                                     ByteString.copyFromUtf8(InstanceKey.KEY_PREFIX)
                                             .concat(ByteString.copyFrom(path)),
                                     INSTANCE);
@@ -34,7 +34,7 @@ public final class RegistryInput {
                         }),
                 new Decoder(
                         "registry: instances", List.of(INSTANCE.toByteArray()), NeverThrownException.class, json -> {
-                            read(key, ByteString.copyFrom(json));
+                            decodeInstanceRecord(key, ByteString.copyFrom(json));
                             return null;
                         }));
     }
@@ -44,7 +44,7 @@ public final class RegistryInput {
         private static final long serialVersionUID = 1L;
     }
 
-    private static void read(ByteString key, ByteString value) {
+    private static void decodeInstanceRecord(ByteString key, ByteString value) {
         var unused = InstanceLoader.toRegistryEvent(
                 Event.newBuilder()
                         .setKv(KeyValue.newBuilder().setKey(key).setValue(value).setModRevision(7))

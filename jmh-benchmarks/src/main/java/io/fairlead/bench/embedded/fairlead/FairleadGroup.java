@@ -45,7 +45,7 @@ public final class FairleadGroup implements EmbeddedGroup {
     private volatile int leader;
 
     @Override
-    public boolean supports(Variant variant) {
+    public boolean supportsVariant(Variant variant) {
         return true;
     }
 
@@ -103,7 +103,7 @@ public final class FairleadGroup implements EmbeddedGroup {
 
     private void awaitLeader() throws InterruptedException, TimeoutException {
         long deadline = System.nanoTime() + TIMEOUT_NANOS;
-        while (!findLeader()) {
+        while (!refreshKnownLeader()) {
             if (System.nanoTime() > deadline) {
                 throw new TimeoutException("no leader");
             }
@@ -111,7 +111,7 @@ public final class FairleadGroup implements EmbeddedGroup {
         }
     }
 
-    private boolean findLeader() {
+    private boolean refreshKnownLeader() {
         for (int i = 0; i < groups.size(); i++) {
             if (groups.get(i).status().role() == RaftStatus.Role.LEADER) {
                 leader = i;
@@ -137,12 +137,12 @@ public final class FairleadGroup implements EmbeddedGroup {
 
         @Override
         public void onApplied(long index, Boolean result) {
-            done.appliedCounts();
+            done.onApplied();
         }
 
         @Override
         public void onFailed(RaftException failure) {
-            findLeader();
+            refreshKnownLeader();
             done.onFailed(failure);
         }
     }

@@ -49,7 +49,7 @@ final class MemoryStores implements Stores {
             if (write.truncateFrom() != 0) {
                 long from = Math.max(0, write.truncateFrom() - firstIndex);
                 List<Entry> cut = entries.subList((int) Math.min(from, entries.size()), entries.size());
-                bytes -= sizeOf(cut);
+                bytes -= totalEncodedBytes(cut);
                 cut.clear();
             }
             List<Entry> added = write.entries();
@@ -60,7 +60,7 @@ final class MemoryStores implements Stores {
             }
         }
 
-        private static long sizeOf(List<Entry> entries) {
+        private static long totalEncodedBytes(List<Entry> entries) {
             long sum = 0;
             for (int i = 0; i < entries.size(); i++) {
                 sum += entries.get(i).encodedLength();
@@ -90,7 +90,7 @@ final class MemoryStores implements Stores {
         public synchronized void compact(long newFirstIndex) {
             if (newFirstIndex > firstIndex) {
                 int count = (int) Math.min(newFirstIndex - firstIndex, entries.size());
-                bytes -= sizeOf(entries.subList(0, count));
+                bytes -= totalEncodedBytes(entries.subList(0, count));
                 entries = new ArrayList<>(entries.subList(count, entries.size()));
                 firstIndex = newFirstIndex;
             }

@@ -30,7 +30,7 @@ final class HelpFormatter {
         page.parameterListHeading("%n").optionListHeading("%n").commandListHeading("%nCommands:%n");
         page.footerHeading(page.footer().length > 0 ? "%nExamples:%n" : "");
         if (command.getParent() != null) {
-            page.sectionMap().put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, HelpFormatter::ownOptions);
+            page.sectionMap().put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, HelpFormatter::formatNonGlobalOptions);
             page.description(splitFirstSentence(page.description()));
         } else {
             page.optionListHeading("%nGlobal options (before or after the command):%n");
@@ -54,7 +54,7 @@ final class HelpFormatter {
                 .toArray(String[]::new);
     }
 
-    private static String ownOptions(Help help) {
+    private static String formatNonGlobalOptions(Help help) {
         List<OptionSpec> own = help.commandSpec().options().stream()
                 .filter(option -> !GlobalOptions.isGlobal(option))
                 .toList();

@@ -136,7 +136,7 @@ public final class Kvctl {
             case "export" -> new ExportCommand(session);
             case "import" -> new ImportCommand(session);
             case "txn" -> new TxnCommand(session);
-            case "watch" -> new WatchCommand(session, extractProgramArguments());
+            case "watch" -> new WatchCommand(session, extractSubprocessArguments());
             case "lease" -> new LeaseCommands(session);
             case "endpoint" -> new EndpointCommands(session);
             case "explain" -> new ExplainCommand(session);
@@ -161,13 +161,13 @@ public final class Kvctl {
             case "zookeeper" -> new ZooKeeperCommands(session);
             case "token" -> new TokenCommands(session);
             case "anonymous" -> new AnonymousCommands(session);
-            case "lock" -> new LockCommand(session, extractProgramArguments());
+            case "lock" -> new LockCommand(session, extractSubprocessArguments());
             case "elect" -> new ElectCommand(session);
             case "check" -> new CheckCommands(session);
             case "make-mirror" -> new MakeMirrorCommand(session);
             case "downgrade" -> new DowngradeCommands(session);
             case "version" -> new VersionCommand(session);
-            case "completion" -> new CompletionCommand(session, () -> commandLine(COMMANDS));
+            case "completion" -> new CompletionCommand(session, () -> buildCommandLine(COMMANDS));
             default -> throw new IllegalArgumentException(name);
         };
     }
@@ -177,7 +177,8 @@ public final class Kvctl {
         useJdkLogging();
         NettyPreloader.start();
         Map<String, String> environment = System.getenv();
-        System.exit(run(Terminal.ofProcess(environment), environment, LosslessUtf8.recoverArguments(arguments)));
+        System.exit(
+                run(Terminal.ofProcess(environment), environment, LosslessUtf8.rereadUndecodableArguments(arguments)));
     }
 
     /** Makes Netty use JDK logging, because initializing the server's logging would take longer than most commands. */
@@ -192,7 +193,7 @@ public final class Kvctl {
             try {
                 return kvctl.run();
             } catch (CommandException e) {
-                return kvctl.fail(e);
+                return kvctl.printErrorAndGetExitCode(e);
             }
         } finally {
             terminal.flush();
@@ -202,7 +203,7 @@ public final class Kvctl {
     /** Builds the complete command tree, for inspection by tests. */
     static CommandLine fullCommandLine() {
         Map<String, String> environment = Map.of();
-        return new Kvctl(new CommandContext(Terminal.ofProcess(environment), environment)).commandLine(COMMANDS);
+        return new Kvctl(new CommandContext(Terminal.ofProcess(environment), environment)).buildCommandLine(COMMANDS);
     }
 
     private int run() {
@@ -212,7 +213,7 @@ public final class Kvctl {
             arguments.remove(0);
             arguments.add("--help");
         }
-        CommandLine root = commandLine(matchingCommands(commandName()));
+        CommandLine root = buildCommandLine(matchingCommands(commandName()));
         if (arguments.contains("--help") || arguments.contains("-h")) {
             HelpFormatter.configure(root); // This is slow, so it is done only for help output.
         }
@@ -222,12 +223,12 @@ public final class Kvctl {
                 .setColorScheme(session.terminal().colorScheme())
                 .setDefaultValueProvider(
                         argument -> argument instanceof OptionSpec option && GlobalOptions.isGlobal(option)
-                                ? defaultValue(option)
+                                ? globalOptionDefault(option)
                                 : null)
                 .setParameterExceptionHandler((error, all) -> handleUsageError(error))
                 .setExecutionExceptionHandler((failure, command, parsed) -> {
                     if (failure instanceof CommandException known) {
-                        return fail(known);
+                        return printErrorAndGetExitCode(known);
                     }
                     throw failure;
                 })
@@ -238,7 +239,7 @@ public final class Kvctl {
      * Returns a global option's value from the environment. For defrag, which can take minutes, the timeout defaults to
      * 10 minutes.
      */
-    private @Nullable String defaultValue(OptionSpec option) {
+    private @Nullable String globalOptionDefault(OptionSpec option) {
         String value = environmentValue(option);
         return value == null
                         && option.longestName().equals("--command-timeout")
@@ -247,7 +248,7 @@ public final class Kvctl {
                 : value;
     }
 
-    private CommandLine commandLine(List<String> names) {
+    private CommandLine buildCommandLine(List<String> names) {
         CommandLine root = new CommandLine(this);
         root.addMixin("options", session.options());
         names.forEach(name -> root.addSubcommand(name, createCommand(name)));
@@ -280,7 +281,7 @@ public final class Kvctl {
     }
 
     /** Removes and returns the arguments after {@code --}, which are the command line of a child process. */
-    private List<String> extractProgramArguments() {
+    private List<String> extractSubprocessArguments() {
         int separator = arguments.indexOf("--");
         if (separator < 0) {
             return List.of();
@@ -303,7 +304,7 @@ public final class Kvctl {
         String name = option.longestName();
         boolean isOverridden = (name.equals("--user") && isOnCommandLine("--token"))
                 || (name.equals("--token") && isOnCommandLine("--user"));
-        return isOverridden ? null : session.environment(environmentVariableName(option));
+        return isOverridden ? null : session.prefixedEnvironmentVariable(environmentVariableName(option));
     }
 
     private boolean isOnCommandLine(String option) {
@@ -317,17 +318,20 @@ public final class Kvctl {
     private int handleUsageError(ParameterException error) {
         CommandLine command = error.getCommandLine();
         if (error instanceof UnmatchedArgumentException unmatched) {
-            return fail(CommandException.FAILED, describe(unmatched, command) + "\n  " + usageHint(command));
+            return printErrorAndGetExitCode(
+                    CommandException.FAILED,
+                    describeUnmatchedArgument(unmatched, command) + "\n  " + usageHint(command));
         }
         if (!command.getSubcommands().isEmpty()) {
             HelpFormatter.configure(command);
             command.usage(command.getOut());
             return 0;
         }
-        return fail(CommandException.BAD_ARGUMENTS, error.getMessage() + "\n  " + usageHint(command));
+        return printErrorAndGetExitCode(
+                CommandException.BAD_ARGUMENTS, error.getMessage() + "\n  " + usageHint(command));
     }
 
-    private static String describe(UnmatchedArgumentException unmatched, CommandLine command) {
+    private static String describeUnmatchedArgument(UnmatchedArgumentException unmatched, CommandLine command) {
         String first = unmatched.getUnmatched().get(0);
         if (unmatched.isUnknownOption()) {
             return "unknown option " + first;
@@ -344,11 +348,11 @@ public final class Kvctl {
         return "run '" + command.getCommandSpec().qualifiedName() + " --help' for usage and examples";
     }
 
-    private int fail(CommandException failure) {
-        return fail(failure.exitCode(), Objects.requireNonNull(failure.getMessage()));
+    private int printErrorAndGetExitCode(CommandException failure) {
+        return printErrorAndGetExitCode(failure.exitCode(), Objects.requireNonNull(failure.getMessage()));
     }
 
-    private int fail(int code, String message) {
+    private int printErrorAndGetExitCode(int code, String message) {
         session.terminal().warn("Error: " + message);
         return code;
     }

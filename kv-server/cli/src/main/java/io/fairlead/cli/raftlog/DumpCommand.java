@@ -47,13 +47,13 @@ final class DumpCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        logs.forEach(this::dump);
+        logs.forEachLog(this::dump);
         return 0;
     }
 
     private void dump(Path path, LogInspector log) throws IOException {
         logs.out().println(path);
-        for (SegmentInfo segment : log.segments()) {
+        for (SegmentInfo segment : log.listSegments()) {
             try {
                 dump(segment, log);
             } catch (NoSuchFileException e) {
@@ -76,8 +76,8 @@ final class DumpCommand implements Callable<Integer> {
                 begin.firstBatch(),
                 begin.prev(),
                 formatHardState(begin.hardState()),
-                begin.readOwner());
-        long end = log.visit(segment, batch -> {
+                begin.owner());
+        long end = log.visitBatches(segment, batch -> {
             dump(batch);
             return true;
         });

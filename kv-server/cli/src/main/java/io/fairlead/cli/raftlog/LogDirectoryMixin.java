@@ -36,7 +36,7 @@ final class LogDirectoryMixin {
     }
 
     /** Visits every log, in the order of their paths. */
-    void forEach(Visitor visitor) throws IOException {
+    void forEachLog(Visitor visitor) throws IOException {
         Path root = java.util.Objects.requireNonNull(directory).toAbsolutePath();
         if (!Files.isDirectory(root)) {
             throw new NoSuchFileException(root + " is not a directory");
@@ -44,7 +44,7 @@ final class LogDirectoryMixin {
         List<Path> found;
         try (Stream<Path> paths = Files.walk(root, DEPTH)) {
             found = paths.filter(Files::isDirectory)
-                    .filter(LogDirectoryMixin::isLog)
+                    .filter(LogDirectoryMixin::isLogDirectory)
                     .sorted()
                     .toList();
         }
@@ -59,7 +59,7 @@ final class LogDirectoryMixin {
         out().flush();
     }
 
-    private static boolean isLog(Path path) {
+    private static boolean isLogDirectory(Path path) {
         try (Stream<Path> files = Files.list(path)) {
             return files.anyMatch(file -> String.valueOf(file.getFileName()).matches("[0-9a-f]{16}\\.log"));
         } catch (IOException e) {

@@ -29,13 +29,13 @@ final class StatCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        logs.forEach(this::print);
+        logs.forEachLog(this::print);
         return 0;
     }
 
     private void print(Path path, LogInspector log) throws IOException {
         PrintWriter out = logs.out();
-        List<SegmentInfo> segments = log.segments();
+        List<SegmentInfo> segments = log.listSegments();
         out.println(path);
         long bytes = 0;
         for (SegmentInfo segment : segments) {
@@ -49,7 +49,7 @@ final class StatCommand implements Callable<Integer> {
         }
         out.printf("  segments=%d bytes=%,d%n", segments.size(), bytes);
         if (!segments.isEmpty() && segments.get(0).header() != null) {
-            out.printf("  %s%n", segments.get(0).header().readOwner());
+            out.printf("  %s%n", segments.get(0).header().owner());
         }
     }
 
@@ -64,7 +64,7 @@ final class StatCommand implements Callable<Integer> {
             return;
         }
         SegmentSummary summary = new SegmentSummary(begin);
-        long used = log.visit(segment, batch -> {
+        long used = log.visitBatches(segment, batch -> {
             summary.add(batch);
             return true;
         });

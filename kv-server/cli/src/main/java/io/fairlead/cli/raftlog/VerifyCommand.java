@@ -25,7 +25,7 @@ final class VerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        logs.forEach(this::verify);
+        logs.forEachLog(this::verify);
         return corruptLogs > 0 ? 1 : 0;
     }
 
@@ -43,7 +43,7 @@ final class VerifyCommand implements Callable<Integer> {
                 verdict.hardState().term(),
                 verdict.hardState().votedFor(),
                 verdict.hardState().commitIndex(),
-                verdict.segments(),
+                verdict.listSegments(),
                 verdict.batches(),
                 verdict.closed() ? "closed" : "open");
         verdict.corruptFooters()

@@ -115,7 +115,7 @@ public final class ForceNewCluster implements Callable<Integer> {
         }
         List<Survivor> compared = new ArrayList<>();
         for (Path other : others) {
-            compared.add(read(other));
+            compared.add(readSurvivor(other));
         }
         try (DisasterRecovery recovery = DisasterRecovery.open(data)) {
             Survivor survivor = recovery.survivor();
@@ -123,11 +123,11 @@ public final class ForceNewCluster implements Callable<Integer> {
             out.printf("member %x of cluster %x in %s%n", survivor.memberId(), survivor.clusterId(), data);
             plan.consequences().forEach(line -> out.println("  " + line));
             out.flush();
-            return validate(plan) ? recover(recovery, plan, out) : 1;
+            return validatePlan(plan) ? recover(recovery, plan, out) : 1;
         }
     }
 
-    private boolean validate(RecoveryPlan plan) {
+    private boolean validatePlan(RecoveryPlan plan) {
         PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
         List<String> objections = new ArrayList<>(plan.objections());
         if (objections.isEmpty()
@@ -155,7 +155,7 @@ public final class ForceNewCluster implements Callable<Integer> {
         return 0;
     }
 
-    private static Survivor read(Path other) throws IOException {
+    private static Survivor readSurvivor(Path other) throws IOException {
         if (Files.isDirectory(other)) {
             return Survivor.in(other);
         }

@@ -55,17 +55,17 @@ class RestoreClientsTest {
     @TempDir
     Path directory;
 
-    private static HttpTester http(EmbeddedMember member) {
+    private static HttpTester httpClientFor(EmbeddedMember member) {
         return new HttpTester(member.endpoint().getPort(), TIMEOUT);
     }
 
-    private static long publish(HttpTester http, String text) {
+    private static long publishDocument(HttpTester http, String text) {
         HttpResult published = http.send("PUT", DOCUMENT, text);
         assertThat(published.status()).as(published.body()).isEqualTo(200);
         return published.json().path("version").asLong();
     }
 
-    private static void register(HttpTester http, String id) {
+    private static void registerConsulService(HttpTester http, String id) {
         String service = "{\"Name\":\"web\",\"ID\":\"" + id + "\",\"Address\":\"10.0.0.1\",\"Port\":80}";
         assertThat(http.send("PUT", "/v1/agent/service/register", service).status())
                 .isEqualTo(200);
@@ -79,7 +79,7 @@ class RestoreClientsTest {
         return member.server().replica().revision();
     }
 
-    private Path backup(EmbeddedKv kv) throws Exception {
+    private Path saveBackup(EmbeddedKv kv) throws Exception {
         Path file = directory.resolve("backup.db");
         try (Client client = Client.builder().endpoints(kv.endpoints()).build();
                 OutputStream out = Files.newOutputStream(file)) {
@@ -89,9 +89,9 @@ class RestoreClientsTest {
     }
 
     /** Restores each member on its own, as operators do on separate machines. */
-    private void restore(EmbeddedKv kv, Path backup, String... options) throws Exception {
-        await().atMost(TIMEOUT).until(() -> !initialCluster(kv).matches("(.*,)?=.*"));
-        String cluster = initialCluster(kv);
+    private void restoreAllMembers(EmbeddedKv kv, Path backup, String... options) throws Exception {
+        await().atMost(TIMEOUT).until(() -> !initialClusterFlagValue(kv).matches("(.*,)?=.*"));
+        String cluster = initialClusterFlagValue(kv);
         kv.members().forEach(EmbeddedMember::kill);
         for (EmbeddedMember member : kv.members()) {
             Path data = directory.resolve(member.name());
@@ -108,7 +108,7 @@ class RestoreClientsTest {
         kv.heal();
     }
 
-    private static String initialCluster(EmbeddedKv kv) {
+    private static String initialClusterFlagValue(EmbeddedKv kv) {
         return kv
                 .members()
                 .get(0)
@@ -127,19 +127,19 @@ class RestoreClientsTest {
     void grants_tokens_and_anonymous_roles_survive_a_restart_and_a_restore() throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.builder().directory(directory).start()) {
             EmbeddedMember member = kv.members().get(0);
-            AuthFixture teams = AuthFixture.enableAuth(http(member))
+            AuthFixture teams = AuthFixture.enableAuth(httpClientFor(member))
                     .addUser("orders", "write document orders*")
                     .addRole("open", "read document orders.yml")
                     .setAnonymousRole("http", "open");
-            String[] token = AuthFixture.bearer(teams.createToken("kept", "orders"));
-            String[] revoked = AuthFixture.bearer(teams.createToken("revoked", "orders"));
+            String[] token = AuthFixture.bearerHeader(teams.createToken("kept", "orders"));
+            String[] revoked = AuthFixture.bearerHeader(teams.createToken("revoked", "orders"));
             teams.sendAsRoot("DELETE", "/auth/v1/tokens/revoked", "");
             List<String> lists = List.of("/auth/v1/roles/orders/grants", "/auth/v1/tokens", "/auth/v1/anonymous");
             List<String> before = lists.stream()
                     .map(path -> teams.sendAsRoot("GET", path, "").body())
                     .toList();
             Runnable assertUnchanged = () -> {
-                HttpTester http = http(member);
+                HttpTester http = httpClientFor(member);
                 assertThat(lists.stream()
                                 .map(path -> http.send("GET", path, "", teams.rootHeader())
                                         .body()))
@@ -166,7 +166,7 @@ class RestoreClientsTest {
                     OutputStream out = Files.newOutputStream(backup)) {
                 client.getMaintenanceClient().snapshot(out).get(60, TimeUnit.SECONDS);
             }
-            restore(kv, backup);
+            restoreAllMembers(kv, backup);
             assertUnchanged.run();
         }
     }
@@ -176,12 +176,12 @@ class RestoreClientsTest {
         try (EmbeddedKv kv = EmbeddedKv.builder().directory(directory).start()) {
             EmbeddedMember member = kv.members().get(0);
             await().atMost(TIMEOUT).until(() -> member.server().replica().featureLevel() == FeatureLevel.SUPPORTED);
-            ConsulCalls consul = new ConsulCalls(http(member));
+            ConsulCalls consul = new ConsulCalls(httpClientFor(member));
             String session = consul.createSession("{}");
             consul.put("app/same", "saved");
             consul.put("app/limit", "saved");
             consul.put("app/lock?acquire=" + session, "saved");
-            Path backup = backup(kv);
+            Path backup = saveBackup(kv);
             consul.put("app/lock", "lost");
             consul.put("app/limit", "lost");
             consul.createSession("{}");
@@ -192,7 +192,7 @@ class RestoreClientsTest {
                 known.put("/v1/" + path, consulIndex(consul.http().send("GET", "/v1/" + path)));
             }
 
-            restore(kv, backup);
+            restoreAllMembers(kv, backup);
 
             known.forEach((path, index) -> {
                 HttpResult response = consul.http().send("GET", path + "wait=10m&index=" + index);
@@ -211,18 +211,18 @@ class RestoreClientsTest {
     void restoring_one_backup_twice_reuses_no_version_and_answers_waiting_clients() throws Exception {
         try (EmbeddedKv kv =
                 EmbeddedKv.builder().members(3).directory(directory).start()) {
-            HttpTester http = http(kv.members().get(0));
-            publish(http, "limit: saved");
-            register(http, "saved");
-            Path backup = backup(kv);
+            HttpTester http = httpClientFor(kv.members().get(0));
+            publishDocument(http, "limit: saved");
+            registerConsulService(http, "saved");
+            Path backup = saveBackup(kv);
 
             for (int round = 0; round < 2; round++) {
-                long lostVersion = publish(http, "limit: lost" + round);
-                register(http, "lost");
+                long lostVersion = publishDocument(http, "limit: lost" + round);
+                registerConsulService(http, "lost");
                 long lostIndex = consulIndex(http.send("GET", SERVICE));
 
-                restore(kv, backup);
-                http = http(kv.members().get(0));
+                restoreAllMembers(kv, backup);
+                http = httpClientFor(kv.members().get(0));
 
                 HttpTester restored = http;
                 await("the registry is loaded")
@@ -243,9 +243,9 @@ class RestoreClientsTest {
                         http.openEventStream("/registry/v1/events", "last-event-id", "" + lostIndex)) {
                     assertThat(events.next().kind()).isEqualTo("error");
                 }
-                assertThat(eurekaHash(http, "/delta")).isNotEqualTo(eurekaHash(http, ""));
+                assertThat(fetchEurekaAppsHash(http, "/delta")).isNotEqualTo(fetchEurekaAppsHash(http, ""));
 
-                long version = publish(http, "limit: repaired");
+                long version = publishDocument(http, "limit: repaired");
                 assertThat(version).isGreaterThan(lostVersion);
                 assertThat(http.send("PUT", DOCUMENT, "limit: stale", "if-match", "\"" + lostVersion + "\"")
                                 .status())
@@ -262,7 +262,7 @@ class RestoreClientsTest {
         }
     }
 
-    private static String eurekaHash(HttpTester http, String path) {
+    private static String fetchEurekaAppsHash(HttpTester http, String path) {
         return http.send("GET", "/eureka/apps" + path, "", "accept", "application/json")
                 .json()
                 .at("/applications/apps__hashcode")
@@ -273,15 +273,15 @@ class RestoreClientsTest {
     void restore_with_bump_revision_adds_exactly_that_amount() throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.builder().directory(directory).start()) {
             EmbeddedMember member = kv.members().get(0);
-            publish(http(member), "limit: saved");
+            publishDocument(httpClientFor(member), "limit: saved");
             long saved = revision(member);
-            Path backup = backup(kv);
+            Path backup = saveBackup(kv);
 
-            restore(kv, backup, "--bump-revision", "0");
-            assertThat(publish(http(member), "limit: next")).isEqualTo(2);
+            restoreAllMembers(kv, backup, "--bump-revision", "0");
+            assertThat(publishDocument(httpClientFor(member), "limit: next")).isEqualTo(2);
             assertThat(revision(member)).isEqualTo(saved + 1);
 
-            restore(kv, backup, "--bump-revision", "500");
+            restoreAllMembers(kv, backup, "--bump-revision", "500");
             assertThat(revision(member)).isEqualTo(saved + 500);
         }
     }
@@ -297,7 +297,7 @@ class RestoreClientsTest {
                     event -> states.add(event.getState().name()));
             try {
                 client.create("/limit", "saved".getBytes(UTF_8), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-                Path backup = backup(kv);
+                Path backup = saveBackup(kv);
                 client.setData("/limit", "lost".getBytes(UTF_8), -1);
                 CountDownLatch changed = new CountDownLatch(1);
                 client.getData(
@@ -309,7 +309,7 @@ class RestoreClientsTest {
                         },
                         null);
 
-                restore(kv, backup);
+                restoreAllMembers(kv, backup);
 
                 assertThat(changed.await(30, TimeUnit.SECONDS))
                         .as("connection states %s", states)
@@ -324,12 +324,12 @@ class RestoreClientsTest {
     void znode_versions_lost_in_a_restore_are_not_reused() throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.builder().directory(directory).start()) {
             String node = "/znodes/v1/limit";
-            http(kv.members().get(0)).send("POST", node, "saved");
-            Path backup = backup(kv);
+            httpClientFor(kv.members().get(0)).send("POST", node, "saved");
+            Path backup = saveBackup(kv);
             Set<Integer> versions = new HashSet<>(Set.of(0));
 
             for (int round = 0; round < 3; round++) {
-                HttpTester http = http(kv.members().get(0));
+                HttpTester http = httpClientFor(kv.members().get(0));
                 await().atMost(TIMEOUT).until(() -> http.send("GET", node).status() == 200);
                 int previous = 0;
                 for (int write = 0; write < 3; write++) {
@@ -345,7 +345,7 @@ class RestoreClientsTest {
                     }
                     previous = version;
                 }
-                restore(kv, backup);
+                restoreAllMembers(kv, backup);
             }
         }
     }
@@ -359,9 +359,9 @@ class RestoreClientsTest {
                     .filter(member -> !member.equals(leader))
                     .findFirst()
                     .orElseThrow();
-            publish(http(survivor), "limit: kept");
+            publishDocument(httpClientFor(survivor), "limit: kept");
             survivor.kill();
-            long lostVersion = publish(http(leader), "limit: lost");
+            long lostVersion = publishDocument(httpClientFor(leader), "limit: lost");
             long lostRevision = revision(leader);
             kv.members().forEach(EmbeddedMember::kill);
             StringJoiner lost = new StringJoiner(",");
@@ -377,13 +377,14 @@ class RestoreClientsTest {
 
             survivor.start();
             assertThat(revision(survivor)).isGreaterThan(lostRevision);
-            assertThat(http(survivor).send("GET", DOCUMENT).body()).isEqualTo("limit: kept");
-            assertThat(publish(http(survivor), "limit: repaired")).isGreaterThan(lostVersion);
+            assertThat(httpClientFor(survivor).send("GET", DOCUMENT).body()).isEqualTo("limit: kept");
+            assertThat(publishDocument(httpClientFor(survivor), "limit: repaired"))
+                    .isGreaterThan(lostVersion);
 
             long revision = revision(survivor);
             survivor.kill();
             survivor.start();
-            assertThat(http(survivor).send("GET", DOCUMENT).body()).isEqualTo("limit: repaired");
+            assertThat(httpClientFor(survivor).send("GET", DOCUMENT).body()).isEqualTo("limit: repaired");
             assertThat(revision(survivor)).isEqualTo(revision);
         }
     }
@@ -393,26 +394,30 @@ class RestoreClientsTest {
         try (EmbeddedKv kv =
                 EmbeddedKv.builder().members(3).directory(directory).start()) {
             EmbeddedMember member = kv.leader().orElseThrow();
-            cutOffWithUnconfirmedEntry(kv, member);
-            assertThat(http(member).send("GET", "/eureka/apps").status()).isEqualTo(200);
+            isolateLeaderWithUncommittedEntry(kv, member);
+            assertThat(httpClientFor(member).send("GET", "/eureka/apps").status())
+                    .isEqualTo(200);
             member.stop();
             member.start();
             await().atMost(TIMEOUT)
-                    .until(() -> http(member).send("GET", "/eureka/apps").status() == 200);
+                    .until(() ->
+                            httpClientFor(member).send("GET", "/eureka/apps").status() == 200);
 
             member.kill();
             member.start();
             assertThat(member.server().replica().isWhole()).isFalse();
-            assertThat(http(member).send("GET", "/eureka/apps").status()).isEqualTo(503);
+            assertThat(httpClientFor(member).send("GET", "/eureka/apps").status())
+                    .isEqualTo(503);
 
             kv.heal();
             await().atMost(TIMEOUT)
-                    .until(() -> http(member).send("GET", "/eureka/apps").status() == 200);
+                    .until(() ->
+                            httpClientFor(member).send("GET", "/eureka/apps").status() == 200);
         }
     }
 
-    private static void cutOffWithUnconfirmedEntry(EmbeddedKv kv, EmbeddedMember leader) {
-        register(http(leader), "served");
+    private static void isolateLeaderWithUncommittedEntry(EmbeddedKv kv, EmbeddedMember leader) {
+        registerConsulService(httpClientFor(leader), "served");
         kv.partition(leader);
         PutRequest put =
                 PutRequest.newBuilder().setKey(TestMember.utf8("unconfirmed")).build();

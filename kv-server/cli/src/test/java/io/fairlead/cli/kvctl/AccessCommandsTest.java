@@ -59,17 +59,17 @@ class AccessCommandsTest {
         member.close();
     }
 
-    private CommandRun run(String input, String command) {
-        return CommandRun.kvctl(environment, input, command.split(" ", -1));
+    private CommandRun runKvctl(String input, String command) {
+        return CommandRun.runKvctl(environment, input, command.split(" ", -1));
     }
 
-    private String output(String command) {
-        CommandRun run = run("", command);
+    private String runKvctlExpectingSuccess(String command) {
+        CommandRun run = runKvctl("", command);
         assertThat(run.exitCode()).as(run.err()).isZero();
         return run.out();
     }
 
-    private String lossyEndpoint() {
+    private String responseDroppingEndpointFlag() {
         return " --endpoints=127.0.0.1:" + lossy.getAddress().getPort();
     }
 
@@ -77,33 +77,35 @@ class AccessCommandsTest {
     void grants_are_added_listed_and_revoked() {
         teams.addRole("a/b+c");
 
-        assertThat(output("role grant a/b+c write service Orders- --prefix --namespace prod"))
+        assertThat(runKvctlExpectingSuccess("role grant a/b+c write service Orders- --prefix --namespace prod"))
                 .isEqualTo("Role a/b+c may write service orders-* (namespace prod, group DEFAULT_GROUP)\n");
-        output("role grant-permission a/b+c read --prefix k/");
-        assertThat(output("role grants a/b+c"))
+        runKvctlExpectingSuccess("role grant-permission a/b+c read --prefix k/");
+        assertThat(runKvctlExpectingSuccess("role grants a/b+c"))
                 .isEqualTo(
                         "write service 'orders-*' --namespace prod --group DEFAULT_GROUP\nread etcd keys [k/, k0)\n");
-        output("role revoke a/b+c service orders-* --namespace prod");
-        assertThat(output("role grants a/b+c -w json")).startsWith("{\"role\":\"a/b+c\",\"grants\":[],");
+        runKvctlExpectingSuccess("role revoke a/b+c service orders-* --namespace prod");
+        assertThat(runKvctlExpectingSuccess("role grants a/b+c -w json"))
+                .startsWith("{\"role\":\"a/b+c\",\"grants\":[],");
     }
 
     @Test
     void role_grant_and_revoke_accept_etcd_key_ranges() {
         teams.addRole("keys");
 
-        output("role grant keys read foo");
-        output("role grant keys readwrite --prefix k/");
-        output("role grant keys write /a /b");
-        output("role grant keys read z --from-key");
-        assertThat(output("role grants keys").lines())
+        runKvctlExpectingSuccess("role grant keys read foo");
+        runKvctlExpectingSuccess("role grant keys readwrite --prefix k/");
+        runKvctlExpectingSuccess("role grant keys write /a /b");
+        runKvctlExpectingSuccess("role grant keys read z --from-key");
+        assertThat(runKvctlExpectingSuccess("role grants keys").lines())
                 .containsExactly(
                         "write etcd keys [/a, /b)",
                         "read etcd keys foo",
                         "readwrite etcd keys [k/, k0)",
                         "read etcd keys [z, <open ended>");
 
-        List.of("foo", "--prefix k/", "/a /b", "z --from-key").forEach(keys -> output("role revoke keys " + keys));
-        assertThat(output("role grants keys")).doesNotContain("etcd keys");
+        List.of("foo", "--prefix k/", "/a /b", "z --from-key")
+                .forEach(keys -> runKvctlExpectingSuccess("role revoke keys " + keys));
+        assertThat(runKvctlExpectingSuccess("role grants keys")).doesNotContain("etcd keys");
     }
 
     @Test
@@ -111,33 +113,36 @@ class AccessCommandsTest {
         teams.addRole("words");
         List<String> keys = List.of("a m", "node", "--prefix service");
 
-        keys.forEach(item -> output("role grant words read " + item));
-        assertThat(output("role grants words").lines())
+        keys.forEach(item -> runKvctlExpectingSuccess("role grant words read " + item));
+        assertThat(runKvctlExpectingSuccess("role grants words").lines())
                 .containsExactly("read etcd keys [a, m)", "read etcd keys node", "read etcd keys [service, servicf)");
 
-        keys.forEach(item -> output("role revoke words " + item));
-        assertThat(output("role grants words")).doesNotContain("etcd keys");
+        keys.forEach(item -> runKvctlExpectingSuccess("role revoke words " + item));
+        assertThat(runKvctlExpectingSuccess("role grants words")).doesNotContain("etcd keys");
     }
 
     @Test
     void token_is_printed_alone_and_authenticates_until_it_is_revoked() {
-        String printed = output("token create ci --role reader");
+        String printed = runKvctlExpectingSuccess("token create ci --role reader");
         String token = " --token=" + printed.strip();
 
         assertThat(printed).matches("flt_\\p{XDigit}+\n");
-        assertThat(output("get app/a" + token)).isEmpty();
-        assertThat(run("", "put app/a 1" + token).err()).contains("permission denied", "--token");
-        assertThat(output("role grants reader" + token)).startsWith("read consul-key 'app/*'\n");
-        assertThat(output("token list")).contains("ci, reader, , ").doesNotContain(printed.strip());
-        assertThat(run("new\n", "user passwd token:ci --interactive=false").err())
+        assertThat(runKvctlExpectingSuccess("get app/a" + token)).isEmpty();
+        assertThat(runKvctl("", "put app/a 1" + token).err()).contains("permission denied", "--token");
+        assertThat(runKvctlExpectingSuccess("role grants reader" + token)).startsWith("read consul-key 'app/*'\n");
+        assertThat(runKvctlExpectingSuccess("token list"))
+                .contains("ci, reader, , ")
+                .doesNotContain(printed.strip());
+        assertThat(runKvctl("new\n", "user passwd token:ci --interactive=false").err())
                 .contains("have no password");
-        output("token revoke ci");
-        assertThat(run("", "get app/a" + token).err()).contains("invalid auth token", "revoked");
+        runKvctlExpectingSuccess("token revoke ci");
+        assertThat(runKvctl("", "get app/a" + token).err()).contains("invalid auth token", "revoked");
     }
 
     @Test
-    void ttl_may_be_given_in_days() throws IOException {
-        var token = Json.MAPPER.readTree(output("token create quarter --for-user reader --ttl 90d -w json"));
+    void token_ttl_may_be_given_in_days() throws IOException {
+        var token = Json.MAPPER.readTree(
+                runKvctlExpectingSuccess("token create quarter --for-user reader --ttl 90d -w json"));
 
         assertThat(token.get("token").asText()).startsWith("flt_");
         assertThat(Instant.parse(token.get("expires").asText()))
@@ -149,44 +154,46 @@ class AccessCommandsTest {
         String value = "4f1c2b9e-7a35-4d08-9c61-0e5d8b3a7f42";
         String command = "token create legacy --from-file - --role ";
 
-        assertThat(run(value + "\r\n", command + "reader").out()).isEqualTo("Token legacy imported\n");
+        assertThat(runKvctl(value + "\r\n", command + "reader").out()).isEqualTo("Token legacy imported\n");
         assertThat(http.send("GET", "/v1/kv/app/a", "", "X-Consul-Token", value).status())
                 .isEqualTo(404);
-        assertThat(run(value, command + "reader").exitCode()).isZero();
-        assertThat(run(value, command + "root").err()).contains("already exists");
-        assertThat(run(value, command + "reader --ttl 1h").err()).contains("already exists");
-        assertThat(run(value + "0", command + "reader").err()).contains("already exists");
+        assertThat(runKvctl(value, command + "reader").exitCode()).isZero();
+        assertThat(runKvctl(value, command + "root").err()).contains("already exists");
+        assertThat(runKvctl(value, command + "reader --ttl 1h").err()).contains("already exists");
+        assertThat(runKvctl(value + "0", command + "reader").err()).contains("already exists");
     }
 
     @Test
     void anonymous_roles_are_set_listed_and_removed() {
-        assertThat(run("", "anonymous set xds eurka --role reader").err()).contains("invalid protocol 'eurka'");
-        output("anonymous set dns consul --role reader");
-        assertThat(output("anonymous list")).isEqualTo("consul, reader\ndns, reader\n");
-        output("anonymous remove dns");
-        assertThat(output("anonymous list -w json")).isEqualTo("{\"roles\":{\"consul\":\"reader\"}}\n");
+        assertThat(runKvctl("", "anonymous set xds eurka --role reader").err()).contains("invalid protocol 'eurka'");
+        runKvctlExpectingSuccess("anonymous set dns consul --role reader");
+        assertThat(runKvctlExpectingSuccess("anonymous list")).isEqualTo("consul, reader\ndns, reader\n");
+        runKvctlExpectingSuccess("anonymous remove dns");
+        assertThat(runKvctlExpectingSuccess("anonymous list -w json"))
+                .isEqualTo("{\"roles\":{\"consul\":\"reader\"}}\n");
     }
 
     @Test
     void changes_succeed_at_the_next_endpoint_after_a_lost_response() {
-        String both = lossyEndpoint() + ",127.0.0.1:" + FreePort.next() + ",127.0.0.1:" + member.port();
+        String both = responseDroppingEndpointFlag() + ",127.0.0.1:" + FreePort.next() + ",127.0.0.1:" + member.port();
         teams.addRole("retried");
 
-        output("role grant retried read consul-key r/" + both);
-        String token =
-                output("token create retried --role retried --ttl 1h" + both).strip();
+        runKvctlExpectingSuccess("role grant retried read consul-key r/" + both);
+        String token = runKvctlExpectingSuccess("token create retried --role retried --ttl 1h" + both)
+                .strip();
 
-        assertThat(output("get r/a --token " + token)).isEmpty();
-        assertThat(run("", "token create retried --role retried" + both).err())
+        assertThat(runKvctlExpectingSuccess("get r/a --token " + token)).isEmpty();
+        assertThat(runKvctl("", "token create retried --role retried" + both).err())
                 .contains("already exists")
                 .doesNotContain("may have been applied");
-        assertThat(output("role revoke retried consul-key r/" + both)).contains("is revoked");
-        assertThat(output("token revoke retried" + both)).isEqualTo("Token retried revoked\n");
+        assertThat(runKvctlExpectingSuccess("role revoke retried consul-key r/" + both))
+                .contains("is revoked");
+        assertThat(runKvctlExpectingSuccess("token revoke retried" + both)).isEqualTo("Token retried revoked\n");
     }
 
     @Test
     void token_is_not_printed_if_its_creation_was_never_confirmed() {
-        CommandRun run = run("", "token create unconfirmed --role reader" + lossyEndpoint());
+        CommandRun run = runKvctl("", "token create unconfirmed --role reader" + responseDroppingEndpointFlag());
 
         assertThat(run.out()).isEmpty();
         assertThat(run.err()).contains("may have been applied", "revoke it").doesNotContain("flt_");
@@ -219,7 +226,7 @@ class AccessCommandsTest {
                 "anonymous set dns --role root | cannot have the root role"
             })
     void error_message_states_the_cause_without_leaking_secrets(String command, String cause) {
-        CommandRun run = run("", command);
+        CommandRun run = runKvctl("", command);
 
         assertThat(run.err()).contains(cause).doesNotContain("SECRET");
         assertThat(run.exitCode()).isNotZero();

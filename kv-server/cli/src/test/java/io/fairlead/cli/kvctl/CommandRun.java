@@ -25,7 +25,7 @@ record CommandRun(int exitCode, String out, String err) {
     private static final long TIMEOUT_SECONDS = 60;
 
     /** Runs kvctl in this process. */
-    static CommandRun kvctl(Map<String, String> environment, String input, String... arguments) {
+    static CommandRun runKvctl(Map<String, String> environment, String input, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Terminal terminal = new Terminal(
@@ -36,7 +36,7 @@ record CommandRun(int exitCode, String out, String err) {
                 false,
                 false);
         int exitCode = Kvctl.run(terminal, withLongTimeouts(environment), arguments);
-        return new CommandRun(exitCode, text(out.toByteArray()), text(err.toByteArray()));
+        return new CommandRun(exitCode, decodeOutput(out.toByteArray()), decodeOutput(err.toByteArray()));
     }
 
     /** Runs a program. */
@@ -57,7 +57,8 @@ record CommandRun(int exitCode, String out, String err) {
                 process.destroyForcibly();
                 throw new AssertionError("timed out: " + command);
             }
-            return new CommandRun(process.exitValue(), text(Files.readAllBytes(out)), text(Files.readAllBytes(err)));
+            return new CommandRun(
+                    process.exitValue(), decodeOutput(Files.readAllBytes(out)), decodeOutput(Files.readAllBytes(err)));
         } finally {
             for (Path file : List.of(in, out, err)) {
                 Files.delete(file);
@@ -74,7 +75,7 @@ record CommandRun(int exitCode, String out, String err) {
         return result;
     }
 
-    private static String text(byte[] bytes) {
+    private static String decodeOutput(byte[] bytes) {
         return LosslessUtf8.decode(ByteString.copyFrom(bytes));
     }
 }

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the kvctl commands for configuration documents and namespaces. */
 @Tag("extended")
 class ConfigCommandsTest {
-    private static CommandRun run(TestMember member, String command) {
-        return CommandRun.kvctl(Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + member.port()), "", command.split(" ", -1));
+    private static CommandRun runKvctl(TestMember member, String command) {
+        return CommandRun.runKvctl(Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + member.port()), "", command.split(" ", -1));
     }
 
     @Test
@@ -25,8 +25,9 @@ class ConfigCommandsTest {
         try (TestMember member = new TestMember()) {
             Path file = Files.writeString(directory.resolve("A.JSON"), "{} // 订单", Charset.forName("GBK"));
 
-            assertThat(run(member, "config put " + file).err()).contains("GB18030", "invalid json", "--no-validate");
-            assertThat(run(member, "config put " + file + " --no-validate -n dev")
+            assertThat(runKvctl(member, "config put " + file).err())
+                    .contains("GB18030", "invalid json", "--no-validate");
+            assertThat(runKvctl(member, "config put " + file + " --no-validate -n dev")
                             .out())
                     .contains("A.JSON in namespace dev is at version 1");
             assertThat(new HttpTester(member.port())
@@ -40,41 +41,45 @@ class ConfigCommandsTest {
     void document_is_edited_released_as_a_canary_and_rolled_back(@TempDir Path directory) throws IOException {
         try (TestMember member = new TestMember()) {
             Path file = Files.writeString(directory.resolve("a.yml"), "pool: 10\n");
-            run(member, "config put " + file + " -n prod");
+            runKvctl(member, "config put " + file + " -n prod");
             Map<String, String> editor =
                     Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + member.port(), "EDITOR", "sed -i s/10/20/");
 
-            assertThat(CommandRun.kvctl(editor, "", "config", "edit", "a.yml", "-n", "prod", "--yes")
+            assertThat(CommandRun.runKvctl(editor, "", "config", "edit", "a.yml", "-n", "prod", "--yes")
                             .out())
                     .contains("-pool: 10", "+pool: 20", "version 2");
-            assertThat(run(member, "config diff a.yml -n prod").out()).contains("-pool: 10\n+pool: 20");
-            assertThat(run(member, "config diff a.yml -n prod --file " + file).out())
+            assertThat(runKvctl(member, "config diff a.yml -n prod").out()).contains("-pool: 10\n+pool: 20");
+            assertThat(runKvctl(member, "config diff a.yml -n prod --file " + file)
+                            .out())
                     .contains("-pool: 20\n+pool: 10");
 
             Files.writeString(file, "pool: 90\n");
             String start = "config canary start a.yml -n prod --yes --file " + file;
-            assertThat(run(member, start).err()).contains("select the clients");
-            assertThat(run(member, start + " --label blue").out()).contains("canary release for label blue");
-            assertThat(run(member, "config get a.yml -n prod").out()).isEqualTo("pool: 20\n");
-            assertThat(run(member, "config get a.yml -n prod --canary").out()).isEqualTo("pool: 90\n");
-            assertThat(run(member, "config canary promote a.yml -n prod").err()).contains("--yes");
-            run(member, "config canary promote a.yml -n prod --yes");
-            assertThat(run(member, "config get a.yml -n prod").out()).isEqualTo("pool: 90\n");
-            assertThat(run(member, "config canary withdraw a.yml -n prod --yes").err())
+            assertThat(runKvctl(member, start).err()).contains("select the clients");
+            assertThat(runKvctl(member, start + " --label blue").out()).contains("canary release for label blue");
+            assertThat(runKvctl(member, "config get a.yml -n prod").out()).isEqualTo("pool: 20\n");
+            assertThat(runKvctl(member, "config get a.yml -n prod --canary").out())
+                    .isEqualTo("pool: 90\n");
+            assertThat(runKvctl(member, "config canary promote a.yml -n prod").err())
+                    .contains("--yes");
+            runKvctl(member, "config canary promote a.yml -n prod --yes");
+            assertThat(runKvctl(member, "config get a.yml -n prod").out()).isEqualTo("pool: 90\n");
+            assertThat(runKvctl(member, "config canary withdraw a.yml -n prod --yes")
+                            .err())
                     .contains("no canary release");
 
-            run(member, "config delete a.yml -n prod --yes");
-            run(member, "config rollback a.yml --to 1 -n prod --dry-run");
-            assertThat(run(member, "config get a.yml -n prod").exitCode()).isOne();
-            run(member, "config rollback a.yml --to 1 -n prod --yes");
-            assertThat(run(member, "config get a.yml -n prod").out()).isEqualTo("pool: 10\n");
-            assertThat(run(member, "config history a.yml -n prod").out())
+            runKvctl(member, "config delete a.yml -n prod --yes");
+            runKvctl(member, "config rollback a.yml --to 1 -n prod --dry-run");
+            assertThat(runKvctl(member, "config get a.yml -n prod").exitCode()).isOne();
+            runKvctl(member, "config rollback a.yml --to 1 -n prod --yes");
+            assertThat(runKvctl(member, "config get a.yml -n prod").out()).isEqualTo("pool: 10\n");
+            assertThat(runKvctl(member, "config history a.yml -n prod").out())
                     .contains("rolled back to version 1", "deleted", "canary for label blue");
         }
     }
 
     @Test
-    void environment_is_exported_imported_cloned_and_deleted(@TempDir Path directory) throws IOException {
+    void config_namespace_is_exported_imported_cloned_and_deleted(@TempDir Path directory) throws IOException {
         try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());
             http.send("PUT", "/config/v1/documents/a.yml?namespace=dev&tags=x", "a: dev");
@@ -82,28 +87,34 @@ class ConfigCommandsTest {
             Path file = directory.resolve("dev.zip");
             String clone = "config clone -n dev --to-namespace prod";
 
-            assertThat(run(member, "config export " + file + " -n dev").out()).startsWith("Exported 1 document");
-            assertThat(run(member, "config export " + file + " -n typo").err()).contains("has no documents");
-            assertThat(run(member, "config import " + file + " -n test").err()).contains("add --yes");
-            assertThat(run(member, "config import " + file + " -n test --yes").out())
+            assertThat(runKvctl(member, "config export " + file + " -n dev").out())
+                    .startsWith("Exported 1 document");
+            assertThat(runKvctl(member, "config export " + file + " -n typo").err())
+                    .contains("has no documents");
+            assertThat(runKvctl(member, "config import " + file + " -n test").err())
+                    .contains("add --yes");
+            assertThat(runKvctl(member, "config import " + file + " -n test --yes")
+                            .out())
                     .contains("new         DEFAULT_GROUP/a.yml", "Imported 1 document.");
-            CommandRun refused = run(member, clone + " --yes");
+            CommandRun refused = runKvctl(member, clone + " --yes");
             assertThat(refused.exitCode()).isEqualTo(1);
             assertThat(refused.out()).contains("conflict    DEFAULT_GROUP/a.yml (content, tags)");
-            assertThat(run(member, "config compare a.yml -n dev --to-namespace prod")
+            assertThat(runKvctl(member, "config compare a.yml -n dev --to-namespace prod")
                             .out())
                     .contains("-a: prod\n+a: dev");
-            assertThat(run(member, clone + " --policy overwrite --yes -w json").out())
+            assertThat(runKvctl(member, clone + " --policy overwrite --yes -w json")
+                            .out())
                     .startsWith("{\"applied\":true");
-            assertThat(run(member, "config search DEV -n prod").out())
+            assertThat(runKvctl(member, "config search DEV -n prod").out())
                     .isEqualTo("prod/DEFAULT_GROUP/a.yml:1: a: dev\n");
             http.send("PUT", "/config/v1/documents/a.yml/gray?namespace=prod&percent=5", "a: some");
-            assertThat(run(member, "config list -n prod").out()).contains("a.yml", "canary 3");
-            assertThat(run(member, "namespace describe prod --description Live").out())
+            assertThat(runKvctl(member, "config list -n prod").out()).contains("a.yml", "canary 3");
+            assertThat(runKvctl(member, "namespace describe prod --description Live")
+                            .out())
                     .contains("Live");
-            assertThat(run(member, "namespace delete test --yes").out())
+            assertThat(runKvctl(member, "namespace delete test --yes").out())
                     .contains("Deleted namespace test with 1 document.");
-            assertThat(run(member, "namespace list").out())
+            assertThat(runKvctl(member, "namespace list").out())
                     .contains("dev", "Live")
                     .doesNotContain("test");
         }

@@ -48,8 +48,8 @@ class KvctlTest {
         return "127.0.0.1:" + member.port();
     }
 
-    private CommandRun kvctl(String... arguments) {
-        return CommandRun.kvctl(Map.of("KVCTL_ENDPOINTS", endpoint()), "", arguments);
+    private CommandRun runKvctl(String... arguments) {
+        return CommandRun.runKvctl(Map.of("KVCTL_ENDPOINTS", endpoint()), "", arguments);
     }
 
     /** Runs kvctl as if on a terminal, and returns its output. */
@@ -64,9 +64,9 @@ class KvctlTest {
     @Test
     void control_characters_are_escaped_on_a_terminal_but_not_in_a_pipe() {
         String clearing = "\u001b[2J\u0007 \u202egnp.exe\tä\n";
-        kvctl("put", "screen", clearing);
+        runKvctl("put", "screen", clearing);
 
-        assertThat(kvctl("get", "screen", "--print-value-only").out()).isEqualTo(clearing + "\n");
+        assertThat(runKvctl("get", "screen", "--print-value-only").out()).isEqualTo(clearing + "\n");
         assertThat(runOnTerminal("get", "screen", "--print-value-only")).isEqualTo("\\x1b[2J\\a \\u202egnp.exe\tä\n\n");
     }
 
@@ -74,16 +74,16 @@ class KvctlTest {
     void keys_and_values_may_have_any_bytes() {
         String bytes = "\uDC80\uDCFF\u0000é";
 
-        assertThat(CommandRun.kvctl(Map.of("KVCTL_ENDPOINTS", endpoint()), bytes, "put", bytes)
+        assertThat(CommandRun.runKvctl(Map.of("KVCTL_ENDPOINTS", endpoint()), bytes, "put", bytes)
                         .exitCode())
                 .isZero();
 
-        assertThat(kvctl("get", bytes).out()).isEqualTo(bytes + "\n" + bytes + "\n");
+        assertThat(runKvctl("get", bytes).out()).isEqualTo(bytes + "\n" + bytes + "\n");
     }
 
     @Test
     void member_list_is_aligned_on_a_terminal_and_comma_separated_in_a_pipe() {
-        assertThat(kvctl("member", "list").out())
+        assertThat(runKvctl("member", "list").out())
                 .contains(", started, default, http://")
                 .doesNotContain("STATUS");
         assertThat(runOnTerminal("member", "list")).contains("STATUS").doesNotContain(", started");
@@ -92,7 +92,7 @@ class KvctlTest {
     @Test
     void member_name_that_looks_like_a_hex_id_is_resolved_as_a_name() throws IOException {
         try (TestMember cafe = new TestMember("--name=cafe")) {
-            assertThat(kvctl("--endpoints", "127.0.0.1:" + cafe.port(), "move-leader", "cafe")
+            assertThat(runKvctl("--endpoints", "127.0.0.1:" + cafe.port(), "move-leader", "cafe")
                             .out())
                     .matches("Leadership transferred from (\\w+) to \\1\n");
         }
@@ -102,14 +102,14 @@ class KvctlTest {
     void request_fails_over_to_next_endpoint() {
         String both = "127.0.0.1:" + FreePort.next() + "," + endpoint();
 
-        assertThat(kvctl("--endpoints", both, "put", "next", "1").out()).isEqualTo("OK\n");
+        assertThat(runKvctl("--endpoints", both, "put", "next", "1").out()).isEqualTo("OK\n");
     }
 
     @Test
     void connection_error_includes_endpoint_and_hint() {
         String closedEndpoint = "127.0.0.1:" + FreePort.next();
 
-        CommandRun failed = kvctl("--endpoints", closedEndpoint, "get", "a");
+        CommandRun failed = runKvctl("--endpoints", closedEndpoint, "get", "a");
 
         assertThat(failed.exitCode()).isEqualTo(1);
         assertThat(failed.out()).isEmpty();
@@ -121,19 +121,21 @@ class KvctlTest {
 
     @Test
     void abbreviated_commands_work_and_usage_errors_are_explained() {
-        assertThat(kvctl("vers").out()).startsWith("kvctl version: ");
-        assertThat(kvctl("get", "--nonsense", "a").err()).contains("--nonsense").contains("kvctl get --help");
-        assertThat(kvctl("expalin").err()).contains("unknown command 'expalin'");
-        assertThat(kvctl("get", "a", "b", "c").err()).contains("unexpected argument 'c'");
+        assertThat(runKvctl("vers").out()).startsWith("kvctl version: ");
+        assertThat(runKvctl("get", "--nonsense", "a").err())
+                .contains("--nonsense")
+                .contains("kvctl get --help");
+        assertThat(runKvctl("expalin").err()).contains("unknown command 'expalin'");
+        assertThat(runKvctl("get", "a", "b", "c").err()).contains("unexpected argument 'c'");
     }
 
     @Test
     void usage_errors_have_the_exit_codes_that_the_manual_lists() {
-        assertThat(kvctl("get", "--nonsense", "a").exitCode()).isEqualTo(1);
-        assertThat(kvctl("expalin").exitCode()).isEqualTo(1);
-        assertThat(kvctl("get", "a", "b", "c").exitCode()).isEqualTo(1);
-        assertThat(kvctl("lease", "grant").exitCode()).isEqualTo(128);
-        assertThat(kvctl("get", "a", "--prefix", "--from-key").exitCode()).isEqualTo(128);
+        assertThat(runKvctl("get", "--nonsense", "a").exitCode()).isEqualTo(1);
+        assertThat(runKvctl("expalin").exitCode()).isEqualTo(1);
+        assertThat(runKvctl("get", "a", "b", "c").exitCode()).isEqualTo(1);
+        assertThat(runKvctl("lease", "grant").exitCode()).isEqualTo(128);
+        assertThat(runKvctl("get", "a", "--prefix", "--from-key").exitCode()).isEqualTo(128);
     }
 
     @Test
@@ -143,23 +145,23 @@ class KvctlTest {
             for (String command : List.of("user add root:secret", "user grant-role root root", "auth enable")) {
                 List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
                 words.add(at);
-                assertThat(kvctl(words.toArray(String[]::new)).exitCode())
+                assertThat(runKvctl(words.toArray(String[]::new)).exitCode())
                         .as(command)
                         .isZero();
             }
 
-            assertThat(kvctl("explain", at).err()).contains("user name is empty", "--user NAME");
-            assertThat(kvctl("top", at).err()).contains("user name is empty");
-            assertThat(kvctl("endpoint", "status", at, "--user=root:wrong").err())
+            assertThat(runKvctl("explain", at).err()).contains("user name is empty", "--user NAME");
+            assertThat(runKvctl("top", at).err()).contains("user name is empty");
+            assertThat(runKvctl("endpoint", "status", at, "--user=root:wrong").err())
                     .contains("authentication failed")
                     .doesNotContain("\tat ");
-            assertThat(kvctl("explain", at, "--user=root:secret").err()).isEmpty();
+            assertThat(runKvctl("explain", at, "--user=root:secret").err()).isEmpty();
         }
     }
 
     @Test
     void watch_prints_changes_from_the_start_revision() throws Exception {
-        kvctl("put", "watched/1", "one");
+        runKvctl("put", "watched/1", "one");
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Terminal terminal = new Terminal(
                 new ByteArrayInputStream(new byte[0]),
@@ -180,8 +182,8 @@ class KvctlTest {
                     "--prev-kv");
         });
         watching.start();
-        kvctl("put", "watched/1", "two");
-        kvctl("del", "watched/1");
+        runKvctl("put", "watched/1", "two");
+        runKvctl("del", "watched/1");
 
         try {
             Awaitility.await()
@@ -209,10 +211,10 @@ class KvctlTest {
 
     @Test
     void lock_is_held_while_command_runs_and_returns_its_exit_code() {
-        assertThat(kvctl("lock", "build", "--ttl=3600", "--", "sh", "-c", "test -n \"$ETCD_LOCK_KEY\" && exit 7")
+        assertThat(runKvctl("lock", "build", "--ttl=3600", "--", "sh", "-c", "test -n \"$ETCD_LOCK_KEY\" && exit 7")
                         .exitCode())
                 .isEqualTo(7);
-        assertThat(kvctl("get", "--prefix", "build").out()).isEmpty();
+        assertThat(runKvctl("get", "--prefix", "build").out()).isEmpty();
     }
 
     @Test
@@ -260,8 +262,8 @@ class KvctlTest {
     @Test
     void mutual_tls_succeeds_with_certificates_and_fails_with_a_hint_without(@TempDir Path directory) throws Exception {
         Certificates certificates = new Certificates(directory, "authority");
-        certificates.sign("member");
-        certificates.sign("root");
+        certificates.issueCertificate("member");
+        certificates.issueCertificate("root");
         int port = FreePort.next();
         try (TestMember encrypted = new TestMember(
                 "--listen-client-urls=https://127.0.0.1:" + port,
@@ -273,7 +275,7 @@ class KvctlTest {
             assertThat(encrypted.port()).isNotEqualTo(port);
             String endpoint = "https://127.0.0.1:" + port;
 
-            CommandRun trusted = kvctl(
+            CommandRun trusted = runKvctl(
                     "--endpoints=" + endpoint,
                     "--cacert=" + certificates.certificateFile("authority"),
                     "--cert=" + certificates.certificateFile("root"),
@@ -281,7 +283,7 @@ class KvctlTest {
                     "put",
                     "secret",
                     "1");
-            CommandRun unknown = kvctl("--endpoints=" + endpoint, "get", "secret");
+            CommandRun unknown = runKvctl("--endpoints=" + endpoint, "get", "secret");
 
             assertThat(trusted.out()).isEqualTo("OK\n");
             assertThat(unknown.exitCode()).isEqualTo(1);

@@ -29,14 +29,14 @@ class SameAsEtcdctlTest {
     private static final String ETCDCTL = System.getProperty("etcdctl", "etcdctl");
 
     /** A command line and its standard input. */
-    private record Line(boolean isNew, List<String> words, String input) {
+    private record Line(boolean needsEtcdctl36, List<String> words, String input) {
         private static final String NEW = "[3.6] ";
 
         static Line parse(String line) {
-            boolean isNew = line.startsWith(NEW);
-            String[] parts = (isNew ? line.substring(NEW.length()) : line).split(" <<< ", 2);
+            boolean needsEtcdctl36 = line.startsWith(NEW);
+            String[] parts = (needsEtcdctl36 ? line.substring(NEW.length()) : line).split(" <<< ", 2);
             return new Line(
-                    isNew,
+                    needsEtcdctl36,
                     LineTokenizer.tokenize(parts[0]),
                     parts.length < 2
                             ? ""
@@ -71,7 +71,7 @@ class SameAsEtcdctlTest {
             return Map.of("ETCDCTL_API", "3", "ETCDCTL_ENDPOINTS", "127.0.0.1:" + port);
         }
 
-        String[] arguments(Line line) {
+        String[] argumentsWithLeaseId(Line line) {
             return line.words.stream()
                     .map(word -> word.replace("$LEASE", lease))
                     .toArray(String[]::new);
@@ -107,12 +107,12 @@ class SameAsEtcdctlTest {
             for (String text : readCommandLines()) {
                 Line line = Line.parse(text);
                 List<String> command = new ArrayList<>(List.of(ETCDCTL));
-                command.addAll(List.of(theirs.arguments(line)));
+                command.addAll(List.of(theirs.argumentsWithLeaseId(line)));
                 CommandRun etcdctl = CommandRun.runProgram(theirs.environment(), line.input, command);
-                CommandRun kvctl = CommandRun.kvctl(ours.environment(), line.input, ours.arguments(line));
+                CommandRun kvctl = CommandRun.runKvctl(ours.environment(), line.input, ours.argumentsWithLeaseId(line));
                 String theirOutput = theirs.normalizeOutput(etcdctl);
                 String ourOutput = ours.normalizeOutput(kvctl);
-                if (!line.isNew || version.contains("API version: 3.6")) {
+                if (!line.needsEtcdctl36 || version.contains("API version: 3.6")) {
                     softly.assertThat(ourOutput).as(text).isEqualTo(theirOutput);
                 }
             }

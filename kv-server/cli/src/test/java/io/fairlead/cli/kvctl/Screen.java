@@ -13,16 +13,16 @@ public record Screen(int port) {
     public record Output(int exitCode, String text) {}
 
     /** Runs a command without a terminal. */
-    public Output call(String... arguments) {
-        return call("", false, arguments);
+    public Output runKvctl(String... arguments) {
+        return runKvctl("", false, arguments);
     }
 
     /** Runs a command on a simulated terminal, and types the given reply to its prompt. */
     public Output runInteractively(String response, String... arguments) {
-        return call(response + "\n", true, arguments);
+        return runKvctl(response + "\n", true, arguments);
     }
 
-    private Output call(String input, boolean isTty, String... arguments) {
+    private Output runKvctl(String input, boolean isTty, String... arguments) {
         ByteArrayOutputStream shown = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(shown, true, StandardCharsets.UTF_8);
         Terminal terminal = new Terminal(

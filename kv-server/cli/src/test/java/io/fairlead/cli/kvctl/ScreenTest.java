@@ -36,14 +36,14 @@ class ScreenTest {
     private TestMember member;
 
     @BeforeAll
-    void install(@TempDir Path directory) throws IOException {
+    void installKvctlAndStartMember(@TempDir Path directory) throws IOException {
         home = directory;
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "there is no /usr/bin/script: install util-linux");
         Path sources = Path.of("../dist/src/dist").toAbsolutePath();
         Files.createDirectory(home.resolve("bin"));
         // Copy the script, because it resolves symbolic links to find its lib directory.
         Files.copy(sources.resolve("bin/kvctl"), home.resolve("bin/kvctl"), StandardCopyOption.COPY_ATTRIBUTES);
-        writeLibrary(Files.createDirectory(home.resolve("lib")).resolve("all.jar"));
+        writeClassPathJar(Files.createDirectory(home.resolve("lib")).resolve("all.jar"));
         for (String shared : List.of("conf", "lib/scripts")) {
             Files.createSymbolicLink(home.resolve(shared), sources.resolve(shared));
         }
@@ -51,7 +51,7 @@ class ScreenTest {
     }
 
     /** Writes a jar whose manifest refers to this test's whole class path. */
-    private static void writeLibrary(Path jar) throws IOException {
+    private static void writeClassPathJar(Path jar) throws IOException {
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
         manifest.getMainAttributes()

@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 /** Tests the {@code kvctl service} commands. */
 @Tag("extended")
 class ServiceCommandsTest {
-    private static CommandRun run(TestMember member, String command) {
-        return CommandRun.kvctl(Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + member.port()), "", command.split(" ", -1));
+    private static CommandRun runKvctl(TestMember member, String command) {
+        return CommandRun.runKvctl(Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + member.port()), "", command.split(" ", -1));
     }
 
     private static String runServiceCommand(TestMember member, String command) {
-        CommandRun run = run(member, "service " + command);
+        CommandRun run = runKvctl(member, "service " + command);
         assertThat(run.exitCode()).as(run.err()).isZero();
         return run.out();
     }
@@ -48,25 +48,27 @@ class ServiceCommandsTest {
                             .filter(line -> line.contains("retired")))
                     .hasSize(2);
             assertThat(runServiceCommand(member, "list -n prod")).contains("orders");
-            assertThat(run(member, "namespace list").out()).contains("public");
+            assertThat(runKvctl(member, "namespace list").out()).contains("public");
         }
     }
 
     @Test
     void service_commands_explain_errors_and_escape_control_characters() throws IOException {
         try (TestMember member = new TestMember()) {
-            run(member, "service register cart 10.0.0.3:80 --id a --zone \u001b[2J");
+            runKvctl(member, "service register cart 10.0.0.3:80 --id a --zone \u001b[2J");
 
-            assertThat(run(member, "service get cart").out()).contains("[2J").doesNotContain("\u001b");
-            assertThat(run(member, "service get cart -n prod").err())
+            assertThat(runKvctl(member, "service get cart").out())
+                    .contains("[2J")
+                    .doesNotContain("\u001b");
+            assertThat(runKvctl(member, "service get cart -n prod").err())
                     .contains("cart in namespace prod has no instances");
-            assertThat(run(member, "service register cart http://10.0.0.3").err())
+            assertThat(runKvctl(member, "service register cart http://10.0.0.3").err())
                     .contains("invalid address");
-            assertThat(run(member, "service drain cart a typo").err()).contains("typo");
-            assertThat(run(member, "service get cart").out())
+            assertThat(runKvctl(member, "service drain cart a typo").err()).contains("typo");
+            assertThat(runKvctl(member, "service get cart").out())
                     .as("nothing was drained")
                     .contains("UP");
-            assertThat(run(member, "completion bash").out()).contains("undrain", "canary");
+            assertThat(runKvctl(member, "completion bash").out()).contains("undrain", "canary");
         }
     }
 
@@ -76,12 +78,13 @@ class ServiceCommandsTest {
             runServiceCommand(member, "register cart 127.0.0.3:80 --id cart-1 -n prod");
             runServiceCommand(member, "register cart 127.0.0.3:81 --id cart-2 -n prod");
 
-            assertThat(run(member, "service drain cart 127.0.0.3:80 -n prod").err())
+            assertThat(runKvctl(member, "service drain cart 127.0.0.3:80 -n prod")
+                            .err())
                     .contains("127.0.0.3:80 is an address: use the instance ID instead: cart-1\n");
-            assertThat(run(member, "service drain cart cart-1 127.0.0.3 -n prod")
+            assertThat(runKvctl(member, "service drain cart cart-1 127.0.0.3 -n prod")
                             .err())
                     .contains("use the instance ID instead: cart-1, cart-2\n");
-            assertThat(run(member, "service undrain cart typo -n prod").err())
+            assertThat(runKvctl(member, "service undrain cart typo -n prod").err())
                     .contains("run 'kvctl service get cart -n prod'");
             assertThat(runServiceCommand(member, "get cart -n prod")).doesNotContain("DRAINING");
         }
@@ -90,12 +93,12 @@ class ServiceCommandsTest {
     @Test
     void member_is_not_removed_for_a_replacement_with_an_invalid_url() throws IOException {
         try (TestMember member = new TestMember()) {
-            String id = run(member, "member list").out().split(",", -1)[0];
+            String id = runKvctl(member, "member list").out().split(",", -1)[0];
 
-            assertThat(run(member, "member replace " + id + " n2 --peer-urls 127.0.0.1:2380")
+            assertThat(runKvctl(member, "member replace " + id + " n2 --peer-urls 127.0.0.1:2380")
                             .err())
                     .contains("nothing was changed", "http://");
-            assertThat(run(member, "member list").out()).contains(id);
+            assertThat(runKvctl(member, "member list").out()).contains(id);
         }
     }
 }

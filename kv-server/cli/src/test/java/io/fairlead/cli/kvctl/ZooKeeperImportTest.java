@@ -48,7 +48,7 @@ class ZooKeeperImportTest {
     void import_keeps_every_znode_and_refuses_incomplete_files() throws Exception {
         Path data = Files.createDirectory(directory.resolve("data"));
         Path logs = Files.createDirectory(directory.resolve("logs"));
-        Map<String, String> expected = writeWithZooKeeper(data.toFile(), logs.toFile());
+        Map<String, String> expected = populateRealZooKeeper(data.toFile(), logs.toFile());
         Path config = Files.writeString(directory.resolve("zoo.cfg"), "dataDir=" + data + "\ndataLogDir=" + logs);
         try (EmbeddedKv kv = EmbeddedKv.builder()
                 .members(1)
@@ -59,17 +59,19 @@ class ZooKeeperImportTest {
                     .until(() -> member.server().replica().featureLevel() == FeatureLevel.SUPPORTED);
             endpoint = member.endpoint().toString();
 
-            assertThat(run(data + " --yes").err()).contains("no transaction log", "--log-dir");
-            assertThat(run(config + " --dry-run").out())
+            assertThat(runImportCommand(data + " --yes").err()).contains("no transaction log", "--log-dir");
+            assertThat(runImportCommand(config + " --dry-run").out())
                     .contains(".snappy", "digest      matches", "/live/ephemeral", "(dry run)");
-            assertThat(run(config + " --yes --exclude /app/queu").err()).contains("'/app/queu'", "no such znode");
+            assertThat(runImportCommand(config + " --yes --exclude /app/queu").err())
+                    .contains("'/app/queu'", "no such znode");
             assertThat(member.server().replica().revision()).isLessThan(100);
-            assertThat(run(config + " --yes --exclude /app/queue").out()).contains("Imported");
-            assertThat(run(config + " --yes").out()).contains("Imported 2 znodes.");
+            assertThat(runImportCommand(config + " --yes --exclude /app/queue").out())
+                    .contains("Imported");
+            assertThat(runImportCommand(config + " --yes").out()).contains("Imported 2 znodes.");
             member.stop();
             member.start();
             ZooKeeper ours = connect(member.zooKeeper());
-            assertThat(dump(ours)).isEqualTo(expected);
+            assertThat(readAllZnodes(ours)).isEqualTo(expected);
             assertThat(ours.exists("/live", false).getCversion()).isEqualTo(2);
             assertThat(ours.create("/app/queue/n", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL))
                     .isEqualTo("/app/queue/n0000000002");
@@ -77,26 +79,29 @@ class ZooKeeperImportTest {
             assertThat(written.getVersion()).isEqualTo(2);
             assertThat(written.getMzxid()).isGreaterThan(1L << 32);
 
-            CommandRun conflict = run(config + " --yes");
+            CommandRun conflict = runImportCommand(config + " --yes");
             assertThat(conflict.exitCode()).isEqualTo(1);
             assertThat(conflict.out()).contains("/app (data, Stat)");
-            assertThat(run(config + " --yes --policy skip").out()).contains("Imported 0 znodes.");
+            assertThat(runImportCommand(config + " --yes --policy skip").out()).contains("Imported 0 znodes.");
             assertThat(ours.getData("/app", false, null)).isEqualTo(bytes("ours"));
-            assertThat(run(config + " --yes --policy overwrite").out()).contains("Imported 1 znode.");
+            assertThat(runImportCommand(config + " --yes --policy overwrite").out())
+                    .contains("Imported 1 znode.");
             assertThat(ours.getData("/app", false, null)).isEqualTo(bytes("v1"));
             assertThat(ours.create("/app/queue/n", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL))
                     .isEqualTo("/app/queue/n0000000003");
             ours.close();
 
-            checkUnusualFiles(config + " --dry-run --policy skip", files(data), files(logs));
+            corruptFilesAndAssertImportOutput(
+                    config + " --dry-run --policy skip", listDataFilesByZxid(data), listDataFilesByZxid(logs));
         }
     }
 
-    private void checkUnusualFiles(String arguments, List<Path> snapshots, List<Path> logs) throws Exception {
+    private void corruptFilesAndAssertImportOutput(String arguments, List<Path> snapshots, List<Path> logs)
+            throws Exception {
         byte[] newest = Files.readAllBytes(snapshots.get(2));
         Path fuzzy = Files.write(snapshots.get(1), newest); // This snapshot contains writes after the zxid in its name.
         Files.write(snapshots.get(2), Arrays.copyOf(newest, newest.length / 2));
-        CommandRun fallback = run(arguments);
+        CommandRun fallback = runImportCommand(arguments);
         assertThat(fallback.err()).contains("skipping", "incomplete");
         assertThat(fallback.out()).contains(fuzzy.toString(), "digest      matches");
 
@@ -107,17 +112,17 @@ class ZooKeeperImportTest {
         }
         Arrays.fill(log, end - 20, end + 1, (byte) 0);
         Files.write(logs.get(2), log);
-        CommandRun torn = run(arguments);
+        CommandRun torn = runImportCommand(arguments);
         assertThat(torn.err()).contains("incomplete transaction");
         assertThat(torn.out()).contains("digest      matches");
         log[40] ^= 1;
         Files.write(logs.get(2), log);
-        assertThat(run(arguments).err()).contains("corrupt record at offset 16");
+        assertThat(runImportCommand(arguments).err()).contains("corrupt record at offset 16");
         Files.delete(logs.get(1));
-        assertThat(run(arguments).err()).contains("are missing");
+        assertThat(runImportCommand(arguments).err()).contains("are missing");
     }
 
-    private static Map<String, String> writeWithZooKeeper(File data, File logs) throws Exception {
+    private static Map<String, String> populateRealZooKeeper(File data, File logs) throws Exception {
         System.setProperty("zookeeper.extendedTypesEnabled", "true");
         FileTxnLog.setPreallocSize(64 << 10);
         ZooKeeperServer server = new ZooKeeperServer(new FileTxnSnapLog(logs, data), 2_000, "");
@@ -130,14 +135,14 @@ class ZooKeeperImportTest {
             client.create("/app/gone", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             client.create("/app/queue", new byte[0], OPEN_ACL_UNSAFE, CreateMode.CONTAINER);
             client.create("/app/ttl", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_WITH_TTL, new Stat(), 3_600_000);
-            snapshot(server, SnapStream.StreamMode.GZIP);
+            takeSnapshotAndRollLog(server, SnapStream.StreamMode.GZIP);
             client.create("/app/gone/child", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             client.multi(List.of(Op.delete("/app/gone/child", -1), Op.delete("/app/gone", -1)));
             client.create("/app/queue/n", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL);
             client.create("/app/订单", bytes("x".repeat(100_000)), OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             ZooKeeper other = connect("127.0.0.1:" + port.getLocalPort());
             other.create("/app/queue/n", null, OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL_SEQUENTIAL);
-            snapshot(server, SnapStream.StreamMode.SNAPPY);
+            takeSnapshotAndRollLog(server, SnapStream.StreamMode.SNAPPY);
             other.close();
             client.setData("/app", bytes("v1"), 0);
             client.setACL("/app/订单", CREATOR_ALL_ACL, 0);
@@ -145,7 +150,7 @@ class ZooKeeperImportTest {
                     .isInstanceOf(KeeperException.BadVersionException.class);
             client.create("/live", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             client.create("/live/ephemeral", null, OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
-            return dump(client);
+            return readAllZnodes(client);
         } finally {
             port.shutdown();
             server.getTxnLogFactory().close();
@@ -155,7 +160,7 @@ class ZooKeeperImportTest {
         }
     }
 
-    private static void snapshot(ZooKeeperServer server, SnapStream.StreamMode mode) throws Exception {
+    private static void takeSnapshotAndRollLog(ZooKeeperServer server, SnapStream.StreamMode mode) throws Exception {
         SnapStream.setStreamMode(mode);
         server.takeSnapshot();
         server.getZKDatabase().rollLog();
@@ -168,7 +173,7 @@ class ZooKeeperImportTest {
         return client;
     }
 
-    private static Map<String, String> dump(ZooKeeper client) throws Exception {
+    private static Map<String, String> readAllZnodes(ZooKeeper client) throws Exception {
         Map<String, String> nodes =
                 new TreeMap<>(Map.of("/", client.exists("/", false).toString()));
         List<String> open = new ArrayList<>(List.of("/app"));
@@ -183,7 +188,7 @@ class ZooKeeperImportTest {
     }
 
     /** Lists ZooKeeper's data files, oldest first. */
-    private static List<Path> files(Path directory) throws Exception {
+    private static List<Path> listDataFilesByZxid(Path directory) throws Exception {
         try (Stream<Path> files = Files.list(directory.resolve("version-2"))) {
             return files.sorted((a, b) -> Long.compare(zxidOf(a), zxidOf(b))).toList();
         }
@@ -193,8 +198,8 @@ class ZooKeeperImportTest {
         return Long.parseLong(file.getFileName().toString().split("\\.", -1)[1], 16);
     }
 
-    private CommandRun run(String arguments) {
-        return CommandRun.kvctl(
+    private CommandRun runImportCommand(String arguments) {
+        return CommandRun.runKvctl(
                 Map.of("KVCTL_ENDPOINTS", endpoint), "", ("zookeeper import " + arguments).split(" ", -1));
     }
 

@@ -34,12 +34,12 @@ class RaftLogToolTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
-    private int run(String... arguments) {
+    private int runRaftLogTool(String... arguments) {
         CommandLine command = RaftLogTool.commandLine();
         return command.setOut(new PrintWriter(out)).setErr(new PrintWriter(err)).execute(arguments);
     }
 
-    private SegmentedLog open() throws IOException {
+    private SegmentedLog openLog() throws IOException {
         return SegmentedLog.open(new NioDisk(data), "raft/1/log", SETTINGS);
     }
 
@@ -70,11 +70,11 @@ class RaftLogToolTest {
 
     @Test
     void stat_summarizes_a_log_that_is_open_for_writing() throws IOException {
-        try (SegmentedLog log = open()) {
+        try (SegmentedLog log = openLog()) {
             writeSampleEntries(log);
             Map<String, String> before = fileFingerprints();
 
-            assertThat(run("stat", data.toString())).isZero();
+            assertThat(runRaftLogTool("stat", data.toString())).isZero();
 
             assertThat(out.toString())
                     .contains("raft/1/log")
@@ -88,12 +88,13 @@ class RaftLogToolTest {
 
     @Test
     void verify_reports_ok_for_an_intact_log() throws IOException {
-        try (SegmentedLog log = open()) {
+        try (SegmentedLog log = openLog()) {
             writeSampleEntries(log);
         }
         Map<String, String> before = fileFingerprints();
 
-        assertThat(run("verify", data.resolve("raft/1/log").toString())).isZero();
+        assertThat(runRaftLogTool("verify", data.resolve("raft/1/log").toString()))
+                .isZero();
 
         assertThat(out.toString())
                 .contains(": ok")
@@ -104,7 +105,7 @@ class RaftLogToolTest {
 
     @Test
     void verify_reports_file_offset_and_index_of_corruption() throws IOException {
-        try (SegmentedLog log = open()) {
+        try (SegmentedLog log = openLog()) {
             writeSampleEntries(log);
         }
         Path first = data.resolve("raft/1/log/0000000000000001.log");
@@ -112,7 +113,7 @@ class RaftLogToolTest {
         bytes[2000] ^= 1;
         Files.write(first, bytes);
 
-        assertThat(run("verify", data.toString())).isEqualTo(1);
+        assertThat(runRaftLogTool("verify", data.toString())).isEqualTo(1);
 
         assertThat(out.toString())
                 .contains("CORRUPT")
@@ -122,12 +123,12 @@ class RaftLogToolTest {
 
     @Test
     void dump_prints_all_records_but_only_entries_in_the_index_range() throws IOException {
-        try (SegmentedLog log = open()) {
+        try (SegmentedLog log = openLog()) {
             writeSampleEntries(log);
             log.append(new Write(new EntryId(5, 100), 0, List.of(), new HardState(5, 0, 100)));
         }
 
-        assertThat(run("dump", "--from", "10", "--to", "10", "--payload", data.toString()))
+        assertThat(runRaftLogTool("dump", "--from", "10", "--to", "10", "--payload", data.toString()))
                 .isZero();
 
         assertThat(out.toString())
@@ -142,7 +143,7 @@ class RaftLogToolTest {
 
     @Test
     void directory_without_a_log_is_refused() {
-        assertThat(run("stat", data.toString())).isEqualTo(2);
+        assertThat(runRaftLogTool("stat", data.toString())).isEqualTo(2);
         assertThat(err.toString()).contains("contains no log");
     }
 }

@@ -35,7 +35,7 @@ class DisasterTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
-    private int run(String... arguments) {
+    private int runForceNewCluster(String... arguments) {
         out.getBuffer().setLength(0);
         err.getBuffer().setLength(0);
         return ForceNewCluster.commandLine()
@@ -44,12 +44,12 @@ class DisasterTest {
                 .execute(arguments);
     }
 
-    private static String hexId(ProcessCluster cluster, int member) throws IOException {
+    private static String readHexMemberId(ProcessCluster cluster, int member) throws IOException {
         return Long.toHexString(Survivor.in(cluster.dataDirectory(member)).memberId());
     }
 
     private static long put(ProcessCluster cluster, int member, String key) throws Exception {
-        try (Client client = cluster.client(member)) {
+        try (Client client = cluster.newClient(member)) {
             return client.getKVClient()
                     .put(bytes(key), bytes("value of " + key))
                     .get(30, TimeUnit.SECONDS)
@@ -59,7 +59,7 @@ class DisasterTest {
     }
 
     private static GetResponse get(ProcessCluster cluster, int member, String key) throws Exception {
-        try (Client client = cluster.client(member)) {
+        try (Client client = cluster.newClient(member)) {
             return client.getKVClient().get(bytes(key)).get(30, TimeUnit.SECONDS);
         }
     }
@@ -75,7 +75,8 @@ class DisasterTest {
             long other = ClusterMember.of("n1", List.of(cluster.peerUrl(1)), "etcd-cluster")
                     .id();
 
-            assertThat(run(cluster.dataDirectory(0).toString(), "--lost", Long.toHexString(other), "--yes"))
+            assertThat(runForceNewCluster(
+                            cluster.dataDirectory(0).toString(), "--lost", Long.toHexString(other), "--yes"))
                     .isEqualTo(1);
             assertThat(err.toString()).contains("this member has no data");
         }
@@ -93,15 +94,15 @@ class DisasterTest {
             cluster.kill(0);
             cluster.kill(1);
             String survivor = cluster.dataDirectory(2).toString();
-            assertThat(run(survivor)).isEqualTo(2);
+            assertThat(runForceNewCluster(survivor)).isEqualTo(2);
             assertThat(err.toString()).contains("another process uses this data directory");
             cluster.kill(2);
 
-            String lost = hexId(cluster, 0) + "," + hexId(cluster, 1);
-            assertThat(run(survivor)).isEqualTo(1);
-            assertThat(err.toString()).contains("are not accounted for", hexId(cluster, 0));
+            String lost = readHexMemberId(cluster, 0) + "," + readHexMemberId(cluster, 1);
+            assertThat(runForceNewCluster(survivor)).isEqualTo(1);
+            assertThat(err.toString()).contains("are not accounted for", readHexMemberId(cluster, 0));
             Survivor before = Survivor.in(cluster.dataDirectory(2));
-            assertThat(run(survivor, "--lost", lost)).isZero();
+            assertThat(runForceNewCluster(survivor, "--lost", lost)).isZero();
             assertThat(out.toString())
                     .contains(
                             "Nothing was changed",
@@ -112,7 +113,7 @@ class DisasterTest {
                     .isThrownBy(() -> ForcedRecovery.requireSoleVoter(cluster.dataDirectory(2)))
                     .withMessageContaining("bin/force-new-cluster " + survivor + " --lost ");
 
-            assertThat(run(survivor, "--lost", lost, "--yes")).isZero();
+            assertThat(runForceNewCluster(survivor, "--lost", lost, "--yes")).isZero();
             ForcedRecovery.requireSoleVoter(cluster.dataDirectory(2));
             Survivor after = Survivor.in(cluster.dataDirectory(2));
             assertThat(out.toString()).contains("The new cluster ID is " + Long.toHexString(after.clusterId()) + ".");
@@ -149,15 +150,17 @@ class DisasterTest {
             put(cluster, 0, "two");
             cluster.kill(1);
             cluster.kill(0);
-            assertThat(run(cluster.dataDirectory(0).toString(), "--report")).isZero();
+            assertThat(runForceNewCluster(cluster.dataDirectory(0).toString(), "--report"))
+                    .isZero();
             Path report = Files.writeString(directory.resolve("report"), out.toString());
-            String lost = hexId(cluster, 1);
+            String lost = readHexMemberId(cluster, 1);
             String worse = cluster.dataDirectory(2).toString();
-            assertThat(run(worse, "--other", report.toString(), "--lost", lost, "--yes"))
+            assertThat(runForceNewCluster(worse, "--other", report.toString(), "--lost", lost, "--yes"))
                     .isEqualTo(1);
             assertThat(err.toString()).contains("are a majority in every group: start them");
             assertThat(err.toString()).contains("group 1 ends with entry").contains("recover from that member");
-            assertThat(run(worse, "--other", directory.resolve("nothing").toString()))
+            assertThat(runForceNewCluster(
+                            worse, "--other", directory.resolve("nothing").toString()))
                     .isEqualTo(2);
         }
     }

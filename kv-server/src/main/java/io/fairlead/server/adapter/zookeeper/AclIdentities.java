@@ -29,7 +29,7 @@ final class AclIdentities {
 
     /** Returns the identity of {@code HOST:PORT}. An IPv6 host is in brackets and may have a zone. */
     static ZnodeAcl ofAddress(String address) {
-        return Acls.identity("ip", address.replaceAll("^\\[|(%.*)?]?:\\d+$", ""));
+        return Acls.newIdentity("ip", address.replaceAll("^\\[|(%.*)?]?:\\d+$", ""));
     }
 
     /** The length is bounded because the JDK's parser runs on the event loop. */
@@ -50,7 +50,7 @@ final class AclIdentities {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         try {
             hasCertificate = tls != null
-                    && identities.add(Acls.identity(
+                    && identities.add(Acls.newIdentity(
                             "x509", tls.engine().getSession().getPeerPrincipal().getName()));
         } catch (SSLPeerUnverifiedException e) {
             hasCertificate = false;

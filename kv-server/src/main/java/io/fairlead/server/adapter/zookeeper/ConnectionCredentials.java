@@ -126,7 +126,7 @@ final class ConnectionCredentials implements Caller {
         String text = secret.toStringUtf8();
         // The name is shown in ACLs, so a token must not be taken for one.
         String[] parts = !text.contains(":") && isApiToken(text) ? new String[] {"", text} : text.split(":", 2);
-        if (!identities.add(Acls.identity(scheme, parts[0] + ":" + digest("SHA-1", secret)))) {
+        if (!identities.add(Acls.newIdentity(scheme, parts[0] + ":" + digest("SHA-1", secret)))) {
             return completedFuture(false);
         }
         return parts.length < 2 ? completedFuture(true) : authenticate(new Digest(parts[0], parts[1]));
@@ -137,7 +137,7 @@ final class ConnectionCredentials implements Caller {
         Sasl proof = new Sasl(response);
         return exchange(proof)
                 .thenApplyAsync(
-                        any -> proof.equals(accepted) && identities.add(Acls.identity("sasl", response.user())),
+                        any -> proof.equals(accepted) && identities.add(Acls.newIdentity("sasl", response.user())),
                         owners.treeCache().loop());
     }
 

@@ -224,7 +224,7 @@ final class DataTree {
         if ((before == null || after == null) && !path.equals("/")) {
             String parent = TreePaths.parent(path);
             Set<String> siblings = childNames.computeIfAbsent(parent, any -> new LinkedHashSet<>());
-            setMembership(siblings, TreePaths.name(path), after != null);
+            setMembership(siblings, TreePaths.lastSegment(path), after != null);
             if (siblings.isEmpty()) {
                 childNames.remove(parent);
             }
@@ -276,7 +276,7 @@ final class DataTree {
             if (count > most) {
                 return false;
             }
-            childNames(parent).forEach(name -> open.add(TreePaths.child(parent, name)));
+            childNames(parent).forEach(name -> open.add(TreePaths.childPath(parent, name)));
         }
         return true;
     }

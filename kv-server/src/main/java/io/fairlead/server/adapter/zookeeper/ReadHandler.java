@@ -207,7 +207,7 @@ final class ReadHandler implements WatchTable.Watcher {
                 .thenCompose(tree -> {
                     TreeView view = authorize(path, ZnodeRights::maySee);
                     getNode(view, path, Acls.READ);
-                    String prefix = TreePaths.child(path, "");
+                    String prefix = TreePaths.childPath(path, "");
                     return tree.hasFewDescendants(path, COSTLY_NAMES)
                             ? CompletableFuture.completedFuture((long) view.countDescendants(path))
                             : WorkerPools.costly(
@@ -270,14 +270,15 @@ final class ReadHandler implements WatchTable.Watcher {
                 in,
                 WatchTable.DATA,
                 WatchTable.DELETED,
-                (path, node) -> NodeImport.lastChange(node) > seen ? WatchTable.DATA_CHANGED : 0);
+                (path, node) -> NodeImport.lastChangeRevision(node) > seen ? WatchTable.DATA_CHANGED : 0);
         restoreWatches(in, WatchTable.DATA, 0, (path, node) -> WatchTable.CREATED);
         restoreWatches(
                 in,
                 WatchTable.CHILDREN,
                 WatchTable.DELETED,
-                (path, node) ->
-                        NodeImport.lastChange(tree.childStats(path, node)) > seen ? WatchTable.CHILDREN_CHANGED : 0);
+                (path, node) -> NodeImport.lastChangeRevision(tree.childStats(path, node)) > seen
+                        ? WatchTable.CHILDREN_CHANGED
+                        : 0);
         if (hasPersistent) {
             restoreWatches(in, WatchTable.PERSISTENT, 0, (path, node) -> 0);
             restoreWatches(in, WatchTable.RECURSIVE, 0, (path, node) -> 0);

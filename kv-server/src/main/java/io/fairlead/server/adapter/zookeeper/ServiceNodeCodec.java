@@ -60,7 +60,7 @@ record ServiceNodeCodec(String servicesPath) {
         String parent = TreePaths.parent(path);
         String above = TreePaths.parent(parent);
         return above.equals(servicesPath)
-                || (TreePaths.name(parent).equals(PROVIDERS)
+                || (TreePaths.lastSegment(parent).equals(PROVIDERS)
                         && TreePaths.parent(above).equals(DUBBO));
     }
 
@@ -79,7 +79,7 @@ record ServiceNodeCodec(String servicesPath) {
                     ? null
                     : ServiceScope.of(names.length == 1 ? Level.SERVICE : Level.INSTANCE, names[0]);
         }
-        if ((servicesPath + "/").startsWith(TreePaths.child(path, ""))) {
+        if ((servicesPath + "/").startsWith(TreePaths.childPath(path, ""))) {
             return ServiceScope.ofPrefix(Level.ABOVE, "");
         }
         return path.equals(DUBBO) ? ServiceScope.ofPrefix(Level.ABOVE, PROVIDERS + ":") : null;
@@ -131,8 +131,8 @@ record ServiceNodeCodec(String servicesPath) {
         boolean isUp = json.path("enabled").asBoolean(true)
                 && metadata.getOrDefault("instance_status", "UP").equalsIgnoreCase("UP");
         return new InstanceBuilder()
-                .service(TreePaths.name(TreePaths.parent(path)))
-                .id(TreePaths.name(path))
+                .service(TreePaths.lastSegment(TreePaths.parent(path)))
+                .id(TreePaths.lastSegment(path))
                 .host(json.path("address").asText(""))
                 .port(json.path("port").asInt(0))
                 .securePort(json.path("sslPort").asInt(0))
@@ -141,7 +141,7 @@ record ServiceNodeCodec(String servicesPath) {
     }
 
     private static InstanceBuilder fromDubbo(String path) {
-        String[] halves = URLDecoder.decode(TreePaths.name(path), UTF_8).split("\\?", 2);
+        String[] halves = URLDecoder.decode(TreePaths.lastSegment(path), UTF_8).split("\\?", 2);
         URI url = URI.create(halves[0]);
         if (url.getHost() == null || url.getScheme() == null || halves.length < 2) {
             throw new IllegalArgumentException("the znode name is not a Dubbo provider URL");
@@ -163,7 +163,7 @@ record ServiceNodeCodec(String servicesPath) {
     }
 
     private static Map<String, String> dubboParameters(String path) {
-        String url = URLDecoder.decode(TreePaths.name(path), UTF_8);
+        String url = URLDecoder.decode(TreePaths.lastSegment(path), UTF_8);
         Map<String, String> parameters = new HashMap<>();
         for (String pair : url.substring(url.indexOf('?') + 1).split("&", -1)) {
             String[] parts = pair.split("=", 2);
@@ -174,7 +174,7 @@ record ServiceNodeCodec(String servicesPath) {
 
     private static String dubboService(String path) {
         Map<String, String> parameters = dubboParameters(path);
-        String type = URLDecoder.decode(TreePaths.name(TreePaths.parent(TreePaths.parent(path))), UTF_8);
+        String type = URLDecoder.decode(TreePaths.lastSegment(TreePaths.parent(TreePaths.parent(path))), UTF_8);
         return String.join(
                 ":", PROVIDERS, type, parameters.getOrDefault("version", ""), parameters.getOrDefault("group", ""));
     }
@@ -231,7 +231,8 @@ record ServiceNodeCodec(String servicesPath) {
                         : written)
                 .replace("/", "%2F");
         String id = instance.id().replace("/", "%2F");
-        return new ServiceNode(TreePaths.child(servicesPath, name) + "/" + id, () -> curatorData(instance, name, id));
+        return new ServiceNode(
+                TreePaths.childPath(servicesPath, name) + "/" + id, () -> curatorData(instance, name, id));
     }
 
     /** The template from which Spring Cloud builds an instance's URI. Curator's scheme is https if there is a secure port. */

@@ -74,7 +74,7 @@ record TreeView(DataTree tree, ZnodeRights rights) {
     private boolean lists(String path) {
         return shows(path, tree.get(path))
                 || (rights.maySee(path)
-                        && tree.childNames(path).stream().anyMatch(name -> lists(TreePaths.child(path, name))));
+                        && tree.childNames(path).stream().anyMatch(name -> lists(TreePaths.childPath(path, name))));
     }
 
     Collection<String> childNames(String path) {
@@ -82,7 +82,7 @@ record TreeView(DataTree tree, ZnodeRights rights) {
         return all.isEmpty() || rights.mayReadAllBelow(path)
                 ? all
                 : all.stream()
-                        .filter(name -> lists(TreePaths.child(path, name)))
+                        .filter(name -> lists(TreePaths.childPath(path, name)))
                         .toList();
     }
 
@@ -99,7 +99,7 @@ record TreeView(DataTree tree, ZnodeRights rights) {
             String parent = open.remove();
             Collection<String> names = childNames(parent);
             count += names.size();
-            names.forEach(name -> open.add(TreePaths.child(parent, name)));
+            names.forEach(name -> open.add(TreePaths.childPath(parent, name)));
         }
         return count;
     }

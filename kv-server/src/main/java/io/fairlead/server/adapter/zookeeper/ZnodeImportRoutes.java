@@ -103,8 +103,8 @@ record ZnodeImportRoutes(Replica replica, TreeCache treeCache, ZooKeeperOptions 
                 problems.addObject().put("path", op.getPath()).put("reason", problem.get());
                 continue;
             }
-            Znode node = NodeImport.toStored(op.getNode());
-            Outcome outcome = NodeImport.compare(op.getPath(), node, existing);
+            Znode node = NodeImport.toStoredNode(op.getNode());
+            Outcome outcome = NodeImport.compareWithExisting(op.getPath(), node, existing);
             if (outcome == Outcome.UNCHANGED) {
                 unchanged++;
                 continue;
@@ -122,7 +122,9 @@ record ZnodeImportRoutes(Replica replica, TreeCache treeCache, ZooKeeperOptions 
             }
             treeBytes +=
                     node.toBuilder().setImportedRevision(Long.MAX_VALUE).build().getSerializedSize()
-                            + (existing == null ? TreePaths.key(op.getPath()).length : -existing.getSerializedSize());
+                            + (existing == null
+                                    ? TreePaths.nodeKey(op.getPath()).length
+                                    : -existing.getSerializedSize());
             heapBytes += tree.growth(op.toBuilder().setNode(node).build())
                     + (op.getChildren().getCreated() == 0 ? 0 : DataTree.sizeOfEntry(op.getPath()));
         }
@@ -139,7 +141,7 @@ record ZnodeImportRoutes(Replica replica, TreeCache treeCache, ZooKeeperOptions 
 
     /** Why a node cannot be imported, whatever the policy for conflicts is. */
     private Optional<String> problem(TreeOp op, @Nullable Znode existing) {
-        if (!TreePaths.isValid(op.getPath()) || NodeImport.isReserved(op.getPath())) {
+        if (!TreePaths.isValid(op.getPath()) || NodeImport.isReservedPath(op.getPath())) {
             return Optional.of("the path is invalid or reserved");
         }
         if (!ZooKeeperLimits.allowsPath(op.getPath())) {

@@ -31,7 +31,7 @@ record ZnodeRights(Rights rights, ServiceNodeCodec services) {
     }
 
     static KeyRange keyOf(String path) {
-        return KeyRange.of(TreePaths.key(path));
+        return KeyRange.of(TreePaths.nodeKey(path));
     }
 
     private boolean isUser() {
@@ -147,7 +147,7 @@ record ZnodeRights(Rights rights, ServiceNodeCodec services) {
 
     private TreeOp.Builder annotate(TreeOp op) {
         String path = op.getPath();
-        TreeOp.Builder annotated = op.toBuilder().setMayBeAncestor(TreeWrites.createsPlainNode(op));
+        TreeOp.Builder annotated = op.toBuilder().setMayBeAncestor(TreeWrites.createsEmptyOpenNode(op));
         // The number of a sequential node could complete the name of another service.
         ServiceScope scope = services.scopeOf(op.getSequential() ? TreePaths.parent(path) : path);
         if (scope == null || (op.getSequential() && !services.isInstancePath(path))) {
@@ -165,6 +165,6 @@ record ZnodeRights(Rights rights, ServiceNodeCodec services) {
 
     /** The identity of a user in ACLs. Anonymous callers have none: an {@code auth} entry would admit all of them. */
     Stream<ZnodeAcl> identity() {
-        return isUser() && !rights.isAnonymous() ? Stream.of(Acls.identity("user", rights.user())) : Stream.empty();
+        return isUser() && !rights.isAnonymous() ? Stream.of(Acls.newIdentity("user", rights.user())) : Stream.empty();
     }
 }

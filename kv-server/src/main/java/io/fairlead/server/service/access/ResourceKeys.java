@@ -44,8 +44,8 @@ record ResourceKeys(String consulKeyPrefix) {
 
     private static List<KeyRange> znodes(String path, boolean isPrefix) {
         return isPrefix || path.equals("/")
-                ? List.of(KeyRange.ofPrefix(TreePaths.key(path)))
-                : List.of(KeyRange.of(TreePaths.key(path)), KeyRange.ofPrefix(TreePaths.key(path + "/")));
+                ? List.of(KeyRange.ofPrefix(TreePaths.nodeKey(path)))
+                : List.of(KeyRange.of(TreePaths.nodeKey(path)), KeyRange.ofPrefix(TreePaths.nodeKey(path + "/")));
     }
 
     /** Consul's keys never include the server's own. */

@@ -46,7 +46,7 @@ class ConsoleTest {
     private int linesRead;
 
     /** Returns the environment for Node.js, or skips the test if there is no browser. */
-    private static Map<String, String> assumeBrowser() throws Exception {
+    private static Map<String, String> browserEnvironmentOrSkip() throws Exception {
         Map<String, String> environment =
                 Map.of("NODE_PATH", NODE_CLIENTS.resolve("node_modules").toString());
         assumeTrue(
@@ -59,7 +59,7 @@ class ConsoleTest {
 
     @Test
     void team_sees_its_own_data_and_root_manages_grants_and_tokens() throws Exception {
-        Map<String, String> environment = assumeBrowser();
+        Map<String, String> environment = browserEnvironmentOrSkip();
         try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());
             String instance = "{\"host\":\"10.1.0.7\",\"ttlSeconds\":0}";
@@ -82,18 +82,18 @@ class ConsoleTest {
             List<String> command =
                     List.of("node", SCRIPTS.resolve("guest.js").toString(), "http://127.0.0.1:" + member.port(), token);
             try (ClientProgram browser = new ClientProgram(environment, command)) {
-                awaitTasks(browser, "seeOwnKeys done");
+                awaitBrowserTasks(browser, "seeOwnKeys done");
             }
         }
     }
 
     @Test
     void administrator_and_team_complete_console_tasks_while_members_fail() throws Exception {
-        Map<String, String> environment = assumeBrowser();
+        Map<String, String> environment = browserEnvironmentOrSkip();
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
             cluster.setOptions("--registry-check-allow=127.0.0.0/8");
             cluster.startAll();
-            int consoleMember = (cluster.leader() + 1) % 3;
+            int consoleMember = (cluster.findLeader() + 1) % 3;
             int first = (consoleMember + 2) % 3;
             int second = (consoleMember + 1) % 3;
             List<String> command = new ArrayList<>(
@@ -102,17 +102,17 @@ class ConsoleTest {
             SampleFleet fleet = new SampleFleet(new HttpTester(cluster.clientPort(consoleMember)));
             try (fleet;
                     ClientProgram browser = new ClientProgram(environment, command)) {
-                awaitTasks(
+                awaitBrowserTasks(
                         browser,
                         "seeOverview editKeys addTeam " + DAILY_TASKS + " seeOnlyOwnData " + DAILY_TASKS
                                 + " stopLeader");
                 // A paused member accepts connections and never responds, which is worse than a crash.
                 cluster.pause(first);
-                awaitTasks(browser, "loseMember stopFollower");
+                awaitBrowserTasks(browser, "loseMember stopFollower");
                 cluster.pause(second);
-                awaitTasks(browser, "loseQuorum usePhoneInChinese resumeFollower");
+                awaitBrowserTasks(browser, "loseQuorum usePhoneInChinese resumeFollower");
                 cluster.resume(second);
-                awaitTasks(browser, "replaceMember done");
+                awaitBrowserTasks(browser, "replaceMember done");
             }
             assertThat(Files.readString(cluster.logFile(consoleMember)))
                     .contains("service lost all instances: service=ledger namespace=prod")
@@ -123,35 +123,35 @@ class ConsoleTest {
 
     @Test
     void banner_reports_self_preservation_on_every_page_until_it_ends() throws Exception {
-        runOnOneMember("self-preservation.js", "seeBanner resumeHeartbeats endSelfPreservation done");
+        runBrowserScriptOnOneMember("self-preservation.js", "seeBanner resumeHeartbeats endSelfPreservation done");
     }
 
     @Test
     void pages_show_display_names_tags_weights_and_the_limit_of_the_history() throws Exception {
-        runOnOneMember("details.js", "seeDisplayName seeTags seeHistoryLimit done");
+        runBrowserScriptOnOneMember("details.js", "seeDisplayName seeTags seeHistoryLimit done");
     }
 
-    private void runOnOneMember(String script, String tasks) throws Exception {
-        Map<String, String> environment = assumeBrowser();
+    private void runBrowserScriptOnOneMember(String script, String tasks) throws Exception {
+        Map<String, String> environment = browserEnvironmentOrSkip();
         try (TestMember member = new TestMember()) {
             List<String> command = new ArrayList<>(
                     List.of("node", SCRIPTS.resolve(script).toString(), "http://127.0.0.1:" + member.port()));
             Stream.ofNullable(System.getProperty("pictures")).forEach(command::add);
             try (ClientProgram browser = new ClientProgram(environment, command)) {
-                awaitTasks(browser, tasks);
+                awaitBrowserTasks(browser, tasks);
             }
         }
     }
 
     /** Waits until the browser script has reported each task, in order. Each task has its own timeout. */
-    private void awaitTasks(ClientProgram browser, String tasks) {
+    private void awaitBrowserTasks(ClientProgram browser, String tasks) {
         for (String task : tasks.split(" ", -1)) {
             int line = linesRead++;
             await(task)
                     .atMost(Duration.ofMinutes(3))
-                    .until(() -> browser.lines().size() > line);
-            assertThat(browser.lines().get(line))
-                    .as(() -> String.join("\n", browser.lines()))
+                    .until(() -> browser.outputLines().size() > line);
+            assertThat(browser.outputLines().get(line))
+                    .as(() -> String.join("\n", browser.outputLines()))
                     .isEqualTo(task);
         }
     }
@@ -179,10 +179,10 @@ class ConsoleTest {
             HttpTester http = new HttpTester(member.port());
             HttpResult index = http.send("GET", "/ui/");
 
-            assertThat(header(index, "content-security-policy"))
+            assertThat(headerOrEmpty(index, "content-security-policy"))
                     .contains("default-src 'none'", "script-src 'self' 'sha256-")
                     .doesNotContain("unsafe");
-            assertThat(header(http.send("GET", "/", "", "accept", "text/html"), "location"))
+            assertThat(headerOrEmpty(http.send("GET", "/", "", "accept", "text/html"), "location"))
                     .isEqualTo("./ui/");
             assertThat(http.send("GET", "/ui/..%2FConsole.class").status()).isEqualTo(404);
             int bytes = 0;
@@ -210,7 +210,7 @@ class ConsoleTest {
             assertThat(new HttpTester(member.port()).send("GET", "/ui/").status())
                     .isEqualTo(404);
             HttpTester consoleClient = new HttpTester(port);
-            assertThat(header(consoleClient.send("GET", "/", "", "accept", "text/html"), "location"))
+            assertThat(headerOrEmpty(consoleClient.send("GET", "/", "", "accept", "text/html"), "location"))
                     .isEqualTo("./ui/");
             assertThat(consoleClient.send("GET", "/ui/").status()).isEqualTo(200);
             assertThat(consoleClient.send("GET", "/cluster/v1/members").status())
@@ -226,7 +226,7 @@ class ConsoleTest {
         }
     }
 
-    private static String header(HttpResult response, String name) {
+    private static String headerOrEmpty(HttpResult response, String name) {
         return response.headers().firstValue(name).orElse("");
     }
 }

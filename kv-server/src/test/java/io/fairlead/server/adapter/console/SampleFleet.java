@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * serves their health checks, which need {@code --registry-check-allow=127.0.0.0/8}. No other address is probed.
  */
 final class SampleFleet implements AutoCloseable {
-    private static final List<String> SERVICES = words("""
+    private static final List<String> SERVICES = splitIntoWords("""
             cart catalog checkout orders pricing promotions reviews search wishlist recommendations payments
             payments-gateway ledger invoices refunds fraud tax wallet api-gateway auth users sessions email sms""");
     private static final List<String> COMMENTS = List.of("first version", "more connections", "prepare the sale");
@@ -57,25 +57,27 @@ final class SampleFleet implements AutoCloseable {
         });
         health.start();
 
-        addServices(SERVICES, nativeRegistration("prod"));
-        addServices(SERVICES.subList(0, 12), nativeRegistration("staging"));
-        addServices(SERVICES.subList(10, 24), this::registerWithNacos);
-        addServices(words("legacy-crm legacy-hr legacy-mail legacy-portal legacy-reports"), this::registerWithEureka);
-        addServices(words("kafka postgres redis elasticsearch vault"), this::registerWithConsul);
-        send(
+        registerServices(SERVICES, nativeApiRegistrar("prod"));
+        registerServices(SERVICES.subList(0, 12), nativeApiRegistrar("staging"));
+        registerServices(SERVICES.subList(10, 24), this::registerWithNacos);
+        registerServices(
+                splitIntoWords("legacy-crm legacy-hr legacy-mail legacy-portal legacy-reports"),
+                this::registerWithEureka);
+        registerServices(splitIntoWords("kafka postgres redis elasticsearch vault"), this::registerWithConsul);
+        sendJsonExpectingSuccess(
                 "PUT",
                 "/v1/agent/check/update/service:kafka-4",
                 "{'Status':'critical','Output':'<img src=x onerror=alert(1)> is 98% full'}");
-        send("POST", "/registry/v1/services/catalog/instances/catalog-1/drain?namespace=prod", "");
-        List.of("test", "staging", "prod").forEach(this::publish);
-        send("PUT", "/config/v1/namespaces/staging?displayName=Preview", "");
+        sendJsonExpectingSuccess("POST", "/registry/v1/services/catalog/instances/catalog-1/drain?namespace=prod", "");
+        List.of("test", "staging", "prod").forEach(this::publishSampleDocuments);
+        sendJsonExpectingSuccess("PUT", "/config/v1/namespaces/staging?displayName=Preview", "");
     }
 
-    private static List<String> words(String text) {
+    private static List<String> splitIntoWords(String text) {
         return List.of(text.split("\\s+"));
     }
 
-    private void addServices(List<String> names, Registration registration) {
+    private void registerServices(List<String> names, Registration registration) {
         for (String service : names) {
             String network = "10.1." + services++ + ".";
             IntStream.range(0, INSTANCES)
@@ -89,7 +91,7 @@ final class SampleFleet implements AutoCloseable {
         }
     }
 
-    private Registration nativeRegistration(String namespace) {
+    private Registration nativeApiRegistrar(String namespace) {
         return (service, number, host, zone, version) -> {
             boolean isChecked =
                     namespace.equals("prod") && List.of("payments", "fraud").contains(service);
@@ -99,7 +101,7 @@ final class SampleFleet implements AutoCloseable {
                                     health.getAddress().getPort(),
                                     service.equals("fraud") || number < 2 ? "/down" : "/up")
                     : "'host':'" + host + "','port':8080";
-            send(
+            sendJsonExpectingSuccess(
                     "PUT",
                     "/registry/v1/services/%s/instances/%<s-%d?namespace=%s".formatted(service, number, namespace),
                     "{%s,'zone':'%s','metadata':{'version':'%s'},'ttlSeconds':0}".formatted(address, zone, version));
@@ -110,7 +112,7 @@ final class SampleFleet implements AutoCloseable {
     private void registerWithNacos(String service, int number, String host, String zone, String version) {
         String metadata =
                 "version=" + version + ",preserved.heart.beat.timeout=3600000,preserved.ip.delete.timeout=3600000";
-        send(
+        sendJsonExpectingSuccess(
                 "POST",
                 "/nacos/v1/ns/instance?namespaceId=test&port=8080&serviceName=%s&ip=%s&metadata=%s"
                         .formatted(service, host, URLEncoder.encode(metadata, StandardCharsets.UTF_8)),
@@ -118,18 +120,18 @@ final class SampleFleet implements AutoCloseable {
     }
 
     private void registerWithEureka(String service, int number, String host, String zone, String version) {
-        send("POST", "/eureka/apps/" + service, """
+        sendJsonExpectingSuccess("POST", "/eureka/apps/" + service, """
                 {'instance':{'app':'%s','hostName':'%s','ipAddr':'%<s','dataCenterInfo':{'name':'MyOwn'},
                 'leaseInfo':{'durationInSecs':3600},'metadata':{'zone':'%s','version':'%s'}}}""".formatted(service, host, zone, version));
     }
 
     private void registerWithConsul(String service, int number, String host, String zone, String version) {
-        send("PUT", "/v1/agent/service/register", """
+        sendJsonExpectingSuccess("PUT", "/v1/agent/service/register", """
                 {'Name':'%s','ID':'%<s-%d','Address':'%s','Port':9000,'Meta':{'version':'%s'},
                 'Check':{'TTL':'1h','Status':'passing'}}""".formatted(service, number, host, version));
     }
 
-    private void publish(String namespace) {
+    private void publishSampleDocuments(String namespace) {
         for (String service : SERVICES.subList(1, 13)) {
             for (int version = 1; version <= COMMENTS.size(); version++) {
                 String path = "/config/v1/documents/%s.yml?namespace=%s&comment=%s"
@@ -141,7 +143,7 @@ final class SampleFleet implements AutoCloseable {
         }
     }
 
-    private void send(String method, String path, String json) {
+    private void sendJsonExpectingSuccess(String method, String path, String json) {
         HttpTester.HttpResult response =
                 http.send(method, path, json.replace('\'', '"'), "content-type", "application/json");
         assertThat(response.status())

@@ -41,7 +41,7 @@ class BlockingQueryTimeoutTest {
     private final QueueingWorker worker = new QueueingWorker();
 
     BlockingQueryTimeoutTest(EmbeddedKv kv) {
-        http = AdapterSupport.http(kv.members().get(0));
+        http = AdapterSupport.httpClientFor(kv.members().get(0));
         Replica replica = kv.members().get(0).server().replica();
         RegistryRules rules = RegistryRules.DEFAULTS;
         SelfPreservation selfPreservation = replica.read(
@@ -54,35 +54,36 @@ class BlockingQueryTimeoutTest {
                 .join();
         Registry registry = new Registry(replica, Clock.systemUTC(), new QueueingWorker(), 2, rules, selfPreservation);
         new ConsulRoutes(registry, replica, worker, ConsulRules.DEFAULTS).addTo(routes);
-        eventually(() -> assertThat(get("/v1/catalog/services", Map.of()).join().status())
+        eventually(() -> assertThat(
+                        invokeGetRoute("/v1/catalog/services", Map.of()).join().status())
                 .isEqualTo(200));
     }
 
     @Test
     void catalog_query_returns_a_new_index_with_a_new_instance() throws InterruptedException {
-        Responses responses = writeDuringQueryTimeout("/v1/health/service/added", () -> register("added"));
+        Responses responses = writeDuringQueryTimeout("/v1/health/service/added", () -> registerService("added"));
 
-        assertThat(body(responses.after)).contains("added");
-        assertThat(index(responses.after)).isGreaterThan(index(responses.before));
+        assertThat(bodyTextOf(responses.after)).contains("added");
+        assertThat(consulIndexOf(responses.after)).isGreaterThan(consulIndexOf(responses.before));
     }
 
     @Test
     void catalog_query_returns_a_new_index_without_a_removed_instance() throws InterruptedException {
-        register("removed");
+        registerService("removed");
         Responses responses = writeDuringQueryTimeout(
                 "/v1/catalog/services", () -> http.send("PUT", "/v1/agent/service/deregister/removed"));
 
-        assertThat(body(responses.after)).doesNotContain("removed");
-        assertThat(index(responses.after)).isGreaterThan(index(responses.before));
+        assertThat(bodyTextOf(responses.after)).doesNotContain("removed");
+        assertThat(consulIndexOf(responses.after)).isGreaterThan(consulIndexOf(responses.before));
     }
 
     @Test
     void catalog_query_keeps_its_index_if_another_service_changes() throws InterruptedException {
-        register("stable");
-        Responses responses = writeDuringQueryTimeout("/v1/health/service/stable", () -> register("other"));
+        registerService("stable");
+        Responses responses = writeDuringQueryTimeout("/v1/health/service/stable", () -> registerService("other"));
 
-        assertThat(body(responses.after)).isEqualTo(body(responses.before));
-        assertThat(index(responses.after)).isEqualTo(index(responses.before));
+        assertThat(bodyTextOf(responses.after)).isEqualTo(bodyTextOf(responses.before));
+        assertThat(consulIndexOf(responses.after)).isEqualTo(consulIndexOf(responses.before));
     }
 
     @Test
@@ -90,8 +91,8 @@ class BlockingQueryTimeoutTest {
         new ConsulCalls(http).put("key", "1");
         Responses responses = writeDuringQueryTimeout("/v1/kv/key", () -> new ConsulCalls(http).put("key", "2"));
 
-        assertThat(body(responses.after)).isNotEqualTo(body(responses.before));
-        assertThat(index(responses.after)).isGreaterThan(index(responses.before));
+        assertThat(bodyTextOf(responses.after)).isNotEqualTo(bodyTextOf(responses.before));
+        assertThat(consulIndexOf(responses.after)).isGreaterThan(consulIndexOf(responses.before));
     }
 
     private record Responses(WebResponse before, WebResponse after) {}
@@ -101,32 +102,33 @@ class BlockingQueryTimeoutTest {
      * and after the write.
      */
     private Responses writeDuringQueryTimeout(String path, Runnable write) throws InterruptedException {
-        WebResponse before = get(path, Map.of()).join();
-        CompletableFuture<WebResponse> blocked = get(path, Map.of("index", "" + index(before), "wait", "1ns"));
+        WebResponse before = invokeGetRoute(path, Map.of()).join();
+        CompletableFuture<WebResponse> blocked =
+                invokeGetRoute(path, Map.of("index", "" + consulIndexOf(before), "wait", "1ns"));
         Runnable timeout = worker.tasks.take();
         write.run();
         timeout.run();
         return new Responses(before, blocked.join());
     }
 
-    private void register(String service) {
+    private void registerService(String service) {
         assertThat(http.send("PUT", "/v1/agent/service/register", "{\"Name\":\"" + service + "\"}")
                         .status())
                 .isEqualTo(200);
     }
 
-    private CompletableFuture<WebResponse> get(String path, Map<String, String> query) {
+    private CompletableFuture<WebResponse> invokeGetRoute(String path, Map<String, String> query) {
         WebRoutes.Match match = routes.find("GET", path).orElseThrow();
         WebRequest request = new WebRequest(
                 "GET", path, match.parameters(), new Fields(query), new Fields(Map.of()), HttpBody.NONE, Caller.SERVER);
         return match.route().handler().handle(request).toCompletableFuture();
     }
 
-    private static long index(WebResponse response) {
+    private static long consulIndexOf(WebResponse response) {
         return Long.parseLong(response.headers().getOrDefault("X-Consul-Index", "missing"));
     }
 
-    private static String body(WebResponse response) {
+    private static String bodyTextOf(WebResponse response) {
         return new String(response.content().plain(), UTF_8);
     }
 

@@ -43,7 +43,7 @@ final class ComparedServer {
      * Sends a request and returns the normalized response: the status, relevant headers, the body, and whether the
      * index changed since the last identical request.
      */
-    ObjectNode send(Request request) {
+    ObjectNode sendAndNormalize(Request request) {
         String path = fillPlaceholders(request.path());
         String[] parts = sendRawRequest(request.host(), request.method(), path, fillPlaceholders(request.body()));
         List<String> head = parts[0].lines().toList();
@@ -63,7 +63,7 @@ final class ComparedServer {
         }
         if (request.path().equals("session/create")
                 && response.path("status").asText().equals("200")) {
-            sessions.add(parse(parts[1]).path("ID").asText());
+            sessions.add(parseJson(parts[1]).path("ID").asText());
         }
         // A Consul agent adds this prefix to errors that it forwards from a server.
         String text = parts[1].replace("rpc error making call: ", "");
@@ -75,38 +75,38 @@ final class ComparedServer {
         if (!response.path("content-type").asText().equals("application/json")) {
             return response.put("body", text);
         }
-        JsonNode body = parse(text);
+        JsonNode body = parseJson(text);
         // Consul's order of these lists is random, or a side effect of how it stores and filters them.
         if (request.path().startsWith("session/") && body.isArray()) {
-            body = sorted(body, entry -> entry.path("ID").asText());
+            body = sortJsonArray(body, entry -> entry.path("ID").asText());
         } else if (request.path().matches("health/service/.*[?&]passing.*")) {
-            body = sorted(
+            body = sortJsonArray(
                     body,
                     entry -> entry.at("/Node/Node").asText() + " "
                             + entry.at("/Service/ID").asText());
         } else if (request.path().startsWith("health/checks/")) {
-            body = sorted(body, ComparedServer::checkName);
+            body = sortJsonArray(body, ComparedServer::healthCheckSortKey);
         } else if (request.path().startsWith("agent/health/")
                 && body.path("Checks").isArray()) {
-            ((ObjectNode) body).set("Checks", sorted(body.get("Checks"), ComparedServer::checkName));
+            ((ObjectNode) body).set("Checks", sortJsonArray(body.get("Checks"), ComparedServer::healthCheckSortKey));
         } else if (request.path().startsWith("catalog/services")) {
-            body.properties().forEach(service -> service.setValue(sorted(service.getValue(), JsonNode::asText)));
+            body.properties().forEach(service -> service.setValue(sortJsonArray(service.getValue(), JsonNode::asText)));
         }
         return response.set("body", body);
     }
 
-    private static String checkName(JsonNode check) {
+    private static String healthCheckSortKey(JsonNode check) {
         return check.path("Node").asText() + " " + check.path("CheckID").asText();
     }
 
-    private static JsonNode sorted(JsonNode array, Function<JsonNode, String> key) {
+    private static JsonNode sortJsonArray(JsonNode array, Function<JsonNode, String> key) {
         return Json.MAPPER
                 .createArrayNode()
                 .addAll(array.valueStream().sorted(Comparator.comparing(key)).toList());
     }
 
     /** Destroys all sessions and forgets all indexes. */
-    void reset(String host) {
+    void resetSessionsAndIndexes(String host) {
         sessions.forEach(id -> sendRawRequest(host, "PUT", "session/destroy/" + id, ""));
         sessions.clear();
         indexes.clear();
@@ -119,13 +119,13 @@ final class ComparedServer {
                 int position = sessions.size() - 1 - Integer.parseInt(found.group(2));
                 return position < 0 ? UNKNOWN_SESSION : sessions.get(position);
             }
-            return parse(sendRawRequest("127.0.0.1", "GET", "kv/" + found.group(2), "")[1])
+            return parseJson(sendRawRequest("127.0.0.1", "GET", "kv/" + found.group(2), "")[1])
                     .at("/0/ModifyIndex")
                     .asText("0");
         });
     }
 
-    private static JsonNode parse(String text) {
+    private static JsonNode parseJson(String text) {
         try {
             return Json.MAPPER.readTree(text);
         } catch (JsonProcessingException e) {

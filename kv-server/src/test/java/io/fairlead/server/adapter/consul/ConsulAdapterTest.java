@@ -29,24 +29,24 @@ class ConsulAdapterTest {
     private HttpTester http;
 
     @BeforeEach
-    void connect(EmbeddedKv kv) {
+    void createHttpClient(EmbeddedKv kv) {
         http = new HttpTester(kv.endpoints().get(0).getPort());
     }
 
-    private void register(String json) {
+    private void registerService(String json) {
         HttpResult response = http.send("PUT", "/v1/agent/service/register", json);
         assertThat(response.status()).as(response.body()).isEqualTo(200);
     }
 
-    private JsonNode get(String path) {
+    private JsonNode getJsonExpectingOk(String path) {
         HttpResult response = http.send("GET", path);
         assertThat(response.status()).as(response.body()).isEqualTo(200);
         return response.json();
     }
 
-    private List<String> passingInstanceIds(String service) {
+    private List<String> fetchPassingInstanceIds(String service) {
         List<String> ids = new ArrayList<>();
-        get("/v1/health/service/" + service + "?passing=1")
+        getJsonExpectingOk("/v1/health/service/" + service + "?passing=1")
                 .forEach(entry -> ids.add(entry.at("/Service/ID").asText()));
         return ids;
     }
@@ -62,52 +62,55 @@ class ConsulAdapterTest {
 
     @Test
     void service_becomes_critical_but_stays_registered_when_its_ttl_check_expires() {
-        register("{\"Name\":\"orders\",\"ID\":\"o1\",\"Address\":\"10.0.0.1\",\"Port\":80,\"Tags\":[\"v1\"],"
+        registerService("{\"Name\":\"orders\",\"ID\":\"o1\",\"Address\":\"10.0.0.1\",\"Port\":80,\"Tags\":[\"v1\"],"
                 + "\"Meta\":{\"zone\":\"a\"},\"Check\":{\"TTL\":\"1h\"},\"Checks\":null}");
-        assertThat(passingInstanceIds("orders")).isEmpty();
+        assertThat(fetchPassingInstanceIds("orders")).isEmpty();
 
         assertThat(http.send("PUT", "/v1/agent/check/pass/service:o1?note=fine").status())
                 .isEqualTo(200);
 
-        JsonNode entry = get("/v1/health/service/orders?passing").get(0);
+        JsonNode entry = getJsonExpectingOk("/v1/health/service/orders?passing").get(0);
         assertThat(entry.at("/Service/Address").asText()).isEqualTo("10.0.0.1");
         assertThat(entry.at("/Service/Port").asInt()).isEqualTo(80);
         assertThat(entry.at("/Service/Tags/0").asText()).isEqualTo("v1");
         assertThat(entry.at("/Service/Meta/zone").asText()).isEqualTo("a");
         assertThat(entry.at("/Checks/1/Definition").isObject()).isTrue();
 
-        register("{\"Name\":\"orders\",\"ID\":\"o1\",\"Address\":\"10.0.0.1\",\"Check\":{\"TTL\":\"2s\"}}");
+        registerService("{\"Name\":\"orders\",\"ID\":\"o1\",\"Address\":\"10.0.0.1\",\"Check\":{\"TTL\":\"2s\"}}");
         http.send("PUT", "/v1/agent/check/pass/service:o1");
-        await("the TTL check expires", () -> passingInstanceIds("orders").isEmpty());
-        JsonNode expired = get("/v1/health/service/orders").get(0);
+        await("the TTL check expires", () -> fetchPassingInstanceIds("orders").isEmpty());
+        JsonNode expired = getJsonExpectingOk("/v1/health/service/orders").get(0);
         assertThat(expired.at("/Checks/1/Status").asText()).isEqualTo("critical");
         assertThat(expired.at("/Checks/1/Output").asText()).startsWith("TTL expired");
 
         // Retry, because the short TTL can expire again between the two requests.
         eventually(() -> {
             http.send("PUT", "/v1/agent/check/pass/service:o1");
-            assertThat(passingInstanceIds("orders")).containsExactly("o1");
+            assertThat(fetchPassingInstanceIds("orders")).containsExactly("o1");
         });
         http.send("PUT", "/v1/agent/service/deregister/o1");
-        assertThat(get("/v1/health/service/orders")).isEmpty();
+        assertThat(getJsonExpectingOk("/v1/health/service/orders")).isEmpty();
     }
 
     @Test
     void service_with_a_critical_check_is_unavailable_in_the_native_api_too() {
-        register(
+        registerService(
                 "{\"Name\":\"carts\",\"Address\":\"10.0.0.2\",\"Port\":80,\"Check\":{\"TTL\":\"1m\",\"Status\":\"passing\"}}");
-        assertThat(get("/registry/v1/services/carts")
+        assertThat(getJsonExpectingOk("/registry/v1/services/carts")
                         .at("/instances/0/available")
                         .asBoolean())
                 .isTrue();
 
         http.send("PUT", "/v1/agent/check/update/service:carts", "{\"Status\":\"critical\",\"Output\":\"no disk\"}");
 
-        assertThat(get("/registry/v1/services/carts")
+        assertThat(getJsonExpectingOk("/registry/v1/services/carts")
                         .at("/instances/0/available")
                         .asBoolean())
                 .isFalse();
-        assertThat(get("/v1/health/checks/carts").get(0).path("Output").asText())
+        assertThat(getJsonExpectingOk("/v1/health/checks/carts")
+                        .get(0)
+                        .path("Output")
+                        .asText())
                 .isEqualTo("no disk");
         assertThat(http.send("GET", "/v1/agent/health/service/id/carts?format=text")
                         .status())
@@ -118,9 +121,10 @@ class ConsulAdapterTest {
     void instance_registered_through_the_native_api_is_visible_to_consul_clients() {
         http.send("PUT", "/registry/v1/services/Pay/instances/p1", "{\"host\":\"10.0.0.3\",\"port\":90}");
 
-        assertThat(passingInstanceIds("pay")).containsExactly("p1");
-        assertThat(get("/v1/catalog/services").has("Pay")).isTrue();
-        assertThat(get("/v1/agent/services").at("/p1/Address").asText()).isEqualTo("10.0.0.3");
+        assertThat(fetchPassingInstanceIds("pay")).containsExactly("p1");
+        assertThat(getJsonExpectingOk("/v1/catalog/services").has("Pay")).isTrue();
+        assertThat(getJsonExpectingOk("/v1/agent/services").at("/p1/Address").asText())
+                .isEqualTo("10.0.0.3");
     }
 
     @Test
@@ -134,15 +138,15 @@ class ConsulAdapterTest {
         service.start();
         int port = service.getAddress().getPort();
         try {
-            register("{\"Name\":\"web\",\"Address\":\"127.0.0.1\",\"Port\":" + port
+            registerService("{\"Name\":\"web\",\"Address\":\"127.0.0.1\",\"Port\":" + port
                     + ",\"Check\":{\"HTTP\":\"http://127.0.0.1:" + port + "/health\",\"Interval\":\"1s\"}}");
-            assertThat(passingInstanceIds("web")).isEmpty();
+            assertThat(fetchPassingInstanceIds("web")).isEmpty();
             status.set(200);
-            await("the HTTP check passes", () -> passingInstanceIds("web").contains("web"));
+            await("the HTTP check passes", () -> fetchPassingInstanceIds("web").contains("web"));
 
             status.set(500);
 
-            await("the HTTP check fails", () -> passingInstanceIds("web").isEmpty());
+            await("the HTTP check fails", () -> fetchPassingInstanceIds("web").isEmpty());
         } finally {
             service.stop(0);
         }
@@ -150,27 +154,33 @@ class ConsulAdapterTest {
 
     @Test
     void maintenance_mode_makes_a_service_unavailable_and_reports_the_reason() {
-        register("{\"Name\":\"search\",\"Address\":\"10.0.0.4\"}");
+        registerService("{\"Name\":\"search\",\"Address\":\"10.0.0.4\"}");
 
         http.send("PUT", "/v1/agent/service/maintenance/search?enable=true&reason=new%20disk");
 
-        assertThat(passingInstanceIds("search")).isEmpty();
-        assertThat(get("/v1/health/checks/search").get(0).path("Notes").asText())
+        assertThat(fetchPassingInstanceIds("search")).isEmpty();
+        assertThat(getJsonExpectingOk("/v1/health/checks/search")
+                        .get(0)
+                        .path("Notes")
+                        .asText())
                 .isEqualTo("new disk");
         http.send("PUT", "/v1/agent/service/maintenance/search?enable=false");
-        assertThat(passingInstanceIds("search")).containsExactly("search");
+        assertThat(fetchPassingInstanceIds("search")).containsExactly("search");
     }
 
     @Test
     void instances_are_selected_by_filter_and_tag() {
-        register(
+        registerService(
                 "{\"Name\":\"api\",\"ID\":\"a1\",\"Address\":\"10.0.0.1\",\"Tags\":[\"green\",\"eu\"],\"Meta\":{\"v\":\"1\"}}");
-        register(
+        registerService(
                 "{\"Name\":\"api\",\"ID\":\"a2\",\"Address\":\"10.0.0.2\",\"Tags\":[\"blue\"],\"Meta\":{\"v\":\"2\"}}");
 
-        assertThat(get("/v1/health/service/api?tag=green&tag=eu")).hasSize(1);
-        assertThat(get("/v1/catalog/service/api?filter=ServiceMeta.v%20==%202")).hasSize(1);
-        assertThat(get("/v1/health/service/api?filter=%22blue%22%20in%20Service.Tags%20or%20Service.ID==a1"))
+        assertThat(getJsonExpectingOk("/v1/health/service/api?tag=green&tag=eu"))
+                .hasSize(1);
+        assertThat(getJsonExpectingOk("/v1/catalog/service/api?filter=ServiceMeta.v%20==%202"))
+                .hasSize(1);
+        assertThat(getJsonExpectingOk(
+                        "/v1/health/service/api?filter=%22blue%22%20in%20Service.Tags%20or%20Service.ID==a1"))
                 .hasSize(2);
         assertThat(http.send("GET", "/v1/health/service/api?filter=Service.ID%20~%20x")
                         .status())
@@ -181,17 +191,17 @@ class ConsulAdapterTest {
 
     @Test
     void blocking_service_query_returns_only_when_that_service_changes() throws Exception {
-        register("{\"Name\":\"known\",\"Address\":\"10.0.0.1\"}");
+        registerService("{\"Name\":\"known\",\"Address\":\"10.0.0.1\"}");
         HttpResult now = http.send("GET", "/v1/health/service/later");
         String index = now.headers().firstValue("X-Consul-Index").orElseThrow();
         CompletableFuture<HttpResult> blocked = CompletableFuture.supplyAsync(
                 () -> http.send("GET", "/v1/health/service/later?wait=60s&index=" + index));
-        register("{\"Name\":\"known\",\"Address\":\"10.0.0.2\"}");
+        registerService("{\"Name\":\"known\",\"Address\":\"10.0.0.2\"}");
         HttpResult unchanged = http.send("GET", "/v1/health/service/later?wait=100ms&index=" + index);
         assertThat(unchanged.headers().firstValue("X-Consul-Index")).contains(index);
         assertThat(blocked).isNotDone();
 
-        register("{\"Name\":\"later\",\"Address\":\"10.0.0.3\"}");
+        registerService("{\"Name\":\"later\",\"Address\":\"10.0.0.3\"}");
 
         HttpResult changed = blocked.get();
         assertThat(changed.json()).hasSize(1);
@@ -228,11 +238,12 @@ class ConsulAdapterTest {
         http.send("PUT", "/v1/kv/app/d/e", "2");
         http.send("PUT", "/v1/kv/apple", "3");
 
-        JsonNode key = get("/v1/kv/app/a::b,c").get(0);
+        JsonNode key = getJsonExpectingOk("/v1/kv/app/a::b,c").get(0);
         assertThat(decodeValue(key)).isEqualTo("x y");
         assertThat(key.path("Flags").bigIntegerValue()).isEqualTo("16210313421097356768");
-        assertThat(get("/v1/kv/app/?recurse")).hasSize(2);
-        assertThat(get("/v1/kv/app/?keys&separator=/").toString()).isEqualTo("[\"app/a::b,c\",\"app/d/\"]");
+        assertThat(getJsonExpectingOk("/v1/kv/app/?recurse")).hasSize(2);
+        assertThat(getJsonExpectingOk("/v1/kv/app/?keys&separator=/").toString())
+                .isEqualTo("[\"app/a::b,c\",\"app/d/\"]");
         assertThat(http.send("GET", "/v1/kv/apple?raw").body()).isEqualTo("3");
         String range = "{\"key\":\"" + Base64.getEncoder().encodeToString("apple".getBytes(UTF_8)) + "\"}";
         assertThat(http.send("POST", "/v3/kv/range", range)
@@ -242,18 +253,20 @@ class ConsulAdapterTest {
                 .isEqualTo(Base64.getEncoder().encodeToString("3".getBytes(UTF_8)));
         http.send("DELETE", "/v1/kv/app/?recurse");
         assertThat(http.send("GET", "/v1/kv/app/?recurse").status()).isEqualTo(404);
-        assertThat(get("/v1/kv/apple")).hasSize(1);
+        assertThat(getJsonExpectingOk("/v1/kv/apple")).hasSize(1);
     }
 
     @Test
     void system_keys_are_hidden_and_not_writable() {
-        register("{\"Name\":\"hidden\",\"Address\":\"10.0.0.1\"}");
+        registerService("{\"Name\":\"hidden\",\"Address\":\"10.0.0.1\"}");
         http.send("PUT", "/v1/kv/seen", "1");
 
-        assertThat(get("/v1/kv/?keys").toString()).contains("seen").doesNotContain("@sys");
+        assertThat(getJsonExpectingOk("/v1/kv/?keys").toString())
+                .contains("seen")
+                .doesNotContain("@sys");
         http.send("DELETE", "/v1/kv/?recurse");
 
-        assertThat(passingInstanceIds("hidden")).containsExactly("hidden");
+        assertThat(fetchPassingInstanceIds("hidden")).containsExactly("hidden");
         assertThat(http.send("PUT", "/v1/kv/@sys/registry/instances/x", "1").status())
                 .isEqualTo(400);
     }
@@ -262,9 +275,9 @@ class ConsulAdapterTest {
     void compare_and_set_succeeds_only_with_the_current_index() {
         assertThat(http.send("PUT", "/v1/kv/one?cas=0", "a").body()).isEqualTo("true");
         assertThat(http.send("PUT", "/v1/kv/one?cas=0", "b").body()).isEqualTo("false");
-        long index = get("/v1/kv/one").get(0).path("ModifyIndex").asLong();
+        long index = getJsonExpectingOk("/v1/kv/one").get(0).path("ModifyIndex").asLong();
         assertThat(http.send("PUT", "/v1/kv/one?cas=" + index, "a").body()).isEqualTo("true");
-        assertThat(get("/v1/kv/one").get(0).path("ModifyIndex").asLong())
+        assertThat(getJsonExpectingOk("/v1/kv/one").get(0).path("ModifyIndex").asLong())
                 .as("nothing has changed")
                 .isEqualTo(index);
         assertThat(http.send("PUT", "/v1/kv/one?cas=" + index, "c").body()).isEqualTo("true");
@@ -284,12 +297,14 @@ class ConsulAdapterTest {
 
         assertThat(http.send("PUT", "/v1/kv/lock?acquire=" + ann, "ann").body()).isEqualTo("true");
         assertThat(http.send("PUT", "/v1/kv/lock?acquire=" + ben, "ben").body()).isEqualTo("false");
-        assertThat(get("/v1/kv/lock").get(0).path("Session").asText()).isEqualTo(ann);
+        assertThat(getJsonExpectingOk("/v1/kv/lock").get(0).path("Session").asText())
+                .isEqualTo(ann);
         assertThat(http.send("PUT", "/v1/kv/lock?release=" + ben, "").body()).isEqualTo("false");
         assertThat(http.send("PUT", "/v1/kv/lock?release=" + ann, "").body()).isEqualTo("true");
 
         assertThat(http.send("PUT", "/v1/kv/lock?acquire=" + ben, "ben").body()).isEqualTo("true");
-        assertThat(get("/v1/kv/lock").get(0).path("LockIndex").asInt()).isEqualTo(2);
+        assertThat(getJsonExpectingOk("/v1/kv/lock").get(0).path("LockIndex").asInt())
+                .isEqualTo(2);
         assertThat(http.send("PUT", "/v1/kv/lock?acquire=nobody", "").status()).isEqualTo(500);
     }
 
@@ -312,7 +327,7 @@ class ConsulAdapterTest {
                         .equals("true"));
         assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
         assertThat(http.send("PUT", "/v1/session/renew/" + ann).status()).isEqualTo(404);
-        assertThat(get("/v1/session/info/" + ann)).isEmpty();
+        assertThat(getJsonExpectingOk("/v1/session/info/" + ann)).isEmpty();
     }
 
     @Test
@@ -326,7 +341,10 @@ class ConsulAdapterTest {
         assertThat(done.at("/Results/0/KV/Value").isNull()).isTrue();
         assertThat(decodeValue(done.at("/Results/1/KV"))).isEqualTo("2");
         assertThat(done.at("/Results/1/KV/ModifyIndex").asLong())
-                .isEqualTo(get("/v1/kv/t/a").get(0).path("ModifyIndex").asLong());
+                .isEqualTo(getJsonExpectingOk("/v1/kv/t/a")
+                        .get(0)
+                        .path("ModifyIndex")
+                        .asLong());
 
         HttpResult rejected = http.send(
                 "PUT",
@@ -336,6 +354,6 @@ class ConsulAdapterTest {
         assertThat(rejected.status()).isEqualTo(409);
         assertThat(rejected.json().path("Errors")).hasSize(2);
         assertThat(rejected.json().at("/Errors/0/What").asText()).isEqualTo("key \"t/none\" doesn't exist");
-        assertThat(get("/v1/kv/t/a")).hasSize(1);
+        assertThat(getJsonExpectingOk("/v1/kv/t/a")).hasSize(1);
     }
 }

@@ -17,27 +17,29 @@ import java.util.stream.IntStream;
 /** A test client for Consul's key and session API on one member. */
 public record ConsulCalls(HttpTester http) {
     static ConsulCalls forMember(EmbeddedMember member) {
-        return new ConsulCalls(AdapterSupport.http(member));
+        return new ConsulCalls(AdapterSupport.httpClientFor(member));
     }
 
     /** Creates a session; single quotes in the JSON stand for double quotes. */
     public String createSession(String json) {
-        return assertOk(http.send("PUT", "/v1/session/create", json.replace('\'', '"')))
+        return assertOkAndParse(http.send("PUT", "/v1/session/create", json.replace('\'', '"')))
                 .path("ID")
                 .asText();
     }
 
     public void destroySession(String session) {
-        assertThat(assertOk(http.send("PUT", "/v1/session/destroy/" + session)).asBoolean())
+        assertThat(assertOkAndParse(http.send("PUT", "/v1/session/destroy/" + session))
+                        .asBoolean())
                 .isTrue();
     }
 
     public boolean put(String keyAndQuery, String value) {
-        return assertOk(http.send("PUT", "/v1/kv/" + keyAndQuery, value)).asBoolean();
+        return assertOkAndParse(http.send("PUT", "/v1/kv/" + keyAndQuery, value))
+                .asBoolean();
     }
 
     boolean delete(String keyAndQuery) {
-        return assertOk(http.send("DELETE", "/v1/kv/" + keyAndQuery)).asBoolean();
+        return assertOkAndParse(http.send("DELETE", "/v1/kv/" + keyAndQuery)).asBoolean();
     }
 
     HttpResult get(String keyAndQuery) {
@@ -45,10 +47,10 @@ public record ConsulCalls(HttpTester http) {
     }
 
     public JsonNode getEntry(String key) {
-        return assertOk(get(key)).get(0);
+        return assertOkAndParse(get(key)).get(0);
     }
 
-    HttpResult txn(String... steps) {
+    HttpResult sendTxn(String... steps) {
         return http.send("PUT", "/v1/txn", "[" + String.join(",", steps) + "]");
     }
 
@@ -56,18 +58,18 @@ public record ConsulCalls(HttpTester http) {
     JsonNode readStoredKeys(String prefix) {
         String end = prefix.substring(0, prefix.length() - 1) + (char) (prefix.charAt(prefix.length() - 1) + 1);
         String range = "{\"key\":\"%s\",\"range_end\":\"%s\"}".formatted(base64(prefix), base64(end));
-        return assertOk(http.send("POST", "/v3/kv/range", range)).path("kvs");
+        return assertOkAndParse(http.send("POST", "/v3/kv/range", range)).path("kvs");
     }
 
-    static String txnOperation(String verb, String key) {
-        return txnOperation(verb, key, "");
+    static String txnOperationJson(String verb, String key) {
+        return txnOperationJson(verb, key, "");
     }
 
-    static String txnOperation(String verb, String key, String session) {
+    static String txnOperationJson(String verb, String key, String session) {
         return "{\"KV\":{\"Verb\":\"%s\",\"Key\":\"%s\",\"Session\":\"%s\"}}".formatted(verb, key, session);
     }
 
-    static String setOperation(String key, String value) {
+    static String txnSetOperationJson(String key, String value) {
         return "{\"KV\":{\"Verb\":\"set\",\"Key\":\"%s\",\"Value\":\"%s\"}}".formatted(key, base64(value));
     }
 
@@ -76,11 +78,11 @@ public record ConsulCalls(HttpTester http) {
         return value.isNull() ? "" : new String(Base64.getDecoder().decode(value.asText()), UTF_8);
     }
 
-    static long indexOf(HttpResult response) {
+    static long consulIndexOf(HttpResult response) {
         return Long.parseLong(response.headers().firstValue("X-Consul-Index").orElseThrow());
     }
 
-    static JsonNode assertOk(HttpResult response) {
+    static JsonNode assertOkAndParse(HttpResult response) {
         assertThat(response.status()).as(response.body()).isEqualTo(200);
         return response.json();
     }

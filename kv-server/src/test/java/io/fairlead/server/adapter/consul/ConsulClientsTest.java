@@ -39,16 +39,16 @@ import org.junit.jupiter.api.Test;
 /** Tests unmodified Consul clients for the JVM, including during a leader failure. */
 @KvCluster(members = 3, options = "--election-timeout=1000")
 class ConsulClientsTest {
-    private static ConsulClient client(EmbeddedMember member) {
+    private static ConsulClient newConsulClient(EmbeddedMember member) {
         return new ConsulClient(
                 new ConsulRawClient("127.0.0.1", member.endpoint().getPort()));
     }
 
-    private static EmbeddedMember follower(EmbeddedKv kv) {
+    private static EmbeddedMember findFollower(EmbeddedKv kv) {
         return AdapterSupport.otherRunningMember(kv, AdapterSupport.awaitLeader(kv));
     }
 
-    private static List<String> passingAddresses(ConsulClient client, String service) {
+    private static List<String> fetchPassingAddresses(ConsulClient client, String service) {
         Response<List<HealthService>> found = client.getHealthServices(
                 service,
                 HealthServicesRequest.newBuilder()
@@ -63,8 +63,8 @@ class ConsulClientsTest {
 
     @Test
     void consul_api_client_keeps_its_service_keys_and_lock_after_failover(EmbeddedKv kv) {
-        EmbeddedMember member = follower(kv);
-        ConsulClient client = client(member);
+        EmbeddedMember member = findFollower(kv);
+        ConsulClient client = newConsulClient(member);
         NewService service = new NewService();
         service.setName("orders");
         service.setId("orders-1");
@@ -89,7 +89,7 @@ class ConsulClientsTest {
         Awaitility.await("the remaining members serve requests")
                 .atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
-                .until(() -> passingAddresses(client, "orders").equals(List.of("10.0.0.1:8080")));
+                .until(() -> fetchPassingAddresses(client, "orders").equals(List.of("10.0.0.1:8080")));
         client.agentCheckPass("service:orders-1");
         assertThat(client.getKVValue("config/orders").getValue().getDecodedValue())
                 .isEqualTo("{\"a\": 1}");
@@ -100,7 +100,7 @@ class ConsulClientsTest {
                         .getValue())
                 .containsKey("orders");
         client.agentServiceDeregister("orders-1");
-        assertThat(passingAddresses(client, "orders")).isEmpty();
+        assertThat(fetchPassingAddresses(client, "orders")).isEmpty();
     }
 
     private static <T> T awaitResult(Future<T> future) throws Exception {
@@ -112,7 +112,7 @@ class ConsulClientsTest {
         Vertx vertx = Vertx.vertx();
         ConsulClientOptions options = new ConsulClientOptions()
                 .setHost("127.0.0.1")
-                .setPort(follower(kv).endpoint().getPort());
+                .setPort(findFollower(kv).endpoint().getPort());
         io.vertx.ext.consul.ConsulClient client = io.vertx.ext.consul.ConsulClient.create(vertx, options);
         BlockingQueue<List<String>> seen = new LinkedBlockingQueue<>();
         Watch<ServiceEntryList> watch = Watch.service("carts", vertx, options)

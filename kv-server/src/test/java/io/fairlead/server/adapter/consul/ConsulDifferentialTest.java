@@ -47,18 +47,18 @@ class ConsulDifferentialTest {
         EmbeddedMember member = kv.members().get(0);
         try (RealConsul real = new RealConsul()) {
             for (String host : HOSTS) {
-                real.start(directory, host, host.equals(HOSTS.get(0)) ? member.name() : host);
+                real.startAgent(directory, host, host.equals(HOSTS.get(0)) ? member.name() : host);
             }
-            ComparedServer consul = new ComparedServer(real::agentOf);
+            ComparedServer consul = new ComparedServer(real::agentAddressOf);
             ComparedServer fairlead = new ComparedServer(any -> new InetSocketAddress(
                     InetAddress.getLoopbackAddress(), member.endpoint().getPort()));
             List<ComparedServer> both = List.of(consul, fairlead);
-            both.forEach(ConsulDifferentialTest::awaitHosts);
+            both.forEach(ConsulDifferentialTest::registerHostsAndAwaitListing);
             for (int seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
                 compareRandomRequests(seed, new RandomConsulRequests(seed, member.name()), consul, fairlead);
                 both.forEach(server -> {
-                    RandomConsulRequests.cleanupRequests().forEach(server::send);
-                    server.reset(HOSTS.get(0));
+                    RandomConsulRequests.buildCleanupRequests().forEach(server::sendAndNormalize);
+                    server.resetSessionsAndIndexes(HOSTS.get(0));
                 });
             }
         }
@@ -69,11 +69,11 @@ class ConsulDifferentialTest {
      * Registers a permanent service on each host and waits until all are listed. Fairlead has no agents, so it only
      * knows hosts that have a service.
      */
-    private static void awaitHosts(ComparedServer server) {
+    private static void registerHostsAndAwaitListing(ComparedServer server) {
         Awaitility.await().atMost(Duration.ofSeconds(90)).ignoreExceptions().untilAsserted(() -> {
-            HOSTS.forEach(
-                    host -> server.send(new Request(host, "PUT", "agent/service/register", "{\"Name\":\"anchor\"}")));
-            JsonNode entries = server.send(new Request(HOSTS.get(0), "GET", "health/service/anchor", ""))
+            HOSTS.forEach(host -> server.sendAndNormalize(
+                    new Request(host, "PUT", "agent/service/register", "{\"Name\":\"anchor\"}")));
+            JsonNode entries = server.sendAndNormalize(new Request(HOSTS.get(0), "GET", "health/service/anchor", ""))
                     .path("body");
             assertThat(entries)
                     .hasSameSizeAs(HOSTS)
@@ -86,13 +86,14 @@ class ConsulDifferentialTest {
             int seed, RandomConsulRequests requests, ComparedServer consul, ComparedServer fairlead) {
         Map<Request, JsonNode> lastBodies = new HashMap<>();
         for (int step = 0; step < REQUESTS; step++) {
-            Request request = requests.next();
-            JsonNode expected = consul.send(request);
-            JsonNode actual = fairlead.send(request);
+            Request request = requests.nextRequest();
+            JsonNode expected = consul.sendAndNormalize(request);
+            JsonNode actual = fairlead.sendAndNormalize(request);
             String line = request.method() + " " + request.path();
             Stream<Mismatch> mismatches = expected.path("status").equals(actual.path("status"))
-                    ? compare(line, "", expected, actual)
-                    : Stream.of(new Mismatch(line, "/status", statusLine(expected), statusLine(actual)));
+                    ? findMismatches(line, "", expected, actual)
+                    : Stream.of(
+                            new Mismatch(line, "/status", formatStatusAndBody(expected), formatStatusAndBody(actual)));
             JsonNode before = lastBodies.put(request, actual.path("body"));
             boolean mustRise = before != null
                     && !before.equals(actual.path("body"))
@@ -101,7 +102,8 @@ class ConsulDifferentialTest {
             // Consul's own index can miss a change, such as the deletion of a shorter prefix.
             List<Mismatch> unintended = mismatches
                     .filter(found -> !mustRise || !found.where().equals("/index"))
-                    .filter(found -> IntendedDifference.ALL.stream().noneMatch(intended -> intended.explains(found)))
+                    .filter(found ->
+                            IntendedDifference.ALL.stream().noneMatch(intended -> intended.matchesMismatch(found)))
                     .toList();
             String context = "seed " + seed + ", request " + step + ": " + request;
             for (Mismatch found : unintended) {
@@ -114,8 +116,8 @@ class ConsulDifferentialTest {
             }
             if (!unintended.isEmpty()
                     && !request.method().equals("GET")
-                    && statusLine(expected).startsWith("200")
-                            != statusLine(actual).startsWith("200")) {
+                    && formatStatusAndBody(expected).startsWith("200")
+                            != formatStatusAndBody(actual).startsWith("200")) {
                 return; // The servers now have different data, so further comparisons are meaningless.
             }
             if (mustRise && !actual.path("index").asText().equals("higher")) {
@@ -124,30 +126,31 @@ class ConsulDifferentialTest {
         }
     }
 
-    private static String statusLine(JsonNode response) {
-        return response.path("status").asText() + " " + text(response.path("body"));
+    private static String formatStatusAndBody(JsonNode response) {
+        return response.path("status").asText() + " " + formatJsonValue(response.path("body"));
     }
 
-    private static String text(JsonNode value) {
+    private static String formatJsonValue(JsonNode value) {
         return value.isMissingNode()
                 ? IntendedDifference.ABSENT
                 : value.isTextual() ? value.asText() : value.toString();
     }
 
-    private static Stream<Mismatch> compare(String request, String where, JsonNode consul, JsonNode fairlead) {
+    private static Stream<Mismatch> findMismatches(String request, String where, JsonNode consul, JsonNode fairlead) {
         if (consul.isObject() && fairlead.isObject()) {
             return Stream.concat(consul.propertyStream(), fairlead.propertyStream())
                     .map(Map.Entry::getKey)
                     .distinct()
-                    .flatMap(name -> compare(request, where + "/" + name, consul.path(name), fairlead.path(name)));
+                    .flatMap(name ->
+                            findMismatches(request, where + "/" + name, consul.path(name), fairlead.path(name)));
         }
         if (consul.isArray() && fairlead.isArray() && consul.size() == fairlead.size()) {
             return IntStream.range(0, consul.size())
                     .boxed()
-                    .flatMap(i -> compare(request, where + "/" + i, consul.get(i), fairlead.get(i)));
+                    .flatMap(i -> findMismatches(request, where + "/" + i, consul.get(i), fairlead.get(i)));
         }
         return consul.equals(fairlead)
                 ? Stream.empty()
-                : Stream.of(new Mismatch(request, where, text(consul), text(fairlead)));
+                : Stream.of(new Mismatch(request, where, formatJsonValue(consul), formatJsonValue(fairlead)));
     }
 }

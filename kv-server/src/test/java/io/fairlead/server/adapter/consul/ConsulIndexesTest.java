@@ -1,8 +1,8 @@
 package io.fairlead.server.adapter.consul;
 
 import static io.fairlead.server.AdapterSupport.eventually;
-import static io.fairlead.server.adapter.consul.ConsulCalls.assertOk;
-import static io.fairlead.server.adapter.consul.ConsulCalls.indexOf;
+import static io.fairlead.server.adapter.consul.ConsulCalls.assertOkAndParse;
+import static io.fairlead.server.adapter.consul.ConsulCalls.consulIndexOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.server.HttpTester.HttpResult;
@@ -32,32 +32,32 @@ class ConsulIndexesTest {
         second = ConsulCalls.forMember(kv.members().get(1));
     }
 
-    private static Map<String, Long> indexes(ConsulCalls member, List<String> paths) {
+    private static Map<String, Long> fetchConsulIndexes(ConsulCalls member, List<String> paths) {
         return paths.stream()
                 .collect(Collectors.toMap(
-                        path -> path, path -> indexOf(member.http().send("GET", "/v1/" + path))));
+                        path -> path, path -> consulIndexOf(member.http().send("GET", "/v1/" + path))));
     }
 
-    private void writeElsewhereAndCompact() {
+    private void writeOtherKeysAndCompact() {
         first.put("elsewhere/deleted", "");
         first.delete("elsewhere/deleted");
         first.put("elsewhere/last", "" + System.nanoTime());
-        String request = "{\"physical\":true,\"revision\":" + indexOf(first.get("elsewhere/last")) + "}";
-        assertOk(first.http().send("POST", "/v3/kv/compaction", request));
+        String request = "{\"physical\":true,\"revision\":" + consulIndexOf(first.get("elsewhere/last")) + "}";
+        assertOkAndParse(first.http().send("POST", "/v3/kv/compaction", request));
         first.put("elsewhere/last", "");
     }
 
     private void assertIndexesUnchanged(List<String> paths, Runnable unrelated) {
-        Map<String, Long> before = indexes(first, paths);
+        Map<String, Long> before = fetchConsulIndexes(first, paths);
         unrelated.run();
-        writeElsewhereAndCompact();
+        writeOtherKeysAndCompact();
 
-        assertThat(indexes(first, paths)).isEqualTo(before);
-        assertThat(indexes(second, paths)).isEqualTo(before);
+        assertThat(fetchConsulIndexes(first, paths)).isEqualTo(before);
+        assertThat(fetchConsulIndexes(second, paths)).isEqualTo(before);
         before.forEach((path, index) -> {
             String query = (path.contains("?") ? "&" : "?") + "wait=20ms&index=" + index;
             long start = System.nanoTime();
-            assertThat(indexOf(second.http().send("GET", "/v1/" + path + query)))
+            assertThat(consulIndexOf(second.http().send("GET", "/v1/" + path + query)))
                     .as(path)
                     .isEqualTo(index);
             assertThat(System.nanoTime() - start).as(path).isGreaterThan(20_000_000);
@@ -87,7 +87,7 @@ class ConsulIndexesTest {
                         "session/info/" + live,
                         "session/info/" + ended),
                 () -> first.put("apple", ""));
-        assertThat(indexOf(first.get("app/released")))
+        assertThat(consulIndexOf(first.get("app/released")))
                 .isEqualTo(first.getEntry("app/released").path("ModifyIndex").asLong());
     }
 
@@ -95,13 +95,13 @@ class ConsulIndexesTest {
     void compacted_deletion_still_raises_the_index() {
         first.put("shrinks/a", "");
         first.put("shrinks/b", "");
-        long before = indexOf(first.get("shrinks/?recurse"));
+        long before = consulIndexOf(first.get("shrinks/?recurse"));
         first.delete("shrinks/a");
-        writeElsewhereAndCompact();
+        writeOtherKeysAndCompact();
 
         HttpResult after = second.get("shrinks/?recurse&index=" + before);
         assertThat(after.json()).hasSize(1);
-        assertThat(indexOf(after)).isGreaterThan(before);
+        assertThat(consulIndexOf(after)).isGreaterThan(before);
     }
 
     @Test
@@ -122,8 +122,8 @@ class ConsulIndexesTest {
                     .isBetween(2L, 60_000L);
         });
         assertThat(first.get("stale?max_stale=1h&raw").body()).isEqualTo("v");
-        assertThat(assertOk(first.http()
-                                .send("PUT", "/v1/txn?stale", "[" + ConsulCalls.txnOperation("get", "stale") + "]"))
+        assertThat(assertOkAndParse(first.http()
+                                .send("PUT", "/v1/txn?stale", "[" + ConsulCalls.txnOperationJson("get", "stale") + "]"))
                         .path("KnownLeader")
                         .asBoolean(true))
                 .isFalse();

@@ -1,6 +1,6 @@
 package io.fairlead.server.adapter.consul;
 
-import static io.fairlead.server.adapter.consul.ConsulCalls.assertOk;
+import static io.fairlead.server.adapter.consul.ConsulCalls.assertOkAndParse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.server.HttpTester.HttpResult;
@@ -18,7 +18,7 @@ class ConsulInputTest {
         consul = ConsulCalls.forMember(kv.members().get(0));
     }
 
-    private HttpResult put(String path, String json) {
+    private HttpResult putJson(String path, String json) {
         return consul.http().send("PUT", "/v1/" + path, json.replace('\'', '"'));
     }
 
@@ -32,7 +32,7 @@ class ConsulInputTest {
         consul.put("app/db?dc=east", "local");
 
         assertRejected(consul.http().send("DELETE", "/v1/kv/app/?recurse&dc=dc1"), 500, "No path to datacenter");
-        assertRejected(put("catalog/deregister", "{'Datacenter':'west','Node':'n'}"), 500, "No path to datacenter");
+        assertRejected(putJson("catalog/deregister", "{'Datacenter':'west','Node':'n'}"), 500, "No path to datacenter");
         assertThat(consul.get("app/db?raw&dc=").body()).isEqualTo("local");
         assertThat(consul.http().send("GET", "/v1/catalog/datacenters?dc=west").body())
                 .isEqualTo("[\"east\"]");
@@ -42,10 +42,10 @@ class ConsulInputTest {
     void unsupported_input_is_named_in_the_error() {
         assertRejected(consul.get("a?ns=team"), 400, "\"ns\"");
         assertRejected(consul.http().send("GET", "/v1/health/service/a?peer=p"), 400, "\"peer\"");
-        assertRejected(put("agent/service/register", "{'Name':'a','Checks':[{'Args':['x']}]}"), 400, "\"Args\"");
-        assertRejected(put("txn", "[{'KV':{'Verb':'get','Key':'a','Partition':'p'}}]"), 400, "\"Partition\"");
-        assertRejected(put("txn", "[{'Session':{'Verb':'delete'}}]"), 400, "\"Session\"");
-        assertRejected(put("kv/a?cas=", ""), 400, "cas");
+        assertRejected(putJson("agent/service/register", "{'Name':'a','Checks':[{'Args':['x']}]}"), 400, "\"Args\"");
+        assertRejected(putJson("txn", "[{'KV':{'Verb':'get','Key':'a','Partition':'p'}}]"), 400, "\"Partition\"");
+        assertRejected(putJson("txn", "[{'Session':{'Verb':'delete'}}]"), 400, "\"Session\"");
+        assertRejected(putJson("kv/a?cas=", ""), 400, "cas");
     }
 
     @Test
@@ -59,36 +59,41 @@ class ConsulInputTest {
                 "'Weights':5",
                 "'EnableTagOverride':'yes'",
                 "'Address':['a']")) {
-            assertRejected(put("agent/service/register", "{'Name':'a'," + field + "}"), 400, "Request decode failed");
+            assertRejected(
+                    putJson("agent/service/register", "{'Name':'a'," + field + "}"), 400, "Request decode failed");
         }
     }
 
     @Test
     void misspelled_field_is_named_and_changes_nothing() {
         String node = "'Node':'typo','Address':'192.0.2.1'";
-        assertThat(put("catalog/register", "{" + node + "}").status()).isEqualTo(200);
+        assertThat(putJson("catalog/register", "{" + node + "}").status()).isEqualTo(200);
 
-        assertRejected(put("catalog/deregister", "{" + node + ",'ServiceName':'a'}"), 400, "\"ServiceName\"");
-        assertRejected(put("catalog/register", "{" + node + ",'Meta':{'a':'b'}}"), 400, "\"Meta\"");
-        assertRejected(put("catalog/register", "{" + node + ",'Service':{'Service':'a','Prot':1}}"), 400, "\"Prot\"");
-        assertRejected(put("catalog/register", "{" + node + ",'Check':{'Name':'a','TTL':'1s'}}"), 400, "\"TTL\"");
-        assertRejected(put("agent/service/register", "{'Name':'a','Weights':{'Pasing':3}}"), 400, "\"Pasing\"");
-        assertRejected(put("txn", "[{'KV':{'Verb':'set','Key':'a','Valu':'YQ=='}}]"), 400, "\"Valu\"");
-        assertThat(assertOk(consul.http().send("GET", "/v1/catalog/node/typo")).has("Node"))
+        assertRejected(putJson("catalog/deregister", "{" + node + ",'ServiceName':'a'}"), 400, "\"ServiceName\"");
+        assertRejected(putJson("catalog/register", "{" + node + ",'Meta':{'a':'b'}}"), 400, "\"Meta\"");
+        assertRejected(
+                putJson("catalog/register", "{" + node + ",'Service':{'Service':'a','Prot':1}}"), 400, "\"Prot\"");
+        assertRejected(putJson("catalog/register", "{" + node + ",'Check':{'Name':'a','TTL':'1s'}}"), 400, "\"TTL\"");
+        assertRejected(putJson("agent/service/register", "{'Name':'a','Weights':{'Pasing':3}}"), 400, "\"Pasing\"");
+        assertRejected(putJson("txn", "[{'KV':{'Verb':'set','Key':'a','Valu':'YQ=='}}]"), 400, "\"Valu\"");
+        assertThat(assertOkAndParse(consul.http().send("GET", "/v1/catalog/node/typo"))
+                        .has("Node"))
                 .isTrue();
     }
 
     @Test
     void lock_without_a_session_fails_with_consuls_message() {
-        assertRejected(put("txn", "[{'KV':{'Verb':'lock','Key':'a'}}]"), 409, "missing session");
-        assertRejected(put("txn", "[{'KV':{'Verb':'unlock','Key':'a'}}]"), 409, "missing session");
+        assertRejected(putJson("txn", "[{'KV':{'Verb':'lock','Key':'a'}}]"), 409, "missing session");
+        assertRejected(putJson("txn", "[{'KV':{'Verb':'unlock','Key':'a'}}]"), 409, "missing session");
     }
 
     @Test
     void tagged_addresses_are_returned_in_consuls_spelling() {
-        put("agent/service/register", "{'name':'tagged','tagged_addresses':{'wan':{'address':'192.0.2.9','port':3}}}");
+        putJson(
+                "agent/service/register",
+                "{'name':'tagged','tagged_addresses':{'wan':{'address':'192.0.2.9','port':3}}}");
 
-        assertThat(assertOk(consul.http().send("GET", "/v1/agent/service/tagged"))
+        assertThat(assertOkAndParse(consul.http().send("GET", "/v1/agent/service/tagged"))
                         .at("/TaggedAddresses/wan"))
                 .hasToString("{\"Address\":\"192.0.2.9\",\"Port\":3}");
     }
@@ -99,9 +104,10 @@ class ConsulInputTest {
                 "{'Name':'plain','TaggedAddresses':[],'Tags':null,'Check':{'TTL':'0s'},'Kind':'','Namespace':'default','Meta':{'Kind':'x'},'Connect':{'Native':false},"
                         + "'Proxy':{'MeshGateway':{},'Expose':{},'Upstreams':null}}";
 
-        assertThat(put("agent/service/register?ns=&partition=default", service).status())
+        assertThat(putJson("agent/service/register?ns=&partition=default", service)
+                        .status())
                 .isEqualTo(200);
-        assertThat(assertOk(consul.http().send("GET", "/v1/agent/members?segment=_all")))
+        assertThat(assertOkAndParse(consul.http().send("GET", "/v1/agent/members?segment=_all")))
                 .hasSize(1);
         assertThat(consul.get("absent?filter=x&near=_agent&token=").status()).isEqualTo(404);
     }
@@ -111,6 +117,6 @@ class ConsulInputTest {
         consul.put("raw/a", "1");
         consul.put("raw/b", "2");
 
-        assertThat(assertOk(consul.get("raw/?recurse&raw"))).hasSize(2);
+        assertThat(assertOkAndParse(consul.get("raw/?recurse&raw"))).hasSize(2);
     }
 }

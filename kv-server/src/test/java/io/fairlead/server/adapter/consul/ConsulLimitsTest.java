@@ -1,8 +1,8 @@
 package io.fairlead.server.adapter.consul;
 
-import static io.fairlead.server.adapter.consul.ConsulCalls.assertOk;
-import static io.fairlead.server.adapter.consul.ConsulCalls.setOperation;
-import static io.fairlead.server.adapter.consul.ConsulCalls.txnOperation;
+import static io.fairlead.server.adapter.consul.ConsulCalls.assertOkAndParse;
+import static io.fairlead.server.adapter.consul.ConsulCalls.txnOperationJson;
+import static io.fairlead.server.adapter.consul.ConsulCalls.txnSetOperationJson;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,7 +50,7 @@ class ConsulLimitsTest {
 
     private void putEtcdKey(String key, String value) {
         Base64.Encoder base64 = Base64.getEncoder();
-        assertOk(http.send(
+        assertOkAndParse(http.send(
                 "POST",
                 "/v3/kv/put",
                 ConsulMetadata.toJson(Map.of(
@@ -66,19 +66,21 @@ class ConsulLimitsTest {
         keys.forEach(key -> consul.put(key + "?flags=" + key.length(), "x".repeat(key.equals("tree/c") ? 1 : 60_000)));
         MemoryBudget.Account full = exhaustMemoryBudget();
         try (full) {
-            JsonNode entries = assertOk(consul.get("tree/?recurse"));
+            JsonNode entries = assertOkAndParse(consul.get("tree/?recurse"));
             assertThat(entries.findValuesAsText("Key")).isEqualTo(keys);
             assertThat(entries.findValuesAsText("Flags")).containsExactly("6", "8", "8", "6", "8");
             assertThat(ConsulCalls.decodeValue(entries.get(4))).hasSize(60_000);
             assertThat(consul.get("tree/?keys&separator=/").body())
                     .isEqualTo("[\"tree/a\",\"tree/b/\",\"tree/c\",\"tree/d/\"]");
 
-            HttpResult rejected = consul.txn(setOperation("beside", "1"), txnOperation("get-tree", "tree/"));
+            HttpResult rejected =
+                    consul.sendTxn(txnSetOperationJson("beside", "1"), txnOperationJson("get-tree", "tree/"));
             assertThat(rejected.status()).isEqualTo(503);
             assertThat(rejected.body()).contains("memory_budget_bytes");
             assertThat(consul.get("beside").status()).isEqualTo(404);
         }
-        assertThat(assertOk(consul.txn(setOperation("beside", "1"), txnOperation("get-tree", "tree/")))
+        assertThat(assertOkAndParse(consul.sendTxn(
+                                txnSetOperationJson("beside", "1"), txnOperationJson("get-tree", "tree/")))
                         .path("Results"))
                 .hasSize(6);
     }
@@ -167,9 +169,11 @@ class ConsulLimitsTest {
         JsonNode streamed;
         MemoryBudget.Account full = exhaustMemoryBudget();
         try (full) {
-            streamed = assertOk(http.send("GET", "/v1/health/service/wide"));
+            streamed = assertOkAndParse(http.send("GET", "/v1/health/service/wide"));
         }
-        assertThat(streamed).hasSize(20).isEqualTo(assertOk(http.send("GET", "/v1/health/service/wide?format=other")));
+        assertThat(streamed)
+                .hasSize(20)
+                .isEqualTo(assertOkAndParse(http.send("GET", "/v1/health/service/wide?format=other")));
         assertThat(memory.bytes(MemoryBudget.Use.CACHES)).isGreaterThan(160_000);
     }
 
@@ -191,21 +195,22 @@ class ConsulLimitsTest {
         assertThat(http.send("PUT", "/v1/agent/check/pass/service:sound").status())
                 .isEqualTo(200);
         for (String list : List.of("catalog/services", "health/state/any", "agent/services", "agent/checks")) {
-            assertThat(assertOk(http.send("GET", "/v1/" + list)).toString()).contains("sound");
+            assertThat(assertOkAndParse(http.send("GET", "/v1/" + list)).toString())
+                    .contains("sound");
         }
-        assertThat(assertOk(http.send("GET", "/v1/health/service/odd"))).hasSize(values.size());
+        assertThat(assertOkAndParse(http.send("GET", "/v1/health/service/odd"))).hasSize(values.size());
     }
 
     @Test
     void malformed_sessions_flags_and_locks_affect_only_themselves() {
-        assertOk(http.send("PUT", "/v1/catalog/register", "{\"Node\":\"here\",\"Address\":\"192.0.2.1\"}"));
+        assertOkAndParse(http.send("PUT", "/v1/catalog/register", "{\"Node\":\"here\",\"Address\":\"192.0.2.1\"}"));
         String validSession = consul.createSession("{'Node':'here','Checks':[],'Behavior':'delete'}");
         consul.put("marked?acquire=" + validSession, "1");
         putEtcdKey(KvLayout.SESSIONS + "odd", "{}");
         putEtcdKey(KvLayout.LAST_WRITE + "marked", "null");
         putEtcdKey(KvLayout.LOCK_HOLDER + "@sys/reserved", validSession);
 
-        assertThat(assertOk(http.send("GET", "/v1/session/node/here")).findValuesAsText("ID"))
+        assertThat(assertOkAndParse(http.send("GET", "/v1/session/node/here")).findValuesAsText("ID"))
                 .containsExactly(validSession);
         assertThat(http.send("GET", "/v1/session/info/odd").body()).contains("malformed");
         assertThat(consul.getEntry("marked?recurse").path("Session").asText()).isEqualTo(validSession);

@@ -22,10 +22,10 @@ class ConsulQueriesTest {
     private final HttpTester http;
 
     ConsulQueriesTest(EmbeddedKv kv) {
-        http = AdapterSupport.http(kv.members().get(0));
+        http = AdapterSupport.httpClientFor(kv.members().get(0));
     }
 
-    private void register(String json) {
+    private void registerService(String json) {
         assertThat(http.send("PUT", "/v1/agent/service/register", json.replace('\'', '"'))
                         .body())
                 .isEmpty();
@@ -33,24 +33,24 @@ class ConsulQueriesTest {
 
     @Test
     void hash_based_blocking_query_returns_when_the_service_definition_changes() {
-        register("{'Name':'hashed','Port':1}");
+        registerService("{'Name':'hashed','Port':1}");
         String path = "/v1/agent/service/hashed?hash="
                 + http.send("GET", "/v1/agent/service/hashed")
                         .json()
                         .path("ContentHash")
                         .asText();
         CompletableFuture<HttpResult> blocked = CompletableFuture.supplyAsync(() -> http.send("GET", path));
-        register("{'Name':'hashed','Port':1}");
+        registerService("{'Name':'hashed','Port':1}");
         assertThat(http.send("GET", path + "&wait=200ms").json().path("Port").asInt())
                 .isEqualTo(1);
-        register("{'Name':'hashed','Port':2}");
+        registerService("{'Name':'hashed','Port':2}");
         assertThat(blocked.join().json().path("Port").asInt()).isEqualTo(2);
     }
 
     @Test
     void filters_support_regular_expressions_and_list_fields() {
-        register("{'Name':'filtered','ID':'web-1'}");
-        register("{'Name':'filtered','ID':'db-1','Check':{'TTL':'1m'}}");
+        registerService("{'Name':'filtered','ID':'web-1'}");
+        registerService("{'Name':'filtered','ID':'db-1','Check':{'TTL':'1m'}}");
         String path = "/v1/health/service/filtered?filter=";
         assertThat(http.send("GET", path + URLEncoder.encode("Service.ID matches `^w.*\\d$`", UTF_8))
                         .body())
@@ -70,7 +70,7 @@ class ConsulQueriesTest {
     void all_checks_of_a_service_are_run() throws IOException {
         try (ServerSocket first = new ServerSocket(0, 500, InetAddress.getLoopbackAddress())) {
             try (ServerSocket second = new ServerSocket(0, 500, InetAddress.getLoopbackAddress())) {
-                register(
+                registerService(
                         "{'Name':'twice','Address':'127.0.0.1','Checks':[{'TCP':'127.0.0.1:%d','Interval':'1s'},{'TCP':'127.0.0.1:%d','Interval':'1s'}]}"
                                 .formatted(first.getLocalPort(), second.getLocalPort()));
                 eventually(() -> assertThat(http.send("GET", "/v1/health/service/twice?passing")

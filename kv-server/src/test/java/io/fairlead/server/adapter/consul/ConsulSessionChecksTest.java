@@ -18,79 +18,81 @@ class ConsulSessionChecksTest {
         consul = ConsulCalls.forMember(kv.members().get(0));
     }
 
-    private HttpResult send(String path, String json) {
+    private HttpResult putJson(String path, String json) {
         return consul.http().send("PUT", "/v1/" + path, json.replace('\'', '"'));
     }
 
-    private void put(String path, String json) {
-        HttpResult response = send(path, json);
+    private void putJsonExpectingOk(String path, String json) {
+        HttpResult response = putJson(path, json);
         assertThat(response.status()).as(response.body()).isEqualTo(200);
     }
 
-    private void register(String service, String ttl) {
-        put("agent/service/register", "{'Name':'%s','Check':{'TTL':'%s','Status':'passing'}}".formatted(service, ttl));
+    private void registerServiceWithTtlCheck(String service, String ttl) {
+        putJsonExpectingOk(
+                "agent/service/register",
+                "{'Name':'%s','Check':{'TTL':'%s','Status':'passing'}}".formatted(service, ttl));
     }
 
-    private void lock(String key, String session) {
-        assertThat(consul.put(key + "?acquire=" + consul.createSession(session), ""))
+    private void lockWithNewSession(String key, String sessionJson) {
+        assertThat(consul.put(key + "?acquire=" + consul.createSession(sessionJson), ""))
                 .isTrue();
     }
 
-    private boolean isHeld(String key) {
+    private boolean isLockHeld(String key) {
         return consul.getEntry(key).has("Session");
     }
 
     @Test
     void failing_a_check_releases_the_lock_before_the_request_returns() {
-        register("db", "5m");
-        lock("leader", "{'Checks':['serfHealth','service:db']}");
-        put("agent/check/warn/service:db", "");
-        assertThat(isHeld("leader")).isTrue();
+        registerServiceWithTtlCheck("db", "5m");
+        lockWithNewSession("leader", "{'Checks':['serfHealth','service:db']}");
+        putJsonExpectingOk("agent/check/warn/service:db", "");
+        assertThat(isLockHeld("leader")).isTrue();
 
-        put("agent/check/fail/service:db", "");
+        putJsonExpectingOk("agent/check/fail/service:db", "");
 
-        assertThat(isHeld("leader")).isFalse();
+        assertThat(isLockHeld("leader")).isFalse();
         assertThat(consul.put("leader?acquire=" + consul.createSession("{}"), ""))
                 .as("during the lock delay")
                 .isFalse();
-        assertThat(send("session/create", "{'Checks':['service:db']}").body())
+        assertThat(putJson("session/create", "{'Checks':['service:db']}").body())
                 .isEqualTo("Check 'service:db' is in critical state");
     }
 
     @Test
     void removed_service_ends_only_the_sessions_that_depend_on_it() {
-        register("gone", "5m");
-        lock("bound", "{'ServiceChecks':[{'ID':'service:gone'}],'TTL':'1h'}");
-        lock("free", "{}");
-        register("gone", "6m");
-        assertThat(isHeld("bound")).isTrue();
+        registerServiceWithTtlCheck("gone", "5m");
+        lockWithNewSession("bound", "{'ServiceChecks':[{'ID':'service:gone'}],'TTL':'1h'}");
+        lockWithNewSession("free", "{}");
+        registerServiceWithTtlCheck("gone", "6m");
+        assertThat(isLockHeld("bound")).isTrue();
 
-        put("agent/service/deregister/gone", "");
+        putJsonExpectingOk("agent/service/deregister/gone", "");
 
-        assertThat(isHeld("bound")).isFalse();
-        assertThat(isHeld("free")).isTrue();
+        assertThat(isLockHeld("bound")).isFalse();
+        assertThat(isLockHeld("free")).isTrue();
         assertThat(consul.readStoredKeys(KvLayout.BINDINGS)).isEmpty();
     }
 
     @Test
     void removed_node_ends_its_sessions() {
-        put("catalog/register", "{'Node':'outside','Address':'192.0.2.1'}");
-        assertThat(send("session/create", "{'Node':'outside'}").body())
+        putJsonExpectingOk("catalog/register", "{'Node':'outside','Address':'192.0.2.1'}");
+        assertThat(putJson("session/create", "{'Node':'outside'}").body())
                 .isEqualTo("Missing check 'serfHealth' registration");
-        lock("external", "{'Node':'outside','Checks':[]}");
+        lockWithNewSession("external", "{'Node':'outside','Checks':[]}");
 
-        put("catalog/deregister", "{'Node':'outside'}");
+        putJsonExpectingOk("catalog/deregister", "{'Node':'outside'}");
 
-        assertThat(isHeld("external")).isFalse();
-        assertThat(send("session/create", "{'Node':'outside'}").body()).isEqualTo("Missing node registration");
+        assertThat(isLockHeld("external")).isFalse();
+        assertThat(putJson("session/create", "{'Node':'outside'}").body()).isEqualTo("Missing node registration");
     }
 
     @Test
     @Tag("extended")
     void expired_check_frees_the_lock() {
-        register("silent", "3s");
-        lock("expiring", "{'ServiceChecks':[{'ID':'service:silent'}]}");
+        registerServiceWithTtlCheck("silent", "3s");
+        lockWithNewSession("expiring", "{'ServiceChecks':[{'ID':'service:silent'}]}");
 
-        eventually(() -> assertThat(isHeld("expiring")).isFalse());
+        eventually(() -> assertThat(isLockHeld("expiring")).isFalse());
     }
 }

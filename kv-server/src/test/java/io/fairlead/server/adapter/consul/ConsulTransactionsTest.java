@@ -1,11 +1,11 @@
 package io.fairlead.server.adapter.consul;
 
-import static io.fairlead.server.adapter.consul.ConsulCalls.assertOk;
+import static io.fairlead.server.adapter.consul.ConsulCalls.assertOkAndParse;
+import static io.fairlead.server.adapter.consul.ConsulCalls.consulIndexOf;
 import static io.fairlead.server.adapter.consul.ConsulCalls.decodeValue;
-import static io.fairlead.server.adapter.consul.ConsulCalls.indexOf;
 import static io.fairlead.server.adapter.consul.ConsulCalls.runConcurrently;
-import static io.fairlead.server.adapter.consul.ConsulCalls.setOperation;
-import static io.fairlead.server.adapter.consul.ConsulCalls.txnOperation;
+import static io.fairlead.server.adapter.consul.ConsulCalls.txnOperationJson;
+import static io.fairlead.server.adapter.consul.ConsulCalls.txnSetOperationJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -36,7 +36,7 @@ class ConsulTransactionsTest {
     private EmbeddedMember followerMember;
 
     @BeforeEach
-    void connect(EmbeddedKv kv) {
+    void connectToLeaderAndFollower(EmbeddedKv kv) {
         EmbeddedMember leading = AdapterSupport.awaitLeader(kv);
         followerMember = AdapterSupport.otherRunningMember(kv, leading);
         leader = ConsulCalls.forMember(leading);
@@ -45,7 +45,7 @@ class ConsulTransactionsTest {
                 .allMatch(member -> member.server().replica().featureLevel() == FeatureLevel.SUPPORTED));
     }
 
-    private ConsulCalls leaderOrFollower(int number) {
+    private ConsulCalls pickLeaderOrFollowerClient(int number) {
         return number % 2 == 0 ? leader : follower;
     }
 
@@ -55,7 +55,9 @@ class ConsulTransactionsTest {
             String prefix = "skew/" + round + "/";
             List<Integer> statuses = runConcurrently(
                     2,
-                    i -> leader.txn(txnOperation("check-not-exists", prefix + i), setOperation(prefix + (1 - i), "x"))
+                    i -> leader.sendTxn(
+                                    txnOperationJson("check-not-exists", prefix + i),
+                                    txnSetOperationJson(prefix + (1 - i), "x"))
                             .status());
             assertThat(statuses).containsExactlyInAnyOrder(200, 409);
         }
@@ -67,11 +69,11 @@ class ConsulTransactionsTest {
 
         List<JsonNode> results = runConcurrently(
                 40,
-                i -> assertOk(leaderOrFollower(i)
-                                .txn(
-                                        txnOperation("get", "chain/key"),
-                                        txnOperation("get-tree", "chain/"),
-                                        setOperation("chain/key", "v" + i)))
+                i -> assertOkAndParse(pickLeaderOrFollowerClient(i)
+                                .sendTxn(
+                                        txnOperationJson("get", "chain/key"),
+                                        txnOperationJson("get-tree", "chain/"),
+                                        txnSetOperationJson("chain/key", "v" + i)))
                         .get("Results"));
 
         List<JsonNode> inOrder = new ArrayList<>(results);
@@ -87,23 +89,25 @@ class ConsulTransactionsTest {
     }
 
     @Test
-    void readers_see_all_of_a_transaction_and_one_content_per_index() {
-        assertOk(leader.txn(setOperation("pair/a", "0"), setOperation("pair/b", "0")));
+    void readers_see_transactions_atomically_and_the_same_index_always_has_the_same_content() {
+        assertOkAndParse(leader.sendTxn(txnSetOperationJson("pair/a", "0"), txnSetOperationJson("pair/b", "0")));
         Map<Long, String> contents = new ConcurrentHashMap<>();
 
         runConcurrently(4, i -> {
             long index = 0;
             for (int round = 1; round <= 40; round++) {
                 if (i < 2) {
-                    assertOk(leaderOrFollower(i)
-                            .txn(setOperation("pair/a", i + "." + round), setOperation("pair/b", i + "." + round)));
+                    assertOkAndParse(pickLeaderOrFollowerClient(i)
+                            .sendTxn(
+                                    txnSetOperationJson("pair/a", i + "." + round),
+                                    txnSetOperationJson("pair/b", i + "." + round)));
                     continue;
                 }
-                JsonNode read =
-                        assertOk(leaderOrFollower(i).txn(txnOperation("get", "pair/a"), txnOperation("get", "pair/b")));
+                JsonNode read = assertOkAndParse(pickLeaderOrFollowerClient(i)
+                        .sendTxn(txnOperationJson("get", "pair/a"), txnOperationJson("get", "pair/b")));
                 assertThat(read.at("/Results/0/KV/Value")).isEqualTo(read.at("/Results/1/KV/Value"));
-                HttpResult tree = leaderOrFollower(i).get("pair/?recurse&wait=1ms&index=" + index);
-                index = indexOf(tree);
+                HttpResult tree = pickLeaderOrFollowerClient(i).get("pair/?recurse&wait=1ms&index=" + index);
+                index = consulIndexOf(tree);
                 assertThat(contents.computeIfAbsent(index, any -> tree.body())).isEqualTo(tree.body());
             }
             return i;
@@ -125,10 +129,12 @@ class ConsulTransactionsTest {
 
         List<Integer> statuses = runConcurrently(3, i -> switch (i) {
             case 0 ->
-                follower.txn(txnOperation("check-session", "fence/lock", old), setOperation("fence/data", "x"))
+                follower.sendTxn(
+                                txnOperationJson("check-session", "fence/lock", old),
+                                txnSetOperationJson("fence/data", "x"))
                         .status();
             case 1 ->
-                follower.txn(setOperation("fence/a", "1"), setOperation("fence/b", "3"))
+                follower.sendTxn(txnSetOperationJson("fence/a", "1"), txnSetOperationJson("fence/b", "3"))
                         .status();
             default -> {
                 // The stale read gives the other calls time to arrive.
@@ -152,7 +158,7 @@ class ConsulTransactionsTest {
                 100,
                 i -> IntStream.range(0, 4)
                         .map(round -> 100 * round + i)
-                        .allMatch(number -> leaderOrFollower(i).put("hot?flags=" + number, "v" + number)));
+                        .allMatch(number -> pickLeaderOrFollowerClient(i).put("hot?flags=" + number, "v" + number)));
 
         assertThat(written).containsOnly(true);
         JsonNode entry = leader.getEntry("hot");
@@ -163,8 +169,8 @@ class ConsulTransactionsTest {
                 80,
                 i -> assertThat(
                                 i % 3 == 0
-                                        ? leaderOrFollower(i).delete("hot")
-                                        : leaderOrFollower(i).put("hot", "v" + i))
+                                        ? pickLeaderOrFollowerClient(i).delete("hot")
+                                        : pickLeaderOrFollowerClient(i).put("hot", "v" + i))
                         .isTrue());
     }
 
@@ -174,25 +180,25 @@ class ConsulTransactionsTest {
         AtomicInteger acquired = new AtomicInteger();
 
         runConcurrently(8, i -> {
-            String session = leaderOrFollower(i).createSession("{'TTL':'600s','Behavior':'delete'}");
+            String session = pickLeaderOrFollowerClient(i).createSession("{'TTL':'600s','Behavior':'delete'}");
             for (int round = 0; round < 15; round++) {
                 if (i >= 4) {
-                    assertThat(leaderOrFollower(i).put("counted?flags=" + i, "v" + round))
+                    assertThat(pickLeaderOrFollowerClient(i).put("counted?flags=" + i, "v" + round))
                             .isTrue();
-                } else if (leaderOrFollower(i).put("counted?flags=99&acquire=" + session, "")) {
+                } else if (pickLeaderOrFollowerClient(i).put("counted?flags=99&acquire=" + session, "")) {
                     acquired.incrementAndGet();
                     assertThat(holders.incrementAndGet()).isEqualTo(1);
-                    assertThat(leaderOrFollower(i)
+                    assertThat(pickLeaderOrFollowerClient(i)
                                     .getEntry("counted")
                                     .path("Session")
                                     .asText())
                             .isEqualTo(session);
                     holders.decrementAndGet();
-                    assertThat(leaderOrFollower(i).put("counted?release=" + session, ""))
+                    assertThat(pickLeaderOrFollowerClient(i).put("counted?release=" + session, ""))
                             .isTrue();
                 }
             }
-            leaderOrFollower(i).destroySession(session);
+            pickLeaderOrFollowerClient(i).destroySession(session);
             return i;
         });
 
@@ -205,7 +211,8 @@ class ConsulTransactionsTest {
         long index = leader.getEntry("same/a").path("ModifyIndex").asLong();
 
         follower.put("same/a", "1");
-        JsonNode results = assertOk(follower.txn(setOperation("same/a", "1"), setOperation("same/b", "2")));
+        JsonNode results = assertOkAndParse(
+                follower.sendTxn(txnSetOperationJson("same/a", "1"), txnSetOperationJson("same/b", "2")));
 
         assertThat(results.at("/Results/0/KV/ModifyIndex").asLong()).isEqualTo(index);
         assertThat(leader.getEntry("same/a").path("ModifyIndex").asLong()).isEqualTo(index);
@@ -213,8 +220,8 @@ class ConsulTransactionsTest {
 
     @Test
     void checks_fail_on_a_missing_key() {
-        HttpResult response =
-                leader.txn(txnOperation("check-index", "missing"), txnOperation("check-session", "missing"));
+        HttpResult response = leader.sendTxn(
+                txnOperationJson("check-index", "missing"), txnOperationJson("check-session", "missing"));
 
         assertThat(response.json().findValuesAsText("What"))
                 .containsExactly(
@@ -232,13 +239,13 @@ class ConsulTransactionsTest {
         leader.put("tree/delayed?acquire=" + ended, "");
         leader.destroySession(ended);
 
-        JsonNode results = assertOk(follower.txn(
-                        txnOperation("delete-tree", "tree/"),
-                        setOperation("tree/kept", "1"),
-                        txnOperation("get-tree", "tree/")))
+        JsonNode results = assertOkAndParse(follower.sendTxn(
+                        txnOperationJson("delete-tree", "tree/"),
+                        txnSetOperationJson("tree/kept", "1"),
+                        txnOperationJson("get-tree", "tree/")))
                 .get("Results");
 
-        assertThat(assertOk(leader.get("tree/?recurse"))).containsExactly(results.at("/1/KV"));
+        assertThat(assertOkAndParse(leader.get("tree/?recurse"))).containsExactly(results.at("/1/KV"));
         assertThat(results.at("/1/KV").has("Session")).isFalse();
         assertThat(leader.put("tree/held?acquire=" + next, "")).isTrue();
         assertThat(leader.put("tree/kept?acquire=" + next, "")).isTrue();
@@ -259,9 +266,10 @@ class ConsulTransactionsTest {
                     2,
                     i -> i == 0
                             ? follower.http().send("PUT", "/v1/session/destroy/" + first)
-                            : leader.txn(txnOperation("unlock", key, first), txnOperation("lock", key, second)));
+                            : leader.sendTxn(
+                                    txnOperationJson("unlock", key, first), txnOperationJson("lock", key, second)));
 
-            assertOk(responses.get(0));
+            assertOkAndParse(responses.get(0));
             assertThat(leader.getEntry(key).path("Session").asText())
                     .isEqualTo(responses.get(1).status() == 200 ? second : "");
         }
@@ -279,7 +287,7 @@ class ConsulTransactionsTest {
                     follower.destroySession(session);
                 }
                 int count = 0;
-                while (leader.txn(txnOperation("lock", prefix + i + "/" + count, session))
+                while (leader.sendTxn(txnOperationJson("lock", prefix + i + "/" + count, session))
                                 .status()
                         == 200) {
                     count++;
@@ -287,19 +295,19 @@ class ConsulTransactionsTest {
                 return count;
             });
 
-            assertThat(assertOk(leader.get(prefix + "?recurse")).findValues("Session"))
+            assertThat(assertOkAndParse(leader.get(prefix + "?recurse")).findValues("Session"))
                     .isEmpty();
         }
     }
 
     @Test
     void session_with_thousands_of_locks_is_destroyed_and_leaves_nothing() {
-        int leases = leaseCount();
+        int leases = fetchLeaseCount();
         String session = leader.createSession("{'TTL':'600s','LockDelay':'0s','Behavior':'delete'}");
         for (int batch = 0; batch < 20; batch++) {
             String prefix = "many/" + "long".repeat(100) + batch + "/";
-            assertOk(leader.txn(IntStream.range(0, 100)
-                    .mapToObj(i -> txnOperation("lock", prefix + i, session))
+            assertOkAndParse(leader.sendTxn(IntStream.range(0, 100)
+                    .mapToObj(i -> txnOperationJson("lock", prefix + i, session))
                     .toArray(String[]::new)));
         }
 
@@ -309,11 +317,11 @@ class ConsulTransactionsTest {
         for (String kind : List.of("held", "marks", "last-write", "resting")) {
             assertThat(leader.readStoredKeys("@sys/consul/" + kind + "/many/")).isEmpty();
         }
-        assertThat(leaseCount()).isLessThanOrEqualTo(leases);
+        assertThat(fetchLeaseCount()).isLessThanOrEqualTo(leases);
     }
 
-    private int leaseCount() {
-        return assertOk(leader.http().send("POST", "/v3/lease/leases", "{}"))
+    private int fetchLeaseCount() {
+        return assertOkAndParse(leader.http().send("POST", "/v3/lease/leases", "{}"))
                 .path("leases")
                 .size();
     }
@@ -325,7 +333,7 @@ class ConsulTransactionsTest {
         assertThat(decodeValue(record))
                 .as("older members reject unknown fields")
                 .doesNotContainIgnoringCase("ending");
-        assertOk(leader.http().send("POST", "/v3/lease/revoke", "{\"ID\":" + record.get("lease") + "}"));
+        assertOkAndParse(leader.http().send("POST", "/v3/lease/revoke", "{\"ID\":" + record.get("lease") + "}"));
     }
 
     @Test
@@ -363,7 +371,7 @@ class ConsulTransactionsTest {
 
         expireSession(session);
 
-        assertThat(assertOk(leader.get("gone/?recurse")).findValuesAsText("Flags"))
+        assertThat(assertOkAndParse(leader.get("gone/?recurse")).findValuesAsText("Flags"))
                 .containsExactly("5");
         assertThat(leader.readStoredKeys("@sys/consul/last-write/gone/")).isEmpty();
         leader.put("gone/held", "c");
@@ -376,18 +384,18 @@ class ConsulTransactionsTest {
         leader.put("full/a?acquire=" + session, "");
         leader.put("full/b?acquire=" + session, "");
         String alarm = "{\"action\":\"%s\",\"memberID\":1,\"alarm\":\"NOSPACE\"}";
-        assertOk(leader.http().send("POST", "/v3/maintenance/alarm", alarm.formatted("ACTIVATE")));
+        assertOkAndParse(leader.http().send("POST", "/v3/maintenance/alarm", alarm.formatted("ACTIVATE")));
         try {
             assertThat(follower.http().send("PUT", "/v1/kv/full/c", "x").status())
                     .isEqualTo(507);
-            assertOk(follower.http().send("PUT", "/v1/session/renew/" + session));
+            assertOkAndParse(follower.http().send("PUT", "/v1/session/renew/" + session));
             assertThat(follower.put("full/a?release=" + session, "x")).isTrue();
             follower.destroySession(session);
-            assertThat(assertOk(leader.get("full/?recurse")).findValues("Session"))
+            assertThat(assertOkAndParse(leader.get("full/?recurse")).findValues("Session"))
                     .isEmpty();
             assertThat(follower.delete("full/?recurse")).isTrue();
         } finally {
-            assertOk(leader.http().send("POST", "/v3/maintenance/alarm", alarm.formatted("DEACTIVATE")));
+            assertOkAndParse(leader.http().send("POST", "/v3/maintenance/alarm", alarm.formatted("DEACTIVATE")));
         }
     }
 }

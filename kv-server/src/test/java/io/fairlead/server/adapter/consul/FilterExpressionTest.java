@@ -22,17 +22,17 @@ class FilterExpressionTest {
 
     private static final String PATH = "/v1/agent/services";
 
-    private static boolean matches(String filter) {
+    private static boolean matchesSampleEntry(String filter) {
         return new FilterExpression(filter, PATH).matches(ENTRY);
     }
 
     private static void assertRejected(String filter, String message) {
-        assertThatThrownBy(() -> matches(filter))
+        assertThatThrownBy(() -> matchesSampleEntry(filter))
                 .isInstanceOf(WebException.class)
                 .hasMessageContaining(message);
     }
 
-    private static Map.Entry<String, Boolean> randomFilter(Random random, int depth) {
+    private static Map.Entry<String, Boolean> randomFilterWithExpectedResult(Random random, int depth) {
         if (depth == 0) {
             List<Map.Entry<String, Boolean>> leaves = List.of(
                     Map.entry("ID == \"web-1\"", true),
@@ -42,8 +42,8 @@ class FilterExpressionTest {
                     Map.entry("Meta[\"a\"] != b", true));
             return leaves.get(random.nextInt(leaves.size()));
         }
-        Map.Entry<String, Boolean> left = randomFilter(random, random.nextInt(depth));
-        Map.Entry<String, Boolean> right = randomFilter(random, depth - 1);
+        Map.Entry<String, Boolean> left = randomFilterWithExpectedResult(random, random.nextInt(depth));
+        Map.Entry<String, Boolean> right = randomFilterWithExpectedResult(random, depth - 1);
         return switch (random.nextInt(3)) {
             case 0 -> Map.entry("not " + left.getKey(), !left.getValue());
             case 1 ->
@@ -57,8 +57,8 @@ class FilterExpressionTest {
     void random_boolean_expressions_evaluate_correctly() {
         Random random = new Random(1);
         for (int i = 0; i < 300; i++) {
-            Map.Entry<String, Boolean> filter = randomFilter(random, 4);
-            assertThat(matches(filter.getKey())).as(filter.getKey()).isEqualTo(filter.getValue());
+            Map.Entry<String, Boolean> filter = randomFilterWithExpectedResult(random, 4);
+            assertThat(matchesSampleEntry(filter.getKey())).as(filter.getKey()).isEqualTo(filter.getValue());
         }
     }
 
@@ -95,7 +95,7 @@ class FilterExpressionTest {
                     .collect(Collectors.joining());
             String filter = i % 2 == 0 ? text : "ID matches `" + text + "`";
             try {
-                assertThat(matches(filter)).isEqualTo(matches(filter));
+                assertThat(matchesSampleEntry(filter)).isEqualTo(matchesSampleEntry(filter));
             } catch (WebException e) {
                 assertThat(e.status()).as(filter).isEqualTo(400);
             }
@@ -132,23 +132,23 @@ class FilterExpressionTest {
     @Test
     void size_limit_applies_to_all_patterns_of_a_filter_combined() {
         String filter = "ID matches `(a.){100}`";
-        assertThat(matches(filter)).isFalse();
+        assertThat(matchesSampleEntry(filter)).isFalse();
         assertRejected(String.join(" or ", Collections.nCopies(20, filter)), "consul_pattern_size");
         assertRejected("ID matches `(a{999})\\Q\\E{999}`", "consul_pattern_size");
-        assertThat(matches("ID matches `[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`"))
+        assertThat(matchesSampleEntry("ID matches `[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`"))
                 .isFalse();
     }
 
     @Test
     void patterns_whose_case_folding_would_never_end_are_rejected() {
-        assertThat(matches("ID matches `(?i)^WEB-[0-9]`")).isTrue();
+        assertThat(matchesSampleEntry("ID matches `(?i)^WEB-[0-9]`")).isTrue();
         for (String pattern : List.of("(?i)\u1c80", "(?i)[a-\u2000]", "(?si:\\x{1c81})")) {
             assertRejected("ID matches `" + pattern + "`", "ignores case");
         }
     }
 
     @Test
-    void length_depth_and_effort_are_limited() {
+    void filter_length_depth_and_evaluation_steps_are_limited() {
         assertRejected("ID == " + "a".repeat(40_000), "consul_filter_length");
         assertRejected("not ".repeat(101) + "ID == a", "consul_filter_depth");
         assertRejected("a.".repeat(101) + "a == a", "consul_filter_depth");

@@ -152,7 +152,7 @@ record IntendedDifference(String reason, String request, String where, String co
     /** One value in which two responses differ. */
     record Mismatch(String request, String where, String consul, String fairlead) {}
 
-    boolean explains(Mismatch found) {
+    boolean matchesMismatch(Mismatch found) {
         return found.request().matches(request)
                 && found.where().matches(where)
                 && found.consul().matches("(?s)" + consul)

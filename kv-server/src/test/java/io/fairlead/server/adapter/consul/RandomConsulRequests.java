@@ -53,7 +53,7 @@ final class RandomConsulRequests {
     }
 
     /** Returns the requests that deregister everything a random sequence may have registered. */
-    static List<Request> cleanupRequests() {
+    static List<Request> buildCleanupRequests() {
         List<Request> requests = new ArrayList<>();
         for (String host : HOSTS) {
             Stream.concat(
@@ -66,7 +66,7 @@ final class RandomConsulRequests {
         return requests;
     }
 
-    Request next() {
+    Request nextRequest() {
         host = random.nextInt(3) == 0 ? pickRandom(HOSTS) : host;
         int kind = random.nextInt(20);
         if (kind >= 17 && !reads.isEmpty()) {
@@ -74,18 +74,18 @@ final class RandomConsulRequests {
             return reads.get(reads.size() - 1 - random.nextInt(Math.min(8, reads.size())));
         }
         Request request = switch (kind) {
-            case 0, 1, 2, 3 -> agentWrite();
-            case 4, 5 -> catalogWrite();
-            case 6, 7, 8 -> keyWrite();
-            case 9, 10 -> sessionWrite();
+            case 0, 1, 2, 3 -> randomAgentWriteRequest();
+            case 4, 5 -> randomCatalogWriteRequest();
+            case 6, 7, 8 -> randomKeyWriteRequest();
+            case 9, 10 -> randomSessionWriteRequest();
             case 11 ->
-                put(
+                newPutRequest(
                         "txn",
                         Stream.generate(this::randomTxnOperation)
                                 .limit(1 + random.nextInt(3))
                                 .collect(Collectors.joining(",", "[", "]")));
-            case 12, 13 -> get(keyOrSessionRead());
-            default -> get(discoveryRead());
+            case 12, 13 -> newGetRequest(randomKeyOrSessionReadPath());
+            default -> newGetRequest(randomDiscoveryReadPath());
         };
         if (request.method().equals("GET")) {
             reads.add(request);
@@ -117,11 +117,11 @@ final class RandomConsulRequests {
         return joined.isEmpty() ? "" : "?" + joined;
     }
 
-    private Request get(String path) {
+    private Request newGetRequest(String path) {
         return new Request(host, "GET", path, "");
     }
 
-    private Request put(String path, String body) {
+    private Request newPutRequest(String path, String body) {
         return new Request(host, "PUT", path, body.replace('\'', '"'));
     }
 
@@ -134,7 +134,7 @@ final class RandomConsulRequests {
                 "service:web", "service:web", "service:db", "service:web2:1", "service:web2:2", "disk", "extra");
     }
 
-    private String randomSession() {
+    private String randomSessionPlaceholder() {
         return "<session " + random.nextInt(3) + ">";
     }
 
@@ -152,14 +152,14 @@ final class RandomConsulRequests {
      * Returns the service name for an ID. The name never changes on a node, because Consul would keep listing the
      * checks under the old name.
      */
-    private String serviceName(String id, String nameField) {
+    private String serviceNameForId(String id, String nameField) {
         boolean isApi = id.equals("web2") && nameField.equals("Name") && host.equals(HOSTS.get(2));
         return id.equals("db") ? "db" : isApi ? "api" : "web";
     }
 
-    private String serviceFields(String id, String nameField) {
+    private String randomServiceJsonFields(String id, String nameField) {
         String fields = jsonObject(
-                "'ID':'" + id + "','" + nameField + "':'" + serviceName(id, nameField) + "'",
+                "'ID':'" + id + "','" + nameField + "':'" + serviceNameForId(id, nameField) + "'",
                 randomlyInclude(2, "'Address':'192.0.2." + (1 + random.nextInt(2)) + "'"),
                 randomlyInclude(2, "'Port':" + pickRandom("80", "8080")),
                 randomlyInclude(2, "'Tags':" + pickRandom("['blue']", "['Blue','v1']", "[]", "null")),
@@ -168,7 +168,7 @@ final class RandomConsulRequests {
         return fields.substring(1, fields.length() - 1);
     }
 
-    private String ttlCheck(String fields) {
+    private String randomTtlCheckJson(String fields) {
         return jsonObject(
                 fields,
                 "'TTL':'1h'",
@@ -176,54 +176,56 @@ final class RandomConsulRequests {
                 random.nextInt(4) == 0 ? "" : "'Status':'" + randomStatus() + "'");
     }
 
-    private Request agentWrite() {
+    private Request randomAgentWriteRequest() {
         String id = pickRandom(SERVICE_IDS);
         return switch (random.nextInt(14)) {
             case 0, 1, 2, 3, 4 ->
-                put(
+                newPutRequest(
                         "agent/service/register"
                                 + (wasInMaintenance.contains(host + id)
                                         ? ""
                                         : randomlyInclude(5, "?replace-existing-checks=true")),
                         jsonObject(
-                                serviceFields(id, "Name"),
+                                randomServiceJsonFields(id, "Name"),
                                 random.nextInt(4) == 0
                                         ? ""
                                         : id.equals("web2")
-                                                ? "'Checks':[" + ttlCheck("") + "," + ttlCheck("") + "]"
-                                                : "'Check':" + ttlCheck("")));
-            case 5 -> put("agent/service/deregister/" + id, "");
+                                                ? "'Checks':[" + randomTtlCheckJson("") + "," + randomTtlCheckJson("")
+                                                        + "]"
+                                                : "'Check':" + randomTtlCheckJson("")));
+            case 5 -> newPutRequest("agent/service/deregister/" + id, "");
             case 6 ->
-                put(
+                newPutRequest(
                         "agent/check/register",
-                        ttlCheck(pickRandom("'Name':'disk'", "'ID':'extra','Name':'Extra','ServiceID':'" + id + "'")));
-            case 7 -> put("agent/check/deregister/" + randomCheckId(), "");
+                        randomTtlCheckJson(
+                                pickRandom("'Name':'disk'", "'ID':'extra','Name':'Extra','ServiceID':'" + id + "'")));
+            case 7 -> newPutRequest("agent/check/deregister/" + randomCheckId(), "");
             case 8 -> {
                 wasInMaintenance.add(host + id);
-                yield put(
+                yield newPutRequest(
                         "agent/service/maintenance/" + id
                                 + queryString(
                                         "enable=" + pickRandom("true", "false"), randomlyInclude(2, "reason=work")),
                         "");
             }
-            case 9 -> put("agent/maintenance?enable=" + pickRandom("true", "false", "false"), "");
+            case 9 -> newPutRequest("agent/maintenance?enable=" + pickRandom("true", "false", "false"), "");
             case 10 ->
-                put(
+                newPutRequest(
                         "agent/check/update/" + randomCheckId(),
                         jsonObject("'Status':'" + randomStatus() + "'", randomlyInclude(2, "'Output':'text'")));
             default ->
-                put(
+                newPutRequest(
                         "agent/check/" + pickRandom("pass/", "pass/", "warn/", "fail/") + randomCheckId()
                                 + randomlyInclude(3, "?note=text"),
                         "");
         };
     }
 
-    private Request catalogWrite() {
+    private Request randomCatalogWriteRequest() {
         String node = "'Node':'" + pickRandom(EXTERNAL) + "'";
         String id = pickRandom(SERVICE_IDS);
         if (random.nextInt(4) == 0) {
-            return put(
+            return newPutRequest(
                     "catalog/deregister",
                     jsonObject(
                             node, pickRandom("", "'ServiceID':'" + id + "'", "'CheckID':'" + randomCheckId() + "'")));
@@ -231,7 +233,7 @@ final class RandomConsulRequests {
         String check = pickRandom(
                 "'CheckID':'disk','Name':'Disk'",
                 "'CheckID':'service:" + id + "','Name':'Alive','ServiceID':'" + id + "'");
-        return put(
+        return newPutRequest(
                 "catalog/register",
                 jsonObject(
                         node,
@@ -240,7 +242,7 @@ final class RandomConsulRequests {
                         randomlyInclude(6, "'TaggedAddresses':{'wan':'203.0.113.1'}"),
                         randomlyInclude(6, "'SkipNodeUpdate':true"),
                         randomlyInclude(20, "'Datacenter':'elsewhere'"),
-                        random.nextInt(4) == 0 ? "" : "'Service':" + jsonObject(serviceFields(id, "Service")),
+                        random.nextInt(4) == 0 ? "" : "'Service':" + jsonObject(randomServiceJsonFields(id, "Service")),
                         randomlyInclude(
                                 2,
                                 "'Check':"
@@ -250,7 +252,7 @@ final class RandomConsulRequests {
                                                 randomlyInclude(3, "'Output':'text'")))));
     }
 
-    private Request keyWrite() {
+    private Request randomKeyWriteRequest() {
         String key = randomKey();
         if (random.nextInt(5) == 0) {
             return new Request(
@@ -263,22 +265,22 @@ final class RandomConsulRequests {
                 "",
                 "",
                 "cas=" + randomIndex(key),
-                "acquire=" + randomSession(),
-                "acquire=" + randomSession(),
-                "release=" + randomSession());
-        return put(
+                "acquire=" + randomSessionPlaceholder(),
+                "acquire=" + randomSessionPlaceholder(),
+                "release=" + randomSessionPlaceholder());
+        return newPutRequest(
                 "kv/" + key
                         + queryString(
                                 mode, randomlyInclude(4, "flags=" + pickRandom("7", "18446744073709551615", "x"))),
                 pickRandom("", "1", "2"));
     }
 
-    private Request sessionWrite() {
+    private Request randomSessionWriteRequest() {
         return switch (random.nextInt(6)) {
-            case 0 -> put("session/destroy/" + randomSession(), "");
-            case 1 -> put("session/renew/" + randomSession(), "");
+            case 0 -> newPutRequest("session/destroy/" + randomSessionPlaceholder(), "");
+            case 1 -> newPutRequest("session/renew/" + randomSessionPlaceholder(), "");
             default ->
-                put(
+                newPutRequest(
                         "session/create",
                         jsonObject(
                                 "'LockDelay':" + pickRandom("'0s'", "'0s'", "'0s'", "'60s'"),
@@ -319,15 +321,16 @@ final class RandomConsulRequests {
                         "'Value':'" + (1000 + random.nextInt(9000)) + "'",
                         randomlyInclude(4, "'Flags':7"),
                         "'Index':" + randomIndex(key),
-                        "'Session':'" + randomSession() + "'")
+                        "'Session':'" + randomSessionPlaceholder() + "'")
                 + "}";
     }
 
     // Random read requests
 
-    private String keyOrSessionRead() {
+    private String randomKeyOrSessionReadPath() {
         return switch (random.nextInt(8)) {
-            case 0 -> "session/" + pickRandom("list", "info/" + randomSession(), "node/" + pickRandom(nodes));
+            case 0 ->
+                "session/" + pickRandom("list", "info/" + randomSessionPlaceholder(), "node/" + pickRandom(nodes));
             case 1 -> "session/list";
             case 2, 3 ->
                 "kv/" + keyPrefix + pickRandom("", "a", "a/")
@@ -340,7 +343,7 @@ final class RandomConsulRequests {
         return randomlyInclude(3, "filter=" + URLEncoder.encode(pickRandom(expressions), UTF_8));
     }
 
-    private String discoveryRead() {
+    private String randomDiscoveryReadPath() {
         String service = pickRandom("web", "web", "db", "api");
         String tag = randomlyInclude(4, "tag=blue");
         String meta = randomlyInclude(6, "node-meta=env:prod");

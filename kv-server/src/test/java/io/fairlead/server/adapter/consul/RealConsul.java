@@ -27,7 +27,7 @@ final class RealConsul implements AutoCloseable {
     }
 
     /** Starts an agent without waiting for it. The first one is the server. */
-    void start(Path directory, String host, String node) throws IOException {
+    void startAgent(Path directory, String host, String node) throws IOException {
         int http = FreePort.next();
         int serf = FreePort.next();
         List<String> command =
@@ -57,7 +57,7 @@ final class RealConsul implements AutoCloseable {
         agents.put(host, new InetSocketAddress(host, http));
     }
 
-    InetSocketAddress agentOf(String host) {
+    InetSocketAddress agentAddressOf(String host) {
         return Objects.requireNonNull(agents.get(host));
     }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @KvCluster
 @Tag("extended")
 class DnsAdapterTest {
-    private static String dig(EmbeddedMember member, String question) throws Exception {
+    private static String runDig(EmbeddedMember member, String question) throws Exception {
         DocumentationShell.assumeInstalled("dig");
         Process dig = new ProcessBuilder(
                         ("dig +time=30 @127.0.0.1 -p " + member.dns().getPort() + " " + question).split(" ", -1))
@@ -32,43 +32,46 @@ class DnsAdapterTest {
     @Test
     void service_name_resolves_to_its_healthy_instances(EmbeddedKv kv) throws Exception {
         EmbeddedMember member = kv.members().get(0);
-        HttpTester http = AdapterSupport.http(member);
-        AdapterSupport.register(
+        HttpTester http = AdapterSupport.httpClientFor(member);
+        AdapterSupport.registerInstance(
                 http, "orders", "a", "'host':'192.0.2.1','port':80,'weight':3,'metadata':{'note':'a\\\\9'}");
-        AdapterSupport.register(http, "orders", "b", "'host':'2001:db8::1','port':81");
-        AdapterSupport.register(http, "orders", "c", "'host':'192.0.2.3','port':82,'status':'DOWN'");
-        AdapterSupport.register(http, "named", "a", "'host':'db.example.org','port':5432");
+        AdapterSupport.registerInstance(http, "orders", "b", "'host':'2001:db8::1','port':81");
+        AdapterSupport.registerInstance(http, "orders", "c", "'host':'192.0.2.3','port':82,'status':'DOWN'");
+        AdapterSupport.registerInstance(http, "named", "a", "'host':'db.example.org','port':5432");
 
-        assertThat(dig(member, "+short ORDERS.public.fairlead")).isEqualTo("192.0.2.1\n");
-        assertThat(dig(member, "+short orders.public.fairlead AAAA")).isEqualTo("2001:db8::1\n");
-        assertThat(dig(member, "+short _orders._tcp.public.fairlead SRV"))
+        assertThat(runDig(member, "+short ORDERS.public.fairlead")).isEqualTo("192.0.2.1\n");
+        assertThat(runDig(member, "+short orders.public.fairlead AAAA")).isEqualTo("2001:db8::1\n");
+        assertThat(runDig(member, "+short _orders._tcp.public.fairlead SRV"))
                 .hasLineCount(2)
                 .contains("1 3 80 c0000201.addr.fairlead.");
-        assertThat(dig(member, "+short c0000201.addr.fairlead")).isEqualTo("192.0.2.1\n");
-        assertThat(dig(member, "+short orders.public.fairlead TXT"))
+        assertThat(runDig(member, "+short c0000201.addr.fairlead")).isEqualTo("192.0.2.1\n");
+        assertThat(runDig(member, "+short orders.public.fairlead TXT"))
                 .contains("\"id=a\" \"host=192.0.2.1\" \"port=80\" \"note=a\\\\9\"");
-        assertThat(dig(member, "+short named.public.fairlead")).isEqualTo("db.example.org.\n");
-        assertThat(dig(member, "public.fairlead")).contains("status: NOERROR", "ANSWER: 0");
-        assertThat(dig(member, "nobody.public.fairlead")).contains("status: NXDOMAIN", "SOA");
-        assertThat(dig(member, "example.org")).contains("status: REFUSED");
+        assertThat(runDig(member, "+short named.public.fairlead")).isEqualTo("db.example.org.\n");
+        assertThat(runDig(member, "public.fairlead")).contains("status: NOERROR", "ANSWER: 0");
+        assertThat(runDig(member, "nobody.public.fairlead")).contains("status: NXDOMAIN", "SOA");
+        assertThat(runDig(member, "example.org")).contains("status: REFUSED");
     }
 
     @Test
     void large_response_is_truncated_and_retried_over_tcp(EmbeddedKv kv) throws Exception {
         EmbeddedMember member = kv.members().get(0);
-        HttpTester http = AdapterSupport.http(member);
+        HttpTester http = AdapterSupport.httpClientFor(member);
         for (int i = 0; i < 100; i++) {
-            AdapterSupport.register(http, "many", "i" + i, "'host':'192.0.2." + i + "','port':80");
+            AdapterSupport.registerInstance(http, "many", "i" + i, "'host':'192.0.2." + i + "','port':80");
         }
-        assertThat(dig(member, "many.public.fairlead SRV")).contains("Truncated, retrying in TCP mode", "ANSWER: 100");
+        assertThat(runDig(member, "many.public.fairlead SRV"))
+                .contains("Truncated, retrying in TCP mode", "ANSWER: 100");
     }
 
     @Test
     void instance_with_higher_weight_is_listed_first_more_often(EmbeddedKv kv) throws Exception {
         EmbeddedMember member = kv.members().get(0);
-        AdapterSupport.register(AdapterSupport.http(member), "uneven", "a", "'host':'192.0.2.1','weight':1");
-        AdapterSupport.register(AdapterSupport.http(member), "uneven", "b", "'host':'192.0.2.2','weight':4");
-        List<String> lines = dig(member, "+short" + " uneven.public.fairlead".repeat(300))
+        AdapterSupport.registerInstance(
+                AdapterSupport.httpClientFor(member), "uneven", "a", "'host':'192.0.2.1','weight':1");
+        AdapterSupport.registerInstance(
+                AdapterSupport.httpClientFor(member), "uneven", "b", "'host':'192.0.2.2','weight':4");
+        List<String> lines = runDig(member, "+short" + " uneven.public.fairlead".repeat(300))
                 .lines()
                 .toList();
         // The expected count is 240, with a standard deviation of 7.
@@ -82,8 +85,9 @@ class DnsAdapterTest {
     @CsvSource({"app,NXDOMAIN", "nobody,REFUSED"})
     void queries_use_the_permissions_of_the_dns_user(String user, String status) throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.builder().options("--dns-user=" + user).start()) {
-            AdapterSupport.enableAuthentication(AdapterSupport.http(kv.members().get(0)), "@sys/registry/");
-            assertThat(dig(kv.members().get(0), "orders.public.fairlead")).contains("status: " + status);
+            AdapterSupport.enableAuthentication(
+                    AdapterSupport.httpClientFor(kv.members().get(0)), "@sys/registry/");
+            assertThat(runDig(kv.members().get(0), "orders.public.fairlead")).contains("status: " + status);
         }
     }
 }

@@ -38,7 +38,7 @@ class DnsLimitsTest {
         return socket;
     }
 
-    private static void send(Socket socket, byte[] query) throws IOException {
+    private static void sendTcpQuery(Socket socket, byte[] query) throws IOException {
         socket.getOutputStream()
                 .write(ByteBuffer.allocate(2 + query.length)
                         .putShort((short) query.length)
@@ -46,7 +46,7 @@ class DnsLimitsTest {
                         .array());
     }
 
-    private static Message receive(Socket socket) throws IOException {
+    private static Message receiveTcpResponse(Socket socket) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
         return new Message(in.readNBytes(in.readUnsignedShort()));
     }
@@ -63,8 +63,8 @@ class DnsLimitsTest {
             })
     void malformed_query_gets_a_format_error(String hex, EmbeddedKv kv) throws Exception {
         try (Socket socket = connect(kv.members().get(0))) {
-            send(socket, HexFormat.of().parseHex(hex));
-            assertThat(receive(socket).getRcode()).isEqualTo(Rcode.FORMERR);
+            sendTcpQuery(socket, HexFormat.of().parseHex(hex));
+            assertThat(receiveTcpResponse(socket).getRcode()).isEqualTo(Rcode.FORMERR);
         }
     }
 
@@ -75,8 +75,11 @@ class DnsLimitsTest {
                 .mapToObj(i -> "'k" + i + "':'" + "v".repeat(200) + "'")
                 .collect(Collectors.joining(","));
         for (int i = 0; i < 10; i++) {
-            AdapterSupport.register(
-                    AdapterSupport.http(member), "wordy", "i" + i, "'host':'192.0.2.1','metadata':{" + metadata + "}");
+            AdapterSupport.registerInstance(
+                    AdapterSupport.httpClientFor(member),
+                    "wordy",
+                    "i" + i,
+                    "'host':'192.0.2.1','metadata':{" + metadata + "}");
         }
         byte[] query = Message.newQuery(
                         Record.newRecord(Name.fromString("wordy.public.fairlead."), Type.TXT, DClass.IN))
@@ -84,14 +87,15 @@ class DnsLimitsTest {
         try (Socket stalled = connect(member);
                 Socket other = connect(member)) {
             for (int i = 0; i < 400; i++) {
-                send(stalled, query);
+                sendTcpQuery(stalled, query);
             }
             eventually(() -> assertThat(member.server().replica().memory().bytes(Use.RESPONSES))
                     .isBetween(1L, 65_535L));
-            send(other, query);
-            assertThat(receive(other).getSection(Section.ANSWER)).hasSize(7);
+            sendTcpQuery(other, query);
+            assertThat(receiveTcpResponse(other).getSection(Section.ANSWER)).hasSize(7);
             for (int i = 0; i < 400; i++) {
-                assertThat(receive(stalled).getSection(Section.ANSWER)).hasSize(7);
+                assertThat(receiveTcpResponse(stalled).getSection(Section.ANSWER))
+                        .hasSize(7);
             }
         }
     }

@@ -27,15 +27,15 @@ class DnsNamesTest {
     private static DnsTester dns;
 
     @BeforeAll
-    static void start() {
+    static void startClusterWithServices() {
         kv = EmbeddedKv.builder().options("--consul-datacenter=east").start();
-        http = AdapterSupport.http(kv.members().get(0));
+        http = AdapterSupport.httpClientFor(kv.members().get(0));
         dns = new DnsTester(kv.members().get(0));
         registerWithAgent(http, "'Name':'web','ID':'a','Address':'192.0.2.1','Port':80,'Tags':['v1','Blue','x.y']");
         registerWithAgent(
                 http,
                 "'Name':'web','ID':'b','Address':'192.0.2.2','Port':81,'Weights':{'Passing':10,'Warning':2},'Check':{'TTL':'1h'}");
-        put(http, "agent/check/warn/service:b", "");
+        putJsonExpectingOk(http, "agent/check/warn/service:b", "");
         registerWithAgent(http, "'Name':'web','ID':'c','Address':'192.0.2.3','Tags':['down'],'Check':{'TTL':'1h'}");
         registerWithAgent(http, "'Name':'web','ID':'d','Address':'2001:db8::1','Port':83");
         registerWithAgent(http, "'Name':'v1.web','Address':'192.0.2.66'");
@@ -51,24 +51,24 @@ class DnsNamesTest {
         registerInCatalog("'Node':'six','Address':'2001:db8::6'");
         registerInCatalog("'Node':'hosted','Address':'host.example.org'");
         for (int i = 0; i < 40; i++) {
-            AdapterSupport.register(http, "many", "i" + i, "'host':'198.51.100." + i + "','port':80");
+            AdapterSupport.registerInstance(http, "many", "i" + i, "'host':'198.51.100." + i + "','port':80");
         }
     }
 
     @AfterAll
-    static void stop() {
+    static void stopCluster() {
         kv.close();
     }
 
     private static void registerWithAgent(HttpTester http, String fields) {
-        put(http, "agent/service/register", "{" + fields + "}");
+        putJsonExpectingOk(http, "agent/service/register", "{" + fields + "}");
     }
 
     private static void registerInCatalog(String fields) {
-        put(http, "catalog/register", "{" + fields + "}");
+        putJsonExpectingOk(http, "catalog/register", "{" + fields + "}");
     }
 
-    private static void put(HttpTester http, String path, String body) {
+    private static void putJsonExpectingOk(HttpTester http, String path, String body) {
         HttpTester.HttpResult response = http.send("PUT", "/v1/" + path, body.replace('\'', '"'));
         assertThat(response.status()).as(response.body()).isEqualTo(200);
     }
@@ -117,20 +117,20 @@ class DnsNamesTest {
             fairlead                      | NS    | 7f000001.addr.fairlead.
             """)
     void name_resolves_to_the_expected_records(String name, String type, String expected) throws IOException {
-        assertThat(dns.resolve(name, type)).isEqualTo(expected);
+        assertThat(dns.resolveAsText(name, type)).isEqualTo(expected);
     }
 
     @ParameterizedTest
     @CsvSource({"web.service.consul", "web.public.fairlead"})
     void instance_in_the_warning_state_has_its_warning_weight(String name) throws IOException {
-        assertThat(dns.resolve(name, "SRV")).contains("1 2 81 c0000202.addr.");
+        assertThat(dns.resolveAsText(name, "SRV")).contains("1 2 81 c0000202.addr.");
     }
 
     @Test
     void node_is_found_by_its_id_and_its_ipv6_address() throws IOException {
-        assertThat(dns.resolve("40e4a748-2192-161a-0510-9bf59fe950b5.node.consul", "A"))
+        assertThat(dns.resolveAsText("40e4a748-2192-161a-0510-9bf59fe950b5.node.consul", "A"))
                 .isEqualTo("203.0.113.1");
-        assertThat(dns.resolve(ReverseMap.fromAddress("2001:db8::6").toString(), "PTR"))
+        assertThat(dns.resolveAsText(ReverseMap.fromAddress("2001:db8::6").toString(), "PTR"))
                 .isEqualTo("six.node.east.consul.");
     }
 
@@ -149,7 +149,7 @@ class DnsNamesTest {
                         .status())
                 .isEqualTo(200);
 
-        assertThat(dns.resolve("canary.service.consul", "SRV")).startsWith("1 2 80 ");
+        assertThat(dns.resolveAsText("canary.service.consul", "SRV")).startsWith("1 2 80 ");
     }
 
     @Test
@@ -159,7 +159,7 @@ class DnsNamesTest {
         assertThat(DnsTester.formatSection(response, Section.ANSWER))
                 .isEqualTo(kv.members().get(0).name() + ".node.east.consul.");
         assertThat(DnsTester.formatSection(response, Section.ADDITIONAL)).isEqualTo("127.0.0.1");
-        assertThat(dns.resolve("consul", "SOA")).startsWith("ns.consul. hostmaster.consul. ");
+        assertThat(dns.resolveAsText("consul", "SOA")).startsWith("ns.consul. hostmaster.consul. ");
         assertThat(DnsTester.formatSection(dns.query("absent.service.consul", "A", null), Section.AUTHORITY))
                 .startsWith("ns.consul. ");
     }
@@ -209,29 +209,29 @@ class DnsNamesTest {
                 .options("--dns-user=app", "--dns-consul-truncate")
                 .start()) {
             EmbeddedMember member = secured.members().get(0);
-            HttpTester api = AdapterSupport.http(member);
+            HttpTester api = AdapterSupport.httpClientFor(member);
             for (int i = 0; i < 70; i++) {
                 registerWithAgent(
                         api, "'Name':'open','ID':'i" + i + "','Address':'198.51.100." + i + "','Tags':['t" + i + "']");
             }
-            put(
+            putJsonExpectingOk(
                     api,
                     "catalog/register",
                     "{'Node':'vault','Address':'192.0.2.9','Service':{'Service':'secret','Address':'192.0.2.8'}}");
             DnsTester client = new DnsTester(member);
-            assertThat(client.resolve("secret.service.consul", "A")).isEqualTo("192.0.2.8");
+            assertThat(client.resolveAsText("secret.service.consul", "A")).isEqualTo("192.0.2.8");
 
             AdapterSupport.enableAuthentication(api, "@sys/registry/instances/public/DEFAULT_GROUP/open/");
 
-            assertThat(client.resolve("t7.open.service.consul", "A")).isEqualTo("198.51.100.7");
+            assertThat(client.resolveAsText("t7.open.service.consul", "A")).isEqualTo("198.51.100.7");
             assertThat(client.query("open.service.consul", "A", null)
                             .getHeader()
                             .getFlag(Flags.TC))
                     .isTrue();
-            assertThat(client.resolve("secret.service.consul", "A")).isEqualTo("NXDOMAIN");
-            assertThat(client.resolve("vault.node.consul", "A")).isEqualTo("NXDOMAIN");
-            assertThat(client.resolve("8.2.0.192.in-addr.arpa", "PTR")).isEqualTo("REFUSED");
-            assertThat(client.resolve("9.2.0.192.in-addr.arpa", "PTR")).isEqualTo("REFUSED");
+            assertThat(client.resolveAsText("secret.service.consul", "A")).isEqualTo("NXDOMAIN");
+            assertThat(client.resolveAsText("vault.node.consul", "A")).isEqualTo("NXDOMAIN");
+            assertThat(client.resolveAsText("8.2.0.192.in-addr.arpa", "PTR")).isEqualTo("REFUSED");
+            assertThat(client.resolveAsText("9.2.0.192.in-addr.arpa", "PTR")).isEqualTo("REFUSED");
         }
     }
 }

@@ -35,7 +35,7 @@ record DnsTester(EmbeddedMember member) {
     }
 
     /** Sends a query and returns its answer records as sorted text, or the response code if there are none. */
-    String resolve(String name, String type) throws IOException {
+    String resolveAsText(String name, String type) throws IOException {
         Message response = query(name, type, null);
         return response.getSection(Section.ANSWER).isEmpty()
                 ? Rcode.string(response.getRcode())

@@ -40,7 +40,7 @@ class AuthenticatedClientsTest {
         cluster = new ProcessCluster(directory, 3);
         cluster.setOptions(SHORT_TOKEN_TTL);
         cluster.startAll();
-        try (Client client = cluster.client()) {
+        try (Client client = cluster.newClient()) {
             Auth auth = client.getAuthClient();
             for (String name : new String[] {"root", "ann"}) {
                 awaitResult(auth.userAdd(bytes(name), bytes(name)));
@@ -65,7 +65,7 @@ class AuthenticatedClientsTest {
     @Test
     void client_keeps_working_through_token_expiry_and_a_rolling_restart() throws Exception {
         BlockingQueue<String> seen = new LinkedBlockingQueue<>();
-        try (Client ann = cluster.client("ann")) {
+        try (Client ann = cluster.newClient("ann")) {
             long before = awaitResult(ann.getKVClient().get(bytes("ann/")))
                     .getHeader()
                     .getRevision();
@@ -99,8 +99,8 @@ class AuthenticatedClientsTest {
 
     @Test
     void client_receives_permission_and_authentication_errors() {
-        try (Client ann = cluster.client("ann");
-                Client unknownUser = cluster.client("bob")) {
+        try (Client ann = cluster.newClient("ann");
+                Client unknownUser = cluster.newClient("bob")) {
             assertThatThrownBy(() -> awaitResult(ann.getKVClient().put(bytes("bob/1"), bytes("x"))))
                     .hasMessageContaining("permission denied");
             assertThatThrownBy(() -> awaitResult(unknownUser.getKVClient().get(bytes("ann/1"))))
@@ -110,8 +110,8 @@ class AuthenticatedClientsTest {
 
     @Test
     void exceeded_limit_is_named_in_the_error_and_other_users_are_unaffected() throws Exception {
-        try (Client root = cluster.client("root");
-                Client ann = cluster.client("ann")) {
+        try (Client root = cluster.newClient("root");
+                Client ann = cluster.newClient("ann")) {
             setLimit(root, "user/ann", "watches=1 leases=1");
             setLimit(root, "prefix/ann/few/", "keys=1 bytes=100");
             awaitResult(ann.getLeaseClient().grant(60));
@@ -136,8 +136,8 @@ class AuthenticatedClientsTest {
 
     @Test
     void denied_requests_do_not_consume_the_rate_limit_of_a_prefix() throws Exception {
-        try (Client root = cluster.client("root");
-                Client ann = cluster.client("ann")) {
+        try (Client root = cluster.newClient("root");
+                Client ann = cluster.newClient("ann")) {
             setLimit(root, "prefix/theirs/", "requests=1");
             awaitResult(root.getKVClient().get(bytes("elsewhere")));
             for (int i = 0; i < 20; i++) {

@@ -80,7 +80,7 @@ class BackupSafetyTest {
     @Test
     void stalled_readers_are_aborted_when_writes_need_the_space() throws IOException {
         try (TestMember member = new TestMember("--quota-backend-bytes=" + (16 << 20))) {
-            write(member, 4);
+            putLargeValues(member, 4);
             KvStore store = member.replica()
                     .read(Caller.SERVER, Need.NOTHING, Replica.Freshness.LOCAL, Replica.Length.SHORT, same -> same)
                     .toCompletableFuture()
@@ -93,7 +93,7 @@ class BackupSafetyTest {
                     KvParts range = store.range(all, 1024, () -> false)) {
                 backup.measureAll();
 
-                write(member, 100);
+                putLargeValues(member, 100);
 
                 assertThatThrownBy(() -> backup.writeTo(OutputStream.nullOutputStream()))
                         .hasMessageContaining("writes needed the space");
@@ -102,9 +102,9 @@ class BackupSafetyTest {
         }
     }
 
-    private static void write(TestMember member, int count) {
+    private static void putLargeValues(TestMember member, int count) {
         for (int i = 0; i < count; i++) {
-            member.call(
+            member.callUnary(
                     "etcdserverpb.KV/Put",
                     PutRequest.newBuilder()
                             .setKey(TestMember.utf8("k" + i % 2))

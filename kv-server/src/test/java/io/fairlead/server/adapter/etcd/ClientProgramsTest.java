@@ -61,7 +61,7 @@ class ClientProgramsTest {
      * Returns a running three-member cluster. It is started lazily, because the tests are skipped if no client is
      * installed.
      */
-    private static ProcessCluster cluster() throws IOException {
+    private static ProcessCluster ensureClusterRunning() throws IOException {
         if (started == null) {
             started = new ProcessCluster(directory, 3);
             started.startAll();
@@ -75,7 +75,7 @@ class ClientProgramsTest {
         assumeTrue(
                 ClientProgram.runsSuccessfully(Map.of("ETCDCTL_API", "3"), List.of("etcdctl", "version")),
                 "etcdctl is not installed: apt-get install etcd-client");
-        assertClientsSurviveFailover(cluster(), role -> switch (role.get(0)) {
+        assertClientsSurviveFailover(ensureClusterRunning(), role -> switch (role.get(0)) {
             // The script restarts the watch, because etcdctl exits with code 5 if its member has no leader, also
             // against etcd.
             case "watch" -> List.of("sh", "-c", """
@@ -95,9 +95,9 @@ class ClientProgramsTest {
     @Test
     void npm_etcd3_keeps_services_locks_and_elections_when_the_leader_dies() throws Exception {
         assumeTrue(
-                ClientProgram.runsSuccessfully(nodePath(), List.of("node", "-e", "require('etcd3')")),
+                ClientProgram.runsSuccessfully(nodeJsEnvironment(), List.of("node", "-e", "require('etcd3')")),
                 "npm's etcd3 is not installed: see .ci/run, which puts it into " + NODE_CLIENTS);
-        assertClientsSurviveFailover(cluster(), role -> {
+        assertClientsSurviveFailover(ensureClusterRunning(), role -> {
             List<String> command = new ArrayList<>(List.of("node", NODE_ROLES.toString()));
             command.addAll(role);
             return command;
@@ -105,36 +105,36 @@ class ClientProgramsTest {
     }
 
     private void assertClientsSurviveFailover(ProcessCluster cluster, CommandFactory commands) throws Exception {
-        try (Client client = cluster.client()) {
+        try (Client client = cluster.newClient()) {
             client.getKVClient()
                     .delete(
                             bytes("\0"),
                             DeleteOption.builder().withRange(bytes("\0")).build())
                     .get(60, TimeUnit.SECONDS);
         }
-        ClientProgram watcher = start(cluster, commands, "watch", "t/");
+        ClientProgram watcher = startClientProgram(cluster, commands, "watch", "t/");
         awaitWatchStarted(cluster, watcher);
-        ClientProgram service = start(cluster, commands, "serve", "t/service", "10.0.0.7:80");
+        ClientProgram service = startClientProgram(cluster, commands, "serve", "t/service", "10.0.0.7:80");
         watcher.awaitLines("PUT", "t/service", "10.0.0.7:80");
-        ClientProgram holder = start(cluster, commands, "lock", "t/lock");
+        ClientProgram holder = startClientProgram(cluster, commands, "lock", "t/lock");
         awaitFirstLine(holder);
-        ClientProgram next = start(cluster, commands, "lock", "t/lock");
-        ClientProgram elected = start(cluster, commands, "elect", "t/boss", "one");
+        ClientProgram next = startClientProgram(cluster, commands, "lock", "t/lock");
+        ClientProgram elected = startClientProgram(cluster, commands, "elect", "t/boss", "one");
         elected.awaitLines("one");
-        ClientProgram candidate = start(cluster, commands, "elect", "t/boss", "two");
+        ClientProgram candidate = startClientProgram(cluster, commands, "elect", "t/boss", "two");
 
         // Wait until the clients are queued, because etcdctl exits if its member dies while it requests a lease or
         // joins the queue.
         awaitSecondContender(cluster, "t/boss/");
-        if (commands.command(List.of("lock", "")).get(0).equals("etcdctl")) {
+        if (commands.commandForRole(List.of("lock", "")).get(0).equals("etcdctl")) {
             awaitSecondContender(cluster, "t/lock/");
         }
-        cluster.kill(cluster.leader());
+        cluster.kill(cluster.findLeader());
         awaitUnrenewedLeaseExpiry(cluster, watcher);
 
-        assertThat(watcher.lines()).as("the service stays").doesNotContainSequence("DELETE", "t/service");
-        assertThat(next.lines()).as("the lock is held").isEmpty();
-        assertThat(candidate.lines())
+        assertThat(watcher.outputLines()).as("the service stays").doesNotContainSequence("DELETE", "t/service");
+        assertThat(next.outputLines()).as("the lock is held").isEmpty();
+        assertThat(candidate.outputLines())
                 .as("the first candidate is still the leader")
                 .isEmpty();
         service.kill();
@@ -145,8 +145,9 @@ class ClientProgramsTest {
         candidate.awaitLines("two");
     }
 
-    private ClientProgram start(ProcessCluster cluster, CommandFactory commands, String... role) throws IOException {
-        Map<String, String> environment = new HashMap<>(nodePath());
+    private ClientProgram startClientProgram(ProcessCluster cluster, CommandFactory commands, String... role)
+            throws IOException {
+        Map<String, String> environment = new HashMap<>(nodeJsEnvironment());
         List<String> endpoints = new ArrayList<>();
         for (int member = 0; member < cluster.size(); member++) {
             endpoints.add(cluster.clientUrl(member));
@@ -154,7 +155,7 @@ class ClientProgramsTest {
         environment.put("ETCDCTL_API", "3");
         environment.put("ETCDCTL_ENDPOINTS", String.join(",", endpoints));
         environment.put("TTL", "" + TTL_SECONDS);
-        ClientProgram program = new ClientProgram(environment, commands.command(List.of(role)));
+        ClientProgram program = new ClientProgram(environment, commands.commandForRole(List.of(role)));
         programs.add(program);
         return program;
     }
@@ -165,15 +166,15 @@ class ClientProgramsTest {
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(100))
                 .until(() -> {
-                    try (Client client = cluster.client()) {
+                    try (Client client = cluster.newClient()) {
                         client.getKVClient().put(bytes("t/begin"), bytes("")).get(10, TimeUnit.SECONDS);
                     }
-                    return watcher.lines().contains("t/begin");
+                    return watcher.outputLines().contains("t/begin");
                 });
     }
 
     private static void awaitSecondContender(ProcessCluster cluster, String prefix) {
-        try (Client client = cluster.client()) {
+        try (Client client = cluster.newClient()) {
             Awaitility.await("a second contender is queued under " + prefix)
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> client
@@ -196,7 +197,7 @@ class ClientProgramsTest {
         Awaitility.await("the lock is taken")
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(20))
-                .until(() -> !program.lines().isEmpty());
+                .until(() -> !program.outputLines().isEmpty());
     }
 
     /**
@@ -207,7 +208,7 @@ class ClientProgramsTest {
         Awaitility.await("a new leader grants a lease")
                 .atMost(Duration.ofSeconds(60))
                 .until(() -> {
-                    try (Client client = cluster.client()) {
+                    try (Client client = cluster.newClient()) {
                         long lease = client.getLeaseClient()
                                 .grant(TTL_SECONDS)
                                 .get(10, TimeUnit.SECONDS)
@@ -226,12 +227,12 @@ class ClientProgramsTest {
         watcher.awaitLines("DELETE", "t/idle");
     }
 
-    private static Map<String, String> nodePath() {
+    private static Map<String, String> nodeJsEnvironment() {
         return Map.of("NODE_PATH", NODE_CLIENTS.resolve("node_modules").toString());
     }
 
     /** Builds the command line that runs a client in a given role: watch, serve, lock or elect. */
     private interface CommandFactory {
-        List<String> command(List<String> role);
+        List<String> commandForRole(List<String> role);
     }
 }

@@ -77,8 +77,8 @@ class EtcdMemoryTest {
         others.add(other);
     }
 
-    private static TestMember.Stream<WatchRequest, WatchResponse> watchStream() {
-        return member.stream(
+    private static TestMember.Stream<WatchRequest, WatchResponse> openWatchStream() {
+        return member.openStream(
                 "etcdserverpb.Watch/Watch", WatchRequest.getDefaultInstance(), WatchResponse.getDefaultInstance());
     }
 
@@ -88,8 +88,8 @@ class EtcdMemoryTest {
                 .build();
     }
 
-    private static TestMember.Stream<LeaderRequest, LeaderResponse> observe(String name) {
-        var stream = member.stream(
+    private static TestMember.Stream<LeaderRequest, LeaderResponse> observeElection(String name) {
+        var stream = member.openStream(
                 "v3electionpb.Election/Observe",
                 LeaderRequest.getDefaultInstance(),
                 LeaderResponse.getDefaultInstance());
@@ -100,7 +100,7 @@ class EtcdMemoryTest {
     @Test
     void watch_without_memory_for_its_key_is_cancelled_and_the_stream_continues() throws Exception {
         fillMemoryBudget(Use.SUBSCRIPTIONS);
-        try (var stream = watchStream()) {
+        try (var stream = openWatchStream()) {
             stream.send(createWatchRequest(LONG_KEY));
             assertThat(stream.next().getCancelReason()).contains("ResourceExhausted", "subscription_memory_bytes");
 
@@ -114,9 +114,9 @@ class EtcdMemoryTest {
     @Test
     void watch_stream_without_memory_for_its_queue_is_closed() throws Exception {
         fillMemoryBudget(Use.REQUESTS);
-        try (var stream = watchStream()) {
+        try (var stream = openWatchStream()) {
             stream.send(createWatchRequest(LONG_KEY));
-            assertThat(stream.status().getDescription()).contains("request_memory_bytes");
+            assertThat(stream.awaitStatus().getDescription()).contains("request_memory_bytes");
         }
     }
 
@@ -125,13 +125,13 @@ class EtcdMemoryTest {
         fillMemoryBudget(Use.SUBSCRIPTIONS);
         long revision = member.replica().revision();
 
-        assertThatThrownBy(() -> member.call(
+        assertThatThrownBy(() -> member.callUnary(
                         "v3lockpb.Lock/Lock",
                         LockRequest.newBuilder().setName(utf8(LONG_KEY)).build(),
                         LockResponse.getDefaultInstance()))
                 .hasMessageContaining("subscription_memory_bytes");
-        try (var stream = observe(LONG_KEY)) {
-            assertThat(stream.status().getDescription()).contains("subscription_memory_bytes");
+        try (var stream = observeElection(LONG_KEY)) {
+            assertThat(stream.awaitStatus().getDescription()).contains("subscription_memory_bytes");
         }
         assertThat(member.replica().revision()).isEqualTo(revision);
     }
@@ -140,7 +140,7 @@ class EtcdMemoryTest {
     void observer_ignores_further_requests() throws Exception {
         member.put("first/1", 0);
         member.put("second/1", 0);
-        try (var stream = observe("first")) {
+        try (var stream = observeElection("first")) {
             stream.send(LeaderRequest.newBuilder().setName(utf8("second")).build());
             assertThat(stream.next().getKv().getKey()).isEqualTo(utf8("first/1"));
             member.put("first/1", 0);
@@ -151,13 +151,13 @@ class EtcdMemoryTest {
     @Test
     void transaction_is_charged_by_its_parsed_size() {
         TxnRequest request = nestInTransaction(nestInTransaction(TxnRequest.getDefaultInstance()));
-        assertThat(member.call("etcdserverpb.KV/Txn", request, TxnResponse.getDefaultInstance())
+        assertThat(member.callUnary("etcdserverpb.KV/Txn", request, TxnResponse.getDefaultInstance())
                         .getResponsesCount())
                 .isEqualTo(40);
 
         fillMemoryBudget(Use.REQUESTS);
 
-        assertThatThrownBy(() -> member.call("etcdserverpb.KV/Txn", request, TxnResponse.getDefaultInstance()))
+        assertThatThrownBy(() -> member.callUnary("etcdserverpb.KV/Txn", request, TxnResponse.getDefaultInstance()))
                 .hasMessageContaining("request_memory_bytes");
     }
 
@@ -175,7 +175,7 @@ class EtcdMemoryTest {
             long before = EtcdLimits.SNAPSHOT_DOWNLOADS.timesExceeded();
             List<TestMember.Stream<SnapshotRequest, SnapshotResponse>> streams = new ArrayList<>();
             for (int i = 0; i < 20; i++) {
-                streams.add(secured.stream(
+                streams.add(secured.openStream(
                         "etcdserverpb.Maintenance/Snapshot",
                         SnapshotRequest.getDefaultInstance(),
                         SnapshotResponse.getDefaultInstance()));
@@ -183,7 +183,7 @@ class EtcdMemoryTest {
             streams.forEach(stream -> stream.send(SnapshotRequest.getDefaultInstance()));
 
             for (var stream : streams) {
-                assertThat(stream.status().getDescription()).isEqualTo("etcdserver: user name is empty");
+                assertThat(stream.awaitStatus().getDescription()).isEqualTo("etcdserver: user name is empty");
             }
             assertThat(EtcdLimits.SNAPSHOT_DOWNLOADS.timesExceeded()).isEqualTo(before);
         }
@@ -191,12 +191,12 @@ class EtcdMemoryTest {
 
     @Test
     void large_reflection_request_is_not_echoed() throws Exception {
-        try (var stream = member.stream(
+        try (var stream = member.openStream(
                 "grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
                 ServerReflectionRequest.getDefaultInstance(),
                 ServerReflectionResponse.getDefaultInstance())) {
             stream.send(ServerReflectionRequest.newBuilder().setHost(LONG_KEY).build());
-            assertThat(stream.status().getDescription()).contains("reflection_request_bytes");
+            assertThat(stream.awaitStatus().getDescription()).contains("reflection_request_bytes");
         }
     }
 
@@ -206,7 +206,7 @@ class EtcdMemoryTest {
         LockRequest lock = LockRequest.newBuilder()
                 .setName(utf8(isGrpcWeb + "n".repeat(10_000)))
                 .build();
-        member.call("v3lockpb.Lock/Lock", lock, LockResponse.getDefaultInstance());
+        member.callUnary("v3lockpb.Lock/Lock", lock, LockResponse.getDefaultInstance());
         byte[] body = isGrpcWeb
                 ? ByteBuffer.allocate(5 + lock.getSerializedSize())
                         .put((byte) 0)
@@ -227,12 +227,13 @@ class EtcdMemoryTest {
                 assertThat(memory.bytes(Use.SUBSCRIPTIONS))
                         .isGreaterThan(LockQueue.waiterBytes(lock.getName(), utf8("")) + body.length);
                 assertThat(memory.bytes(Use.REQUESTS)).isZero();
-                assertThat(member.getPrefix(lock.getName().toStringUtf8()).getCount())
+                assertThat(member.readKeysWithPrefix(lock.getName().toStringUtf8())
+                                .getCount())
                         .isEqualTo(2);
             });
         }
         // Delete the lock's keys now, because their later removal would change the revision during another test.
-        member.call(
+        member.callUnary(
                 "etcdserverpb.KV/DeleteRange",
                 DeleteRangeRequest.newBuilder()
                         .setKey(lock.getName())

@@ -70,7 +70,7 @@ class EtcdSnapshotTest {
         for (int i = 0; i < TXNS; i++) {
             TxnRequest.Builder txn = TxnRequest.newBuilder();
             for (int j = 0; j < OPS; j++) {
-                txn.addSuccess(put("key" + j + "/" + random.nextInt(TXNS), random.nextInt(300), random));
+                txn.addSuccess(randomPutOp("key" + j + "/" + random.nextInt(TXNS), random.nextInt(300), random));
             }
             long revision = calls.call("etcdserverpb.KV/Txn", txn.build(), TxnResponse.getDefaultInstance())
                     .getHeader()
@@ -81,20 +81,20 @@ class EtcdSnapshotTest {
         }
         for (int i = 0; i < 5; i++) {
             TxnRequest large = TxnRequest.newBuilder()
-                    .addSuccess(put("large" + i, 1_000_000, random))
+                    .addSuccess(randomPutOp("large" + i, 1_000_000, random))
                     .build();
             calls.call("etcdserverpb.KV/Txn", large, TxnResponse.getDefaultInstance());
         }
-        delete(calls, "key1", "key2");
+        deleteRange(calls, "key1", "key2");
         CompactionRequest compaction = CompactionRequest.newBuilder()
                 .setRevision(compacted)
                 .setPhysical(true)
                 .build();
         calls.call("etcdserverpb.KV/Compact", compaction, CompactionResponse.getDefaultInstance());
-        delete(calls, "key3", "key4");
+        deleteRange(calls, "key3", "key4");
     }
 
-    private static RequestOp put(String key, int valueBytes, Random random) {
+    private static RequestOp randomPutOp(String key, int valueBytes, Random random) {
         byte[] value = new byte[valueBytes];
         random.nextBytes(value);
         return RequestOp.newBuilder()
@@ -105,7 +105,7 @@ class EtcdSnapshotTest {
                 .build();
     }
 
-    private static void delete(GrpcTestClient calls, String from, String to) {
+    private static void deleteRange(GrpcTestClient calls, String from, String to) {
         DeleteRangeRequest delete = DeleteRangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(from))
                 .setRangeEnd(ByteString.copyFromUtf8(to))
@@ -113,7 +113,7 @@ class EtcdSnapshotTest {
         calls.call("etcdserverpb.KV/DeleteRange", delete, DeleteRangeResponse.getDefaultInstance());
     }
 
-    private static RangeResponse range(GrpcTestClient calls, long revision) {
+    private static RangeResponse readAllKeys(GrpcTestClient calls, long revision) {
         RangeRequest all = RangeRequest.newBuilder()
                 .setKey(ByteString.copyFrom(new byte[1]))
                 .setRangeEnd(ByteString.copyFrom(new byte[1]))
@@ -122,14 +122,14 @@ class EtcdSnapshotTest {
         return calls.call("etcdserverpb.KV/Range", all, RangeResponse.getDefaultInstance());
     }
 
-    private static HashKVResponse hash(GrpcTestClient calls, long revision) {
+    private static HashKVResponse fetchHashKv(GrpcTestClient calls, long revision) {
         return calls.call(
                 "etcdserverpb.Maintenance/HashKV",
                 HashKVRequest.newBuilder().setRevision(revision).build(),
                 HashKVResponse.getDefaultInstance());
     }
 
-    private static LeaseTimeToLiveResponse lease(GrpcTestClient calls) {
+    private static LeaseTimeToLiveResponse fetchLeaseTimeToLive(GrpcTestClient calls) {
         return calls.call(
                 "etcdserverpb.Lease/LeaseTimeToLive",
                 LeaseTimeToLiveRequest.newBuilder().setID(LEASE).setKeys(true).build(),
@@ -143,35 +143,37 @@ class EtcdSnapshotTest {
         try (InProcessMember member = new InProcessMember(directory);
                 GrpcTestClient fairlead = new GrpcTestClient(member.port())) {
             writeTestData(fairlead);
-            EtcdProcess.etcdctl("--endpoints=" + member.url(), "snapshot", "save", snapshot.toString());
-            assertThat(EtcdProcess.etcdctl("snapshot", "status", snapshot.toString(), "--write-out=json"))
-                    .contains("\"revision\":" + range(fairlead, 0).getHeader().getRevision() + ",");
-            EtcdProcess.restore(snapshot, data, peerUrl);
+            EtcdProcess.runEtcdctl("--endpoints=" + member.url(), "snapshot", "save", snapshot.toString());
+            assertThat(EtcdProcess.runEtcdctl("snapshot", "status", snapshot.toString(), "--write-out=json"))
+                    .contains("\"revision\":"
+                            + readAllKeys(fairlead, 0).getHeader().getRevision() + ",");
+            EtcdProcess.restoreSnapshot(snapshot, data, peerUrl);
 
             try (EtcdProcess etcd = new EtcdProcess(data, peerUrl)) {
                 GrpcTestClient reference = etcd.grpcClient();
-                long newest = range(fairlead, 0).getHeader().getRevision();
-                assertThat(range(reference, 0).getHeader().getRevision()).isEqualTo(newest);
+                long newest = readAllKeys(fairlead, 0).getHeader().getRevision();
+                assertThat(readAllKeys(reference, 0).getHeader().getRevision()).isEqualTo(newest);
                 for (long revision : new long[] {newest, newest - 1, newest - 3, newest - 50}) {
-                    assertSame(
-                            range(fairlead, revision).getKvsList(),
-                            range(reference, revision).getKvsList());
-                    assertThat(hash(reference, revision).getHash())
-                            .isEqualTo(hash(fairlead, revision).getHash());
+                    assertSameKeyValues(
+                            readAllKeys(fairlead, revision).getKvsList(),
+                            readAllKeys(reference, revision).getKvsList());
+                    assertThat(fetchHashKv(reference, revision).getHash())
+                            .isEqualTo(fetchHashKv(fairlead, revision).getHash());
                 }
-                assertThat(hash(reference, 0).getCompactRevision())
-                        .isEqualTo(hash(fairlead, 0).getCompactRevision());
-                assertThat(lease(reference).getGrantedTTL()).isEqualTo(3_000);
-                assertThat(lease(reference).getKeysList())
-                        .containsExactlyInAnyOrderElementsOf(lease(fairlead).getKeysList());
-                delete(reference, "a", "z"); // A large deletion makes bbolt rebalance the restored pages.
-                assertThat(range(reference, 0).getKvsList()).isEmpty();
+                assertThat(fetchHashKv(reference, 0).getCompactRevision())
+                        .isEqualTo(fetchHashKv(fairlead, 0).getCompactRevision());
+                assertThat(fetchLeaseTimeToLive(reference).getGrantedTTL()).isEqualTo(3_000);
+                assertThat(fetchLeaseTimeToLive(reference).getKeysList())
+                        .containsExactlyInAnyOrderElementsOf(
+                                fetchLeaseTimeToLive(fairlead).getKeysList());
+                deleteRange(reference, "a", "z"); // A large deletion makes bbolt rebalance the restored pages.
+                assertThat(readAllKeys(reference, 0).getKvsList()).isEmpty();
             }
         }
     }
 
-    private static void assertSame(List<KeyValue> fairlead, List<KeyValue> reference) {
-        assertThat(fairlead.equals(reference))
+    private static void assertSameKeyValues(List<KeyValue> expected, List<KeyValue> actual) {
+        assertThat(expected.equals(actual))
                 .as("the same keys, values and revisions")
                 .isTrue();
     }
@@ -182,24 +184,25 @@ class EtcdSnapshotTest {
         try (EtcdProcess etcd = new EtcdProcess(directory.resolve("etcd"), peerUrl)) {
             GrpcTestClient reference = etcd.grpcClient();
             writeTestData(reference);
-            EtcdProcess.etcdctl("--endpoints=" + etcd.url(), "snapshot", "save", snapshot.toString());
+            EtcdProcess.runEtcdctl("--endpoints=" + etcd.url(), "snapshot", "save", snapshot.toString());
             List<Path> restored = RestoredCluster.restore(
                     snapshot, KvRestore.Terms.EXACT, "", "etcd-cluster", directory.resolve("restored"));
             Files.move(restored.get(0), directory.resolve("data"));
 
             try (InProcessMember member = new InProcessMember(directory);
                     GrpcTestClient fairlead = new GrpcTestClient(member.port())) {
-                long newest = range(reference, 0).getHeader().getRevision();
-                assertThat(range(fairlead, 0).getHeader().getRevision()).isEqualTo(newest);
+                long newest = readAllKeys(reference, 0).getHeader().getRevision();
+                assertThat(readAllKeys(fairlead, 0).getHeader().getRevision()).isEqualTo(newest);
                 for (long revision : new long[] {newest, newest - 1, newest - 50}) {
-                    assertSame(
-                            range(reference, revision).getKvsList(),
-                            range(fairlead, revision).getKvsList());
-                    assertThat(hash(fairlead, revision).getHash())
-                            .isEqualTo(hash(reference, revision).getHash());
+                    assertSameKeyValues(
+                            readAllKeys(reference, revision).getKvsList(),
+                            readAllKeys(fairlead, revision).getKvsList());
+                    assertThat(fetchHashKv(fairlead, revision).getHash())
+                            .isEqualTo(fetchHashKv(reference, revision).getHash());
                 }
-                assertThat(lease(fairlead).getKeysList())
-                        .containsExactlyInAnyOrderElementsOf(lease(reference).getKeysList());
+                assertThat(fetchLeaseTimeToLive(fairlead).getKeysList())
+                        .containsExactlyInAnyOrderElementsOf(
+                                fetchLeaseTimeToLive(reference).getKeysList());
             }
         }
     }
@@ -214,11 +217,11 @@ class EtcdSnapshotTest {
         try (EtcdProcess etcd = new EtcdProcess(data, peerUrl)) {
             GrpcTestClient reference = etcd.grpcClient();
             writeTestData(reference);
-            EtcdProcess.etcdctl("--endpoints=" + etcd.url(), "role", "add", "late");
-            delete(reference, "key5/", "key5/1");
-            newest = range(reference, 0).getHeader().getRevision();
-            hash = hash(reference, newest);
-            lease = lease(reference);
+            EtcdProcess.runEtcdctl("--endpoints=" + etcd.url(), "role", "add", "late");
+            deleteRange(reference, "key5/", "key5/1");
+            newest = readAllKeys(reference, 0).getHeader().getRevision();
+            hash = fetchHashKv(reference, newest);
+            lease = fetchLeaseTimeToLive(reference);
             assertThatThrownBy(() -> KvRestore.verify(data)).hasMessageContaining("a running etcd member has locked");
             etcd.kill();
         }
@@ -229,10 +232,11 @@ class EtcdSnapshotTest {
 
         try (InProcessMember member = new InProcessMember(directory);
                 GrpcTestClient fairlead = new GrpcTestClient(member.port())) {
-            assertThat(range(fairlead, 0).getHeader().getRevision()).isEqualTo(newest);
-            assertThat(hash(fairlead, newest).getHash()).isEqualTo(hash.getHash());
-            assertThat(lease(fairlead).getKeysList()).containsExactlyInAnyOrderElementsOf(lease.getKeysList());
-            assertThat(EtcdProcess.etcdctl("--endpoints=" + member.url(), "role", "list"))
+            assertThat(readAllKeys(fairlead, 0).getHeader().getRevision()).isEqualTo(newest);
+            assertThat(fetchHashKv(fairlead, newest).getHash()).isEqualTo(hash.getHash());
+            assertThat(fetchLeaseTimeToLive(fairlead).getKeysList())
+                    .containsExactlyInAnyOrderElementsOf(lease.getKeysList());
+            assertThat(EtcdProcess.runEtcdctl("--endpoints=" + member.url(), "role", "list"))
                     .isEqualTo("late\n");
         }
     }
@@ -243,17 +247,17 @@ class EtcdSnapshotTest {
         Map<String, KeyValue> expected = new TreeMap<>();
         try (EtcdProcess etcd = new EtcdProcess(directory.resolve("etcd"), peerUrl)) {
             writeTestData(etcd.grpcClient());
-            range(etcd.grpcClient(), 0)
+            readAllKeys(etcd.grpcClient(), 0)
                     .getKvsList()
                     .forEach(keyValue -> expected.put(keyValue.getKey().toStringUtf8(), keyValue));
-            EtcdProcess.etcdctl("--endpoints=" + etcd.url(), "snapshot", "save", snapshot.toString());
+            EtcdProcess.runEtcdctl("--endpoints=" + etcd.url(), "snapshot", "save", snapshot.toString());
         }
 
         Map<String, KeyValue> found = new TreeMap<>();
         try (BoltFile file = BoltFile.open(snapshot)) {
             assertThat(file.checkDigest()).isTrue();
-            assertThat(file.buckets()).contains("key", "lease", "meta", "members");
-            file.read("key", (revision, value) -> {
+            assertThat(file.readBucketNames()).contains("key", "lease", "meta", "members");
+            file.visitBucket("key", (revision, value) -> {
                 KeyValue keyValue = KeyValue.parseFrom(value);
                 if (revision.length == 18) {
                     found.remove(keyValue.getKey().toStringUtf8());

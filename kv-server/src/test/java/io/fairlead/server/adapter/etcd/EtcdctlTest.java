@@ -28,7 +28,7 @@ class EtcdctlTest {
 
     @Test
     void etcdctl_output_matches_the_transcript_recorded_against_etcd() throws Exception {
-        assumeTrue(isInstalled(), "etcdctl is not installed: apt-get install etcd-client");
+        assumeTrue(isEtcdctlInstalled(), "etcdctl is not installed: apt-get install etcd-client");
         Transcript recorded = loadTranscript();
         String endpoint = System.getProperty("etcdctl.record");
         if (endpoint != null) {
@@ -54,7 +54,7 @@ class EtcdctlTest {
         }
     }
 
-    private static boolean isInstalled() throws InterruptedException {
+    private static boolean isEtcdctlInstalled() throws InterruptedException {
         try {
             return new ProcessBuilder("etcdctl", "version")
                             .redirectErrorStream(true)

@@ -63,7 +63,7 @@ class InvalidRequestsTest {
     private static int port;
     private static TestMember member;
     private static ManagedChannel channel;
-    private final KVGrpc.KVBlockingStub kv = member.kv();
+    private final KVGrpc.KVBlockingStub kv = member.kvStub();
 
     @BeforeAll
     static void start() throws IOException {
@@ -87,12 +87,12 @@ class InvalidRequestsTest {
         });
     }
 
-    private static PutRequest put(String key, String value) {
+    private static PutRequest putRequest(String key, String value) {
         return PutRequest.newBuilder().setKey(utf8(key)).setValue(utf8(value)).build();
     }
 
     private static RequestOp putOp(String key) {
-        return RequestOp.newBuilder().setRequestPut(put(key, "v")).build();
+        return RequestOp.newBuilder().setRequestPut(putRequest(key, "v")).build();
     }
 
     private static ByteString utf8(String text) {
@@ -101,7 +101,7 @@ class InvalidRequestsTest {
 
     @Test
     void request_without_a_key_is_refused() {
-        assertFails(() -> kv.put(put("", "v")), Status.Code.INVALID_ARGUMENT, "etcdserver: key is not provided");
+        assertFails(() -> kv.put(putRequest("", "v")), Status.Code.INVALID_ARGUMENT, "etcdserver: key is not provided");
         assertFails(
                 () -> kv.range(RangeRequest.getDefaultInstance()),
                 Status.Code.INVALID_ARGUMENT,
@@ -111,11 +111,12 @@ class InvalidRequestsTest {
     @Test
     void put_with_conflicting_options_or_an_unknown_lease_is_rejected() {
         assertFails(
-                () -> kv.put(put("k", "v").toBuilder().setIgnoreValue(true).build()),
+                () -> kv.put(
+                        putRequest("k", "v").toBuilder().setIgnoreValue(true).build()),
                 Status.Code.INVALID_ARGUMENT,
                 "etcdserver: value is provided");
         assertFails(
-                () -> kv.put(put("k", "v").toBuilder()
+                () -> kv.put(putRequest("k", "v").toBuilder()
                         .setIgnoreLease(true)
                         .setLease(7)
                         .build()),
@@ -129,7 +130,7 @@ class InvalidRequestsTest {
                 Status.Code.INVALID_ARGUMENT,
                 "etcdserver: key not found");
         assertFails(
-                () -> kv.put(put("k", "v").toBuilder().setLease(7).build()),
+                () -> kv.put(putRequest("k", "v").toBuilder().setLease(7).build()),
                 Status.Code.NOT_FOUND,
                 "etcdserver: requested lease not found");
     }
@@ -159,8 +160,8 @@ class InvalidRequestsTest {
 
     @Test
     void compacted_and_future_revisions_are_out_of_range() {
-        long first = kv.put(put("history", "1")).getHeader().getRevision();
-        kv.put(put("history", "2"));
+        long first = kv.put(putRequest("history", "1")).getHeader().getRevision();
+        kv.put(putRequest("history", "2"));
         kv.compact(CompactionRequest.newBuilder().setRevision(first + 1).build());
 
         assertFails(
@@ -187,14 +188,14 @@ class InvalidRequestsTest {
     @Test
     void oversized_requests_are_rejected() {
         assertFails(
-                () -> kv.put(put("large", "x".repeat(MAX_REQUEST_BYTES))),
+                () -> kv.put(putRequest("large", "x".repeat(MAX_REQUEST_BYTES))),
                 Status.Code.INVALID_ARGUMENT,
                 "etcdserver: request is too large");
-        assertThatThrownBy(() -> kv.put(put("larger", "x".repeat(MAX_REQUEST_BYTES + (1 << 20)))))
+        assertThatThrownBy(() -> kv.put(putRequest("larger", "x".repeat(MAX_REQUEST_BYTES + (1 << 20)))))
                 .isInstanceOfSatisfying(
                         StatusRuntimeException.class,
                         failure -> assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED));
-        kv.put(put("small", "x"));
+        kv.put(putRequest("small", "x"));
     }
 
     @Test
@@ -204,14 +205,14 @@ class InvalidRequestsTest {
 
         KVGrpc.newBlockingStub(
                         ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(metadata)))
-                .put(put("led", "v"));
+                .put(putRequest("led", "v"));
     }
 
     @Test
     void unary_call_without_a_request_fails_with_an_internal_error() throws Exception {
         CompletableFuture<Status> closed = new CompletableFuture<>();
         ClientCall<PutRequest, ?> call = channel.newCall(KVGrpc.getPutMethod(), CallOptions.DEFAULT);
-        start(call, closed);
+        startCall(call, closed);
         call.halfClose();
 
         assertThat(closed.get(60, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.INTERNAL);
@@ -225,9 +226,9 @@ class InvalidRequestsTest {
                         .setType(io.grpc.MethodDescriptor.MethodType.CLIENT_STREAMING)
                         .build(),
                 CallOptions.DEFAULT);
-        start(call, closed);
-        call.sendMessage(put("one of two", "1"));
-        call.sendMessage(put("one of two", "2"));
+        startCall(call, closed);
+        call.sendMessage(putRequest("one of two", "1"));
+        call.sendMessage(putRequest("one of two", "2"));
         call.halfClose();
 
         closed.get(60, TimeUnit.SECONDS);
@@ -238,7 +239,7 @@ class InvalidRequestsTest {
                 .isEqualTo("1");
     }
 
-    private static <A> void start(ClientCall<?, A> call, CompletableFuture<Status> closed) {
+    private static <A> void startCall(ClientCall<?, A> call, CompletableFuture<Status> closed) {
         call.start(
                 new ClientCall.Listener<A>() {
                     @Override
@@ -267,7 +268,7 @@ class InvalidRequestsTest {
             }
         }
 
-        kv.put(put("still", "here"));
+        kv.put(putRequest("still", "here"));
     }
 
     private static void readToEnd(Socket socket) {
@@ -283,19 +284,19 @@ class InvalidRequestsTest {
         HttpClient http = HttpClient.newHttpClient();
         // The member also makes proposals in the background.
         AdapterSupport.eventually(
-                () -> assertThat(get(http, "/metrics").body()).contains("etcd_server_proposals_pending 0"));
+                () -> assertThat(httpGet(http, "/metrics").body()).contains("etcd_server_proposals_pending 0"));
 
-        assertThat(get(http, "/health").body()).isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");
-        assertThat(get(http, "/health?serializable=true").statusCode()).isEqualTo(200);
-        assertThat(get(http, "/livez").body()).isEqualTo("ok\n");
-        assertThat(get(http, "/readyz").body()).isEqualTo("ok\n");
-        assertThat(get(http, "/version").body()).contains("\"etcdserver\":\"3.6.14\",\"etcdcluster\":\"3.6.0\"");
-        assertThat(get(http, "/metrics").body())
+        assertThat(httpGet(http, "/health").body()).isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");
+        assertThat(httpGet(http, "/health?serializable=true").statusCode()).isEqualTo(200);
+        assertThat(httpGet(http, "/livez").body()).isEqualTo("ok\n");
+        assertThat(httpGet(http, "/readyz").body()).isEqualTo("ok\n");
+        assertThat(httpGet(http, "/version").body()).contains("\"etcdserver\":\"3.6.14\",\"etcdcluster\":\"3.6.0\"");
+        assertThat(httpGet(http, "/metrics").body())
                 .contains("etcd_server_has_leader 1", "fairlead_raft_is_leader 1")
                 .contains("fairlead_stage_seconds_bucket{stage=\"log-write\"", "fairlead_raft_log_bytes_total")
                 .contains("fairlead_stage_seconds_bucket{stage=\"quorum\"", "stage=\"network\"");
-        assertThat(get(http, "/metrics").body()).contains(ETCD_SERIES);
-        assertThat(get(http, "/nowhere").statusCode()).isEqualTo(404);
+        assertThat(httpGet(http, "/metrics").body()).contains(ETCD_SERIES);
+        assertThat(httpGet(http, "/nowhere").statusCode()).isEqualTo(404);
         assertThat(http.send(
                                 HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/health"))
                                         .DELETE()
@@ -328,7 +329,7 @@ class InvalidRequestsTest {
                 .isEqualTo(200);
     }
 
-    private static HttpResponse<String> get(HttpClient http, String path) throws IOException, InterruptedException {
+    private static HttpResponse<String> httpGet(HttpClient http, String path) throws IOException, InterruptedException {
         return http.send(
                 HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                         .build(),

@@ -65,7 +65,7 @@ class JetcdTest {
     @BeforeEach
     void connect() throws Exception {
         cluster.restartKilled();
-        client = cluster.client();
+        client = cluster.newClient();
     }
 
     @AfterEach
@@ -80,9 +80,9 @@ class JetcdTest {
 
     @Test
     void leased_key_survives_a_failover_and_is_deleted_when_renewals_stop() throws Exception {
-        Queue<String> seen = watch("services/");
+        Queue<String> seen = watchPrefix("services/");
         AtomicInteger renewals = new AtomicInteger();
-        Client service = cluster.client();
+        Client service = cluster.newClient();
         long lease = callWithRetries(() -> service.getLeaseClient().grant(TTL_SECONDS))
                 .getID();
         service.getLeaseClient()
@@ -94,7 +94,7 @@ class JetcdTest {
                         PutOption.builder().withLeaseId(lease).build()));
         await("the service is found").until(() -> seen.contains("PUT services/greeter 10.0.0.7:80"));
 
-        cluster.kill(cluster.leader());
+        cluster.kill(cluster.findLeader());
         // jetcd renews three times per TTL, so seven renewals span two TTLs.
         int before = renewals.get();
         await("the service renews at the new leader").until(() -> renewals.get() >= before + 7);
@@ -107,9 +107,9 @@ class JetcdTest {
 
     @Test
     void revision_acknowledged_by_one_member_is_readable_on_all_members() throws Exception {
-        try (Client first = cluster.client(0);
-                Client second = cluster.client(1);
-                Client third = cluster.client(2)) {
+        try (Client first = cluster.newClient(0);
+                Client second = cluster.newClient(1);
+                Client third = cluster.newClient(2)) {
             for (int i = 0; i < 100; i++) {
                 ByteSequence value = bytes("v" + i);
                 GetOption atRevision = GetOption.builder()
@@ -133,10 +133,10 @@ class JetcdTest {
 
     @Test
     void watcher_sees_every_write_once_and_in_order_while_members_die_and_return() throws Exception {
-        Queue<String> seen = watch("n/");
+        Queue<String> seen = watchPrefix("n/");
         List<String> written = new ArrayList<>();
         for (int round = 0; round < 3; round++) {
-            int victim = round == 1 ? (cluster.leader() + 1) % 3 : cluster.leader();
+            int victim = round == 1 ? (cluster.findLeader() + 1) % 3 : cluster.findLeader();
             writeKeys(written, 100);
             cluster.kill(victim);
             writeKeys(written, 100);
@@ -158,7 +158,7 @@ class JetcdTest {
         List<Future<?>> results = new ArrayList<>();
         for (int worker = 0; worker < 3; worker++) {
             results.add(workers.submit(() -> {
-                try (Client workerClient = cluster.client()) {
+                try (Client workerClient = cluster.newClient()) {
                     long lease = callWithRetries(
                                     () -> workerClient.getLeaseClient().grant(60))
                             .getID();
@@ -179,7 +179,7 @@ class JetcdTest {
         }
         await("the lock is in use").until(() -> entered.get() > 10);
 
-        cluster.kill(cluster.leader());
+        cluster.kill(cluster.findLeader());
 
         for (Future<?> result : results) {
             result.get(90, TimeUnit.SECONDS);
@@ -207,7 +207,7 @@ class JetcdTest {
                 observed.add("completed");
             }
         });
-        Client first = cluster.client();
+        Client first = cluster.newClient();
         long firstLease =
                 callWithRetries(() -> first.getLeaseClient().grant(TTL_SECONDS)).getID();
         callWithRetries(() -> first.getElectionClient().campaign(bytes("boss"), firstLease, bytes("first")));
@@ -218,7 +218,7 @@ class JetcdTest {
                 client.getElectionClient().campaign(bytes("boss"), secondLease, bytes("second"));
 
         first.close();
-        cluster.kill(cluster.leader());
+        cluster.kill(cluster.findLeader());
 
         try {
             second.get(30, TimeUnit.SECONDS);
@@ -232,7 +232,7 @@ class JetcdTest {
     }
 
     /** Watches a prefix, and returns the queue that receives a description of each event. */
-    private Queue<String> watch(String prefix) throws Exception {
+    private Queue<String> watchPrefix(String prefix) throws Exception {
         Queue<String> seen = new ConcurrentLinkedQueue<>();
         CompletableFuture<Void> created = new CompletableFuture<>();
         client.getWatchClient()

@@ -50,7 +50,7 @@ final class KubeApiServer implements AutoCloseable {
      * watches reach the store.
      */
     KubeApiServer(Path directory, Certificates certificates, String authority, List<String> members) throws Exception {
-        certificates.sign("apiserver");
+        certificates.issueCertificate("apiserver");
         Path certificate = certificates.certificateFile("apiserver");
         Path key = certificates.keyFile("apiserver");
         log = directory.resolve("apiserver.log");
@@ -90,23 +90,27 @@ final class KubeApiServer implements AutoCloseable {
 
     HttpResponse<String> send(String method, String path, String body) throws IOException, InterruptedException {
         return http.send(
-                request(path).method(method, BodyPublishers.ofString(body)).build(), BodyHandlers.ofString());
+                adminRequestBuilder(path)
+                        .method(method, BodyPublishers.ofString(body))
+                        .build(),
+                BodyHandlers.ofString());
     }
 
-    JsonNode get(String path) throws IOException, InterruptedException {
+    JsonNode getJson(String path) throws IOException, InterruptedException {
         HttpResponse<String> response = send("GET", path, "");
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-        return parse(response.body());
+        return parseJson(response.body());
     }
 
     /** Starts a watch, and returns the list to which its events are appended. */
-    List<JsonNode> watch(String path) throws IOException, InterruptedException {
-        HttpResponse<Stream<String>> response = http.send(request(path).build(), BodyHandlers.ofLines());
+    List<JsonNode> startWatch(String path) throws IOException, InterruptedException {
+        HttpResponse<Stream<String>> response =
+                http.send(adminRequestBuilder(path).build(), BodyHandlers.ofLines());
         assertThat(response.statusCode()).isEqualTo(200);
         List<JsonNode> events = new CopyOnWriteArrayList<>();
         Thread reader = new Thread(() -> {
             try {
-                response.body().forEach(line -> events.add(parse(line)));
+                response.body().forEach(line -> events.add(parseJson(line)));
             } catch (UncheckedIOException ended) {
                 // The API server has stopped. If it stopped too early, the test detects the missing events.
             }
@@ -116,14 +120,14 @@ final class KubeApiServer implements AutoCloseable {
         return events;
     }
 
-    private HttpRequest.Builder request(String path) {
+    private HttpRequest.Builder adminRequestBuilder(String path) {
         return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + path))
                 .timeout(Duration.ofSeconds(90))
                 .header("Authorization", "Bearer " + token)
                 .header("Content-Type", "application/json");
     }
 
-    private static JsonNode parse(String json) {
+    private static JsonNode parseJson(String json) {
         try {
             return JSON.readTree(json);
         } catch (IOException e) {

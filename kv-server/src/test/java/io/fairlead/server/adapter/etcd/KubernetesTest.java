@@ -39,29 +39,30 @@ class KubernetesTest {
         assumeTrue(KubeApiServer.findExecutable().isPresent(), "kube-apiserver is not installed");
         Certificates certificates = new Certificates(directory, "ca");
         HttpClient probes = HttpClient.newBuilder()
-                .sslContext(certificates.clientContext(certificates.sign("member")))
+                .sslContext(certificates.clientContext(certificates.issueCertificate("member")))
                 .build();
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
-            start(cluster, certificates);
+            startClusterWithMutualTls(cluster, certificates);
             List<String> members =
                     IntStream.range(0, 3).mapToObj(cluster::clientUrl).toList();
             members.forEach(member -> awaitReady(probes, member));
             try (KubeApiServer api = new KubeApiServer(directory, certificates, "ca", members)) {
                 api.awaitReady();
-                assertThat(create(api, "/api/v1/namespaces", "shop")).isEqualTo(201);
+                assertThat(createObject(api, "/api/v1/namespaces", "shop")).isEqualTo(201);
                 List<List<JsonNode>> watches = new ArrayList<>();
                 for (String kind : KINDS) {
-                    String version = api.get(NAMESPACE + kind)
+                    String version = api.getJson(NAMESPACE + kind)
                             .at("/metadata/resourceVersion")
                             .asText();
-                    watches.add(api.watch(NAMESPACE + kind + "?watch=1&resourceVersion=" + version));
+                    watches.add(api.startWatch(NAMESPACE + kind + "?watch=1&resourceVersion=" + version));
                 }
 
-                int leader = await().atMost(TIMEOUT).until(() -> leader(probes, members), found -> found >= 0);
+                int leader = await().atMost(TIMEOUT).until(() -> findLeader(probes, members), found -> found >= 0);
                 List<String> names = createObjectsDuringFailover(api, cluster, leader);
 
                 for (int i = 0; i < KINDS.size(); i++) {
-                    assertThat(listInPages(api, KINDS.get(i))).isEqualTo(names);
+                    assertThat(listPagesWhileDeletingLastObject(api, KINDS.get(i)))
+                            .isEqualTo(names);
                     List<JsonNode> events = watches.get(i);
                     await().atMost(TIMEOUT).until(() -> events.size() > names.size());
                     assertThat(events.subList(0, names.size()))
@@ -78,7 +79,8 @@ class KubernetesTest {
         }
     }
 
-    private static void start(ProcessCluster cluster, Certificates certificates) throws IOException {
+    private static void startClusterWithMutualTls(ProcessCluster cluster, Certificates certificates)
+            throws IOException {
         List<String> options = new ArrayList<>(List.of("--watch-progress-notify-interval=5s"));
         for (String prefix : List.of("--", "--peer-")) {
             options.add(prefix + "client-cert-auth=true");
@@ -101,27 +103,27 @@ class KubernetesTest {
         int failures = 0;
         for (int i = 0; i < OBJECTS; i++) {
             if (i == OBJECTS / 3) {
-                killed = CompletableFuture.runAsync(() -> kill(cluster, leader));
+                killed = CompletableFuture.runAsync(() -> killMember(cluster, leader));
             } else if (i == 2 * OBJECTS / 3) {
                 killed.join();
             }
             String name = "object-%03d".formatted(i);
             names.add(name);
             for (String kind : KINDS) {
-                int status = create(api, NAMESPACE + kind, name);
+                int status = createObject(api, NAMESPACE + kind, name);
                 assertThat(status).as("a first attempt does not conflict").isNotEqualTo(409);
                 while (status != 201 && status != 409) {
                     assertThat(++failures)
                             .as("failed writes, the last with %d", status)
                             .isLessThan(10);
-                    status = create(api, NAMESPACE + kind, name);
+                    status = createObject(api, NAMESPACE + kind, name);
                 }
             }
         }
         return names;
     }
 
-    private static void kill(ProcessCluster cluster, int member) {
+    private static void killMember(ProcessCluster cluster, int member) {
         try {
             cluster.kill(member);
         } catch (InterruptedException e) {
@@ -130,7 +132,7 @@ class KubernetesTest {
         }
     }
 
-    private static int create(KubeApiServer api, String path, String name) throws Exception {
+    private static int createObject(KubeApiServer api, String path, String name) throws Exception {
         return api.send("POST", path, "{\"metadata\":{\"name\":\"" + name + "\"}}")
                 .statusCode();
     }
@@ -139,12 +141,12 @@ class KubernetesTest {
      * Lists objects page by page, and deletes the last object after the first page. That object must still be listed,
      * because all pages are read at one revision.
      */
-    private static List<String> listInPages(KubeApiServer api, String kind) throws Exception {
+    private static List<String> listPagesWhileDeletingLastObject(KubeApiServer api, String kind) throws Exception {
         List<String> names = new ArrayList<>();
         String next = "";
         do {
-            JsonNode page =
-                    api.get(NAMESPACE + kind + "?limit=25&continue=" + URLEncoder.encode(next, StandardCharsets.UTF_8));
+            JsonNode page = api.getJson(
+                    NAMESPACE + kind + "?limit=25&continue=" + URLEncoder.encode(next, StandardCharsets.UTF_8));
             if (names.isEmpty()) {
                 String last = NAMESPACE + kind + "/object-%03d".formatted(OBJECTS - 1);
                 assertThat(api.send("DELETE", last, "").statusCode()).isEqualTo(200);
@@ -161,20 +163,20 @@ class KubernetesTest {
         await(member + " is ready")
                 .atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(() -> get(probes, member + "/readyz").statusCode() == 200);
+                .until(() -> httpGet(probes, member + "/readyz").statusCode() == 200);
     }
 
     /** Returns the position of the leader, or -1. */
-    private static int leader(HttpClient probes, List<String> members) throws Exception {
+    private static int findLeader(HttpClient probes, List<String> members) throws Exception {
         for (int i = 0; i < members.size(); i++) {
-            if (get(probes, members.get(i) + "/metrics").body().contains("\netcd_server_is_leader 1")) {
+            if (httpGet(probes, members.get(i) + "/metrics").body().contains("\netcd_server_is_leader 1")) {
                 return i;
             }
         }
         return -1;
     }
 
-    private static HttpResponse<String> get(HttpClient probes, String url) throws Exception {
+    private static HttpResponse<String> httpGet(HttpClient probes, String url) throws Exception {
         return probes.send(
                 HttpRequest.newBuilder(URI.create(url)).timeout(TIMEOUT).build(), HttpResponse.BodyHandlers.ofString());
     }

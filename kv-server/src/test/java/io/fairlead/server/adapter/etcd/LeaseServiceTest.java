@@ -38,30 +38,31 @@ class LeaseServiceTest {
         member.close();
     }
 
-    private static LeaseGrpc.LeaseBlockingStub leases() {
-        return member.stub(LeaseGrpc::newBlockingStub);
+    private static LeaseGrpc.LeaseBlockingStub leaseStub() {
+        return member.newGrpcStub(LeaseGrpc::newBlockingStub);
     }
 
-    private static LeaseGrantResponse grant(long id, long ttl) {
-        return leases().leaseGrant(
-                        LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl).build());
+    private static LeaseGrantResponse grantLease(long id, long ttl) {
+        return leaseStub()
+                .leaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl).build());
     }
 
-    private static LeaseTimeToLiveResponse timeToLive(long id) {
-        return leases().leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder()
-                .setID(id)
-                .setKeys(true)
-                .build());
+    private static LeaseTimeToLiveResponse fetchTimeToLive(long id) {
+        return leaseStub()
+                .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder()
+                        .setID(id)
+                        .setKeys(true)
+                        .build());
     }
 
     @Test
     void grant_uses_the_requested_id_or_generates_one() {
-        assertThat(grant(77, 60).getID()).isEqualTo(77);
-        assertThat(grant(0, 60).getID()).isPositive().isNotEqualTo(77);
-        assertThat(grant(-5, 60).getID()).isEqualTo(-5);
+        assertThat(grantLease(77, 60).getID()).isEqualTo(77);
+        assertThat(grantLease(0, 60).getID()).isPositive().isNotEqualTo(77);
+        assertThat(grantLease(-5, 60).getID()).isEqualTo(-5);
         TestMember.assertFails(
-                () -> grant(77, 60), Status.Code.FAILED_PRECONDITION, "etcdserver: lease already exists");
-        assertThat(member.call(
+                () -> grantLease(77, 60), Status.Code.FAILED_PRECONDITION, "etcdserver: lease already exists");
+        assertThat(member.callUnary(
                                 "etcdserverpb.Lease/LeaseLeases",
                                 LeaseLeasesRequest.getDefaultInstance(),
                                 LeaseLeasesResponse.getDefaultInstance())
@@ -72,41 +73,42 @@ class LeaseServiceTest {
 
     @Test
     void ttl_is_raised_to_the_minimum_and_rejected_above_the_maximum() {
-        assertThat(grant(0, 0).getTTL()).isEqualTo(2);
-        assertThat(grant(0, -1).getTTL()).isEqualTo(2);
-        assertThat(grant(0, 9_000_000_000L).getTTL()).isEqualTo(9_000_000_000L);
+        assertThat(grantLease(0, 0).getTTL()).isEqualTo(2);
+        assertThat(grantLease(0, -1).getTTL()).isEqualTo(2);
+        assertThat(grantLease(0, 9_000_000_000L).getTTL()).isEqualTo(9_000_000_000L);
         TestMember.assertFails(
-                () -> grant(0, 9_000_000_001L), Status.Code.OUT_OF_RANGE, "etcdserver: too large lease TTL");
+                () -> grantLease(0, 9_000_000_001L), Status.Code.OUT_OF_RANGE, "etcdserver: too large lease TTL");
     }
 
     @Test
     void revoking_a_lease_deletes_its_keys_in_one_revision() {
-        grant(11, 60);
+        grantLease(11, 60);
         member.put("leased/a", 11);
         member.put("leased/b", 11);
         long before = member.put("leased/free", 0).getHeader().getRevision();
-        assertThat(timeToLive(11).getKeysList())
+        assertThat(fetchTimeToLive(11).getKeysList())
                 .containsExactly(TestMember.utf8("leased/a"), TestMember.utf8("leased/b"));
 
-        leases().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(11).build());
+        leaseStub().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(11).build());
 
-        assertThat(member.getPrefix("leased/").getKvsList()).hasSize(1);
-        assertThat(member.getPrefix("leased/").getHeader().getRevision()).isEqualTo(before + 1);
+        assertThat(member.readKeysWithPrefix("leased/").getKvsList()).hasSize(1);
+        assertThat(member.readKeysWithPrefix("leased/").getHeader().getRevision())
+                .isEqualTo(before + 1);
         TestMember.assertFails(
-                () -> leases().leaseRevoke(
-                                LeaseRevokeRequest.newBuilder().setID(11).build()),
+                () -> leaseStub()
+                        .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(11).build()),
                 Status.Code.NOT_FOUND,
                 "etcdserver: requested lease not found");
     }
 
     @Test
     void time_to_live_of_an_unknown_lease_is_minus_one() {
-        LeaseTimeToLiveResponse unknown = timeToLive(4711);
+        LeaseTimeToLiveResponse unknown = fetchTimeToLive(4711);
 
         assertThat(unknown.getTTL()).isEqualTo(-1);
         assertThat(unknown.getGrantedTTL()).isZero();
         long start = System.nanoTime();
-        long remaining = timeToLive(grant(0, 100).getID()).getTTL();
+        long remaining = fetchTimeToLive(grantLease(0, 100).getID()).getTTL();
         long elapsed = Duration.ofNanos(System.nanoTime() - start).toSeconds();
         assertThat(remaining).isBetween(98 - elapsed, 100L);
     }
@@ -119,7 +121,7 @@ class LeaseServiceTest {
                 .ignoreException(StatusRuntimeException.class)
                 .until(
                         () -> {
-                            long id = grant(0, 2).getID();
+                            long id = grantLease(0, 2).getID();
                             member.put("dying", id);
                             return id;
                         },
@@ -127,15 +129,15 @@ class LeaseServiceTest {
 
         member.awaitKeyDeleted("dying");
 
-        assertThat(timeToLive(lease).getTTL()).isEqualTo(-1);
+        assertThat(fetchTimeToLive(lease).getTTL()).isEqualTo(-1);
     }
 
     @Test
     void keep_alive_responds_in_order_and_returns_zero_for_an_unknown_lease() throws Exception {
-        grant(21, 100);
-        grant(22, 200);
+        grantLease(21, 100);
+        grantLease(22, 200);
         try (TestMember.Stream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream =
-                member.stream(LeaseGrpc.getLeaseKeepAliveMethod())) {
+                member.openStream(LeaseGrpc.getLeaseKeepAliveMethod())) {
             for (long id : new long[] {21, 23, 22, 21}) {
                 stream.send(LeaseKeepAliveRequest.newBuilder().setID(id).build());
             }
@@ -147,7 +149,7 @@ class LeaseServiceTest {
             assertThat(stream.next().getTTL()).isEqualTo(200);
             assertThat(stream.next().getID()).isEqualTo(21);
             stream.halfClose();
-            assertThat(stream.status().getCode()).isEqualTo(Status.Code.OK);
+            assertThat(stream.awaitStatus().getCode()).isEqualTo(Status.Code.OK);
         }
     }
 
@@ -155,24 +157,24 @@ class LeaseServiceTest {
     void put_requires_an_existing_lease_and_updates_its_attached_keys() {
         TestMember.assertFails(
                 () -> member.put("k", 4711), Status.Code.NOT_FOUND, "etcdserver: requested lease not found");
-        grant(31, 60);
+        grantLease(31, 60);
         member.put("moved", 31);
-        member.kv()
+        member.kvStub()
                 .put(PutRequest.newBuilder()
                         .setKey(TestMember.utf8("moved"))
                         .setValue(TestMember.utf8("new"))
                         .setIgnoreLease(true)
                         .build());
-        assertThat(timeToLive(31).getKeysList()).containsExactly(TestMember.utf8("moved"));
+        assertThat(fetchTimeToLive(31).getKeysList()).containsExactly(TestMember.utf8("moved"));
 
         member.put("moved", 0);
 
-        assertThat(timeToLive(31).getKeysList()).isEmpty();
+        assertThat(fetchTimeToLive(31).getKeysList()).isEmpty();
         member.put("moved", 31);
-        member.kv()
+        member.kvStub()
                 .deleteRange(DeleteRangeRequest.newBuilder()
                         .setKey(TestMember.utf8("moved"))
                         .build());
-        assertThat(timeToLive(31).getKeysList()).isEmpty();
+        assertThat(fetchTimeToLive(31).getKeysList()).isEmpty();
     }
 }

@@ -43,18 +43,18 @@ class LockAndElectionTest {
         member.close();
     }
 
-    private static void grant(long id) {
-        member.stub(LeaseGrpc::newBlockingStub)
+    private static void grantLease(long id) {
+        member.newGrpcStub(LeaseGrpc::newBlockingStub)
                 .leaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(60).build());
     }
 
-    private static void revoke(long id) {
-        member.stub(LeaseGrpc::newBlockingStub)
+    private static void revokeLease(long id) {
+        member.newGrpcStub(LeaseGrpc::newBlockingStub)
                 .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build());
     }
 
-    private static ListenableFuture<LockResponse> lock(String name, long lease) {
-        return member.stub(LockGrpc::newFutureStub)
+    private static ListenableFuture<LockResponse> requestLock(String name, long lease) {
+        return member.newGrpcStub(LockGrpc::newFutureStub)
                 .lock(LockRequest.newBuilder()
                         .setName(utf8(name))
                         .setLease(lease)
@@ -62,7 +62,7 @@ class LockAndElectionTest {
     }
 
     private static ListenableFuture<CampaignResponse> campaign(String name, long lease, String value) {
-        return member.stub(ElectionGrpc::newFutureStub)
+        return member.newGrpcStub(ElectionGrpc::newFutureStub)
                 .campaign(CampaignRequest.newBuilder()
                         .setName(utf8(name))
                         .setLease(lease)
@@ -70,8 +70,8 @@ class LockAndElectionTest {
                         .build());
     }
 
-    private static LeaderResponse leader(String name) {
-        return member.stub(ElectionGrpc::newBlockingStub)
+    private static LeaderResponse fetchElectionLeader(String name) {
+        return member.newGrpcStub(ElectionGrpc::newBlockingStub)
                 .leader(LeaderRequest.newBuilder().setName(utf8(name)).build());
     }
 
@@ -79,7 +79,7 @@ class LockAndElectionTest {
         Awaitility.await(count + " in the queue of " + name)
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(20))
-                .until(() -> member.getPrefix(name + "/").getKvsCount() == count);
+                .until(() -> member.readKeysWithPrefix(name + "/").getKvsCount() == count);
     }
 
     private static <T> T awaitResult(ListenableFuture<T> future) throws Exception {
@@ -88,32 +88,32 @@ class LockAndElectionTest {
 
     @Test
     void lock_is_exclusive_and_granted_in_request_order() throws Exception {
-        grant(0x1a);
-        grant(0x2b);
-        grant(0x3c);
-        assertThat(awaitResult(lock("door", 0x1a)).getKey()).isEqualTo(utf8("door/1a"));
-        assertThat(awaitResult(lock("door", 0x1a)).getKey())
+        grantLease(0x1a);
+        grantLease(0x2b);
+        grantLease(0x3c);
+        assertThat(awaitResult(requestLock("door", 0x1a)).getKey()).isEqualTo(utf8("door/1a"));
+        assertThat(awaitResult(requestLock("door", 0x1a)).getKey())
                 .as("the same lease again")
                 .isEqualTo(utf8("door/1a"));
-        ListenableFuture<LockResponse> second = lock("door", 0x2b);
+        ListenableFuture<LockResponse> second = requestLock("door", 0x2b);
         awaitQueueLength("door", 2);
-        ListenableFuture<LockResponse> third = lock("door", 0x3c);
+        ListenableFuture<LockResponse> third = requestLock("door", 0x3c);
         awaitQueueLength("door", 3);
         assertThat(second.isDone()).isFalse();
 
-        member.stub(LockGrpc::newBlockingStub)
+        member.newGrpcStub(LockGrpc::newBlockingStub)
                 .unlock(UnlockRequest.newBuilder().setKey(utf8("door/1a")).build());
 
         assertThat(awaitResult(second).getKey()).isEqualTo(utf8("door/2b"));
         assertThat(third.isDone()).isFalse();
-        revoke(0x2b);
+        revokeLease(0x2b);
         assertThat(awaitResult(third).getKey()).isEqualTo(utf8("door/3c"));
     }
 
     @Test
     void cancelled_lock_request_leaves_the_queue() throws Exception {
-        awaitResult(lock("gate", 0));
-        ListenableFuture<LockResponse> waiting = lock("gate", 0);
+        awaitResult(requestLock("gate", 0));
+        ListenableFuture<LockResponse> waiting = requestLock("gate", 0);
         awaitQueueLength("gate", 2);
 
         waiting.cancel(true);
@@ -123,14 +123,14 @@ class LockAndElectionTest {
 
     @Test
     void waiter_whose_lease_is_revoked_does_not_get_the_lock() throws Exception {
-        grant(0x51);
-        grant(0x52);
-        awaitResult(lock("bridge", 0x51));
-        ListenableFuture<LockResponse> late = lock("bridge", 0x52);
+        grantLease(0x51);
+        grantLease(0x52);
+        awaitResult(requestLock("bridge", 0x51));
+        ListenableFuture<LockResponse> late = requestLock("bridge", 0x52);
         awaitQueueLength("bridge", 2);
 
-        revoke(0x52);
-        revoke(0x51);
+        revokeLease(0x52);
+        revokeLease(0x51);
 
         assertThat(late)
                 .failsWithin(Duration.ofSeconds(60))
@@ -141,14 +141,14 @@ class LockAndElectionTest {
 
     @Test
     void candidate_whose_lease_has_ended_is_not_elected() throws Exception {
-        grant(0x71);
-        grant(0x72);
+        grantLease(0x71);
+        grantLease(0x72);
         awaitResult(campaign("office", 0x71, "first"));
         ListenableFuture<CampaignResponse> late = campaign("office", 0x72, "late");
         awaitQueueLength("office", 2);
 
-        revoke(0x72);
-        revoke(0x71);
+        revokeLease(0x72);
+        revokeLease(0x71);
 
         assertThat(late)
                 .failsWithin(Duration.ofSeconds(60))
@@ -159,33 +159,33 @@ class LockAndElectionTest {
 
     @Test
     void election_leader_can_proclaim_and_resign() throws Exception {
-        grant(0x61);
-        grant(0x62);
-        assertFails(() -> leader("job"), Status.Code.UNKNOWN, "election: no leader");
+        grantLease(0x61);
+        grantLease(0x62);
+        assertFails(() -> fetchElectionLeader("job"), Status.Code.UNKNOWN, "election: no leader");
         LeaderKey first = awaitResult(campaign("job", 0x61, "one")).getLeader();
         assertThat(first.getKey()).isEqualTo(utf8("job/61"));
         ListenableFuture<CampaignResponse> next = campaign("job", 0x62, "two");
         awaitQueueLength("job", 2);
-        try (var observed = member.stream(ElectionGrpc.getObserveMethod())) {
+        try (var observed = member.openStream(ElectionGrpc.getObserveMethod())) {
             observed.send(LeaderRequest.newBuilder().setName(utf8("job")).build());
             observed.halfClose();
             assertThat(observed.next().getKv().getValue()).isEqualTo(utf8("one"));
 
-            member.stub(ElectionGrpc::newBlockingStub)
+            member.newGrpcStub(ElectionGrpc::newBlockingStub)
                     .proclaim(ProclaimRequest.newBuilder()
                             .setLeader(first)
                             .setValue(utf8("one again"))
                             .build());
             assertThat(observed.next().getKv().getValue()).isEqualTo(utf8("one again"));
-            assertThat(leader("job").getKv().getValue()).isEqualTo(utf8("one again"));
+            assertThat(fetchElectionLeader("job").getKv().getValue()).isEqualTo(utf8("one again"));
 
-            member.stub(ElectionGrpc::newBlockingStub)
+            member.newGrpcStub(ElectionGrpc::newBlockingStub)
                     .resign(ResignRequest.newBuilder().setLeader(first).build());
             assertThat(awaitResult(next).getLeader().getLease()).isEqualTo(0x62);
             assertThat(observed.next().getKv().getValue()).isEqualTo(utf8("two"));
         }
         assertFails(
-                () -> member.stub(ElectionGrpc::newBlockingStub)
+                () -> member.newGrpcStub(ElectionGrpc::newBlockingStub)
                         .proclaim(ProclaimRequest.newBuilder().setLeader(first).build()),
                 Status.Code.UNKNOWN,
                 "election: not leader");
@@ -194,7 +194,7 @@ class LockAndElectionTest {
     @Test
     void lock_with_an_unknown_lease_is_rejected() {
         assertFails(
-                () -> member.stub(LockGrpc::newBlockingStub)
+                () -> member.newGrpcStub(LockGrpc::newBlockingStub)
                         .lock(LockRequest.newBuilder()
                                 .setName(utf8("x"))
                                 .setLease(4711)
@@ -202,7 +202,7 @@ class LockAndElectionTest {
                 Status.Code.UNKNOWN,
                 "etcdserver: requested lease not found");
         assertFails(
-                () -> member.stub(ElectionGrpc::newBlockingStub).resign(ResignRequest.getDefaultInstance()),
+                () -> member.newGrpcStub(ElectionGrpc::newBlockingStub).resign(ResignRequest.getDefaultInstance()),
                 Status.Code.UNKNOWN,
                 "\"leader\" field must be provided");
     }

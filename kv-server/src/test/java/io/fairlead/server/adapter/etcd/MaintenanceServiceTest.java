@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the gRPC Maintenance service: hashes, compaction, defragmentation and alarms. */
 class MaintenanceServiceTest {
-    private static int hash(GrpcTestClient calls) {
+    private static int fetchStoreHash(GrpcTestClient calls) {
         HashResponse response = calls.call(
                 "etcdserverpb.Maintenance/Hash", HashRequest.getDefaultInstance(), HashResponse.getDefaultInstance());
         assertThat(response.getHeader().getRevision()).isPositive();
@@ -66,15 +66,15 @@ class MaintenanceServiceTest {
         try (InProcessMember member = new InProcessMember(data);
                 GrpcTestClient calls = new GrpcTestClient(member.port())) {
             awaitMemberNamePublished(calls);
-            int empty = hash(calls);
+            int empty = fetchStoreHash(calls);
             PutRequest put =
                     PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
             calls.call("etcdserverpb.KV/Put", put, PutResponse.getDefaultInstance());
-            int withKey = hash(calls);
+            int withKey = fetchStoreHash(calls);
             LeaseGrantRequest grant =
                     LeaseGrantRequest.newBuilder().setID(7).setTTL(60).build();
             calls.call("etcdserverpb.Lease/LeaseGrant", grant, LeaseGrantResponse.getDefaultInstance());
-            int withLease = hash(calls);
+            int withLease = fetchStoreHash(calls);
 
             DefragmentResponse defragmented = calls.call(
                     "etcdserverpb.Maintenance/Defragment",
@@ -82,19 +82,19 @@ class MaintenanceServiceTest {
                     DefragmentResponse.getDefaultInstance());
 
             assertThat(defragmented.hasHeader()).isFalse();
-            assertThat(hash(calls)).isEqualTo(withLease).isNotEqualTo(withKey);
+            assertThat(fetchStoreHash(calls)).isEqualTo(withLease).isNotEqualTo(withKey);
             assertThat(withKey).isNotEqualTo(empty);
         }
     }
 
-    private static AlarmResponse alarms(GrpcTestClient calls) {
+    private static AlarmResponse fetchAlarms(GrpcTestClient calls) {
         return calls.call(
                 "etcdserverpb.Maintenance/Alarm",
                 AlarmRequest.getDefaultInstance(),
                 AlarmResponse.getDefaultInstance());
     }
 
-    private static long put(GrpcTestClient calls, int bytes) {
+    private static long putValueOfSize(GrpcTestClient calls, int bytes) {
         PutRequest put = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("a"))
                 .setValue(ByteString.copyFrom(new byte[bytes]))
@@ -115,7 +115,7 @@ class MaintenanceServiceTest {
             for (int i = 0; i < 200; i++) {
                 calls.call("etcdserverpb.KV/Txn", puts.build(), TxnResponse.getDefaultInstance());
             }
-            long revision = put(calls, 1);
+            long revision = putValueOfSize(calls, 1);
             CompactionRequest physical = CompactionRequest.newBuilder()
                     .setRevision(revision)
                     .setPhysical(true)
@@ -143,14 +143,14 @@ class MaintenanceServiceTest {
         try (InProcessMember member =
                         new InProcessMember(data, "--quota-backend-bytes=16777216", "--auto-compaction-retention=0");
                 GrpcTestClient calls = new GrpcTestClient(member.port())) {
-            assertThatThrownBy(() -> IntStream.range(0, 32).forEach(i -> put(calls, 1 << 20)))
+            assertThatThrownBy(() -> IntStream.range(0, 32).forEach(i -> putValueOfSize(calls, 1 << 20)))
                     .hasMessage("RESOURCE_EXHAUSTED: etcdserver: mvcc: database space exceeded");
 
-            assertThat(alarms(calls).getAlarmsList())
+            assertThat(fetchAlarms(calls).getAlarmsList())
                     .extracting(AlarmMember::getAlarm)
                     .containsExactly(AlarmType.NOSPACE);
             assertThat(member.get("/health").body()).contains("ALARM NOSPACE");
-            long revision = alarms(calls).getHeader().getRevision();
+            long revision = fetchAlarms(calls).getHeader().getRevision();
             calls.call(
                     "etcdserverpb.KV/Compact",
                     CompactionRequest.newBuilder()
@@ -160,8 +160,8 @@ class MaintenanceServiceTest {
                     CompactionResponse.getDefaultInstance());
             Awaitility.await()
                     .atMost(Duration.ofSeconds(60))
-                    .until(() -> alarms(calls).getAlarmsList().isEmpty());
-            assertThat(put(calls, 1)).isEqualTo(revision + 1);
+                    .until(() -> fetchAlarms(calls).getAlarmsList().isEmpty());
+            assertThat(putValueOfSize(calls, 1)).isEqualTo(revision + 1);
         }
     }
 
@@ -170,9 +170,9 @@ class MaintenanceServiceTest {
         try (InProcessMember member =
                         new InProcessMember(data, "--quota-backend-bytes=53248", "--auto-compaction-retention=0");
                 GrpcTestClient calls = new GrpcTestClient(member.port())) {
-            assertThatThrownBy(() -> IntStream.range(0, 100).forEach(i -> put(calls, 4096)))
+            assertThatThrownBy(() -> IntStream.range(0, 100).forEach(i -> putValueOfSize(calls, 4096)))
                     .hasMessageContaining("database space exceeded");
-            AlarmResponse raised = alarms(calls);
+            AlarmResponse raised = fetchAlarms(calls);
             long revision = raised.getHeader().getRevision();
 
             calls.call(
@@ -192,7 +192,7 @@ class MaintenanceServiceTest {
                             .build(),
                     AlarmResponse.getDefaultInstance());
 
-            assertThat(put(calls, 64)).isEqualTo(revision + 1);
+            assertThat(putValueOfSize(calls, 64)).isEqualTo(revision + 1);
         }
     }
 

@@ -66,11 +66,12 @@ class RangeStreamTest {
                 .setRangeEnd(ByteString.copyFromUtf8("kez"));
     }
 
-    private static Iterator<RangeStreamResponse> stream(RangeRequest request) {
-        return calls.stream("etcdserverpb.KV/RangeStream", request, RangeStreamResponse.getDefaultInstance());
+    private static Iterator<RangeStreamResponse> callRangeStream(RangeRequest request) {
+        return calls.callServerStreaming(
+                "etcdserverpb.KV/RangeStream", request, RangeStreamResponse.getDefaultInstance());
     }
 
-    private static RangeResponse range(RangeRequest request) {
+    private static RangeResponse callRange(RangeRequest request) {
         return calls.call("etcdserverpb.KV/Range", request, RangeResponse.getDefaultInstance());
     }
 
@@ -118,14 +119,17 @@ class RangeStreamTest {
                     .setRangeEnd(ByteString.copyFromUtf8("key"))
                     .build()
         }) {
-            assertThat(mergeResponses(stream(request))).as("%s", request).isEqualTo(range(request));
+            assertThat(mergeResponses(callRangeStream(request)))
+                    .as("%s", request)
+                    .isEqualTo(callRange(request));
         }
     }
 
     @Test
     void range_stream_ignores_concurrent_writes_and_limits_message_size() {
-        RangeResponse before = range(allKeysRequest().build());
-        Iterator<RangeStreamResponse> messages = stream(allKeysRequest().build());
+        RangeResponse before = callRange(allKeysRequest().build());
+        Iterator<RangeStreamResponse> messages =
+                callRangeStream(allKeysRequest().build());
         RangeStreamResponse first = messages.next();
 
         put(KEYS - 1, VALUE_BYTES + 1);
@@ -142,7 +146,8 @@ class RangeStreamTest {
 
     @Test
     void range_stream_fails_when_its_revision_is_compacted() {
-        Iterator<RangeStreamResponse> messages = stream(allKeysRequest().build());
+        Iterator<RangeStreamResponse> messages =
+                callRangeStream(allKeysRequest().build());
         messages.next();
         calls.call(
                 "etcdserverpb.KV/Compact",
@@ -155,22 +160,22 @@ class RangeStreamTest {
     @Test
     void range_stream_rejects_sorting_revision_filters_and_an_empty_key() {
         assertFails(
-                stream(allKeysRequest().setSortOrder(SortOrder.DESCEND).build()),
+                callRangeStream(allKeysRequest().setSortOrder(SortOrder.DESCEND).build()),
                 Status.Code.UNIMPLEMENTED,
                 "RangeStream does not support custom sort orders");
         assertFails(
-                stream(allKeysRequest()
+                callRangeStream(allKeysRequest()
                         .setSortTarget(SortTarget.MOD)
                         .setSortOrder(SortOrder.ASCEND)
                         .build()),
                 Status.Code.UNIMPLEMENTED,
                 "RangeStream does not support custom sort orders");
         assertFails(
-                stream(allKeysRequest().setMinModRevision(1).build()),
+                callRangeStream(allKeysRequest().setMinModRevision(1).build()),
                 Status.Code.UNIMPLEMENTED,
                 "RangeStream does not support revision filters");
         assertFails(
-                stream(RangeRequest.getDefaultInstance()),
+                callRangeStream(RangeRequest.getDefaultInstance()),
                 Status.Code.INVALID_ARGUMENT,
                 "etcdserver: key is not provided");
     }

@@ -67,8 +67,8 @@ class SnapshotTest {
         calls.call("etcdserverpb.KV/Put", request, PutResponse.getDefaultInstance());
     }
 
-    private static Iterator<SnapshotResponse> snapshot() {
-        return calls.stream(
+    private static Iterator<SnapshotResponse> startSnapshotDownload() {
+        return calls.callServerStreaming(
                 "etcdserverpb.Maintenance/Snapshot",
                 SnapshotRequest.getDefaultInstance(),
                 SnapshotResponse.getDefaultInstance());
@@ -102,7 +102,7 @@ class SnapshotTest {
         Files.write(path, file);
         List<String> keys = new ArrayList<>();
         try (BoltFile bolt = BoltFile.open(path)) {
-            bolt.read("key", (revision, value) -> {
+            bolt.visitBucket("key", (revision, value) -> {
                 KeyValue keyValue = KeyValue.parseFrom(value);
                 keys.add(keyValue.getKey().toStringUtf8() + "="
                         + keyValue.getValue().size());
@@ -114,7 +114,7 @@ class SnapshotTest {
 
     @Test
     void snapshot_is_streamed_in_chunks_followed_by_its_digest() throws Exception {
-        byte[] file = assembleSnapshot(snapshot());
+        byte[] file = assembleSnapshot(startSnapshotDownload());
 
         assertThat(file.length % 512).isZero();
         assertThat(readKeys(file)).contains("key1=" + VALUE_BYTES).hasSizeGreaterThanOrEqualTo(KEYS);
@@ -135,7 +135,7 @@ class SnapshotTest {
 
     @Test
     void snapshot_excludes_writes_made_during_the_download() throws Exception {
-        Iterator<SnapshotResponse> messages = snapshot();
+        Iterator<SnapshotResponse> messages = startSnapshotDownload();
         SnapshotResponse first = messages.next();
         for (int key = 0; key < KEYS; key++) {
             put(key, 7);
@@ -145,7 +145,7 @@ class SnapshotTest {
         messages.forEachRemaining(all::add);
 
         assertThat(readKeys(assembleSnapshot(all.iterator()))).doesNotContain("key1=7");
-        assertThat(readKeys(assembleSnapshot(snapshot()))).contains("key1=7");
+        assertThat(readKeys(assembleSnapshot(startSnapshotDownload()))).contains("key1=7");
         for (int key = 0; key < KEYS; key++) {
             put(key, VALUE_BYTES);
         }
@@ -158,16 +158,18 @@ class SnapshotTest {
             for (int i = 0; i < 4; i++) {
                 Context.CancellableContext client = Context.current().withCancellation();
                 clients.add(client);
-                client.run(() -> assertThat(snapshot().next().getBlob()).isNotEmpty());
+                client.run(() ->
+                        assertThat(startSnapshotDownload().next().getBlob()).isNotEmpty());
             }
-            assertThatThrownBy(() -> snapshot().next()).hasMessageContaining("etcdserver: too many requests");
+            assertThatThrownBy(() -> startSnapshotDownload().next())
+                    .hasMessageContaining("etcdserver: too many requests");
 
             clients.get(0).cancel(Status.CANCELLED.asException());
 
             Awaitility.await()
                     .atMost(Duration.ofSeconds(60))
                     .ignoreExceptions()
-                    .until(() -> assembleSnapshot(snapshot()).length > 0);
+                    .until(() -> assembleSnapshot(startSnapshotDownload()).length > 0);
         } finally {
             clients.forEach(client -> client.cancel(null));
         }

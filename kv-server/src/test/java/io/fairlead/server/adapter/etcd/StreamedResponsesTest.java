@@ -75,7 +75,7 @@ class StreamedResponsesTest {
                 .setRangeEnd(ByteString.copyFromUtf8(prefix + "~"));
     }
 
-    private static RangeResponse range(RangeRequest request) {
+    private static RangeResponse callRange(RangeRequest request) {
         return calls.call("etcdserverpb.KV/Range", request, RangeResponse.getDefaultInstance());
     }
 
@@ -93,7 +93,7 @@ class StreamedResponsesTest {
 
     @Test
     void large_range_is_returned_completely() {
-        RangeResponse all = range(prefixRequest("kept/").build());
+        RangeResponse all = callRange(prefixRequest("kept/").build());
 
         assertAllValuesPresent(all.getKvsList());
         assertThat(all.getCount()).isEqualTo(KEYS);
@@ -102,7 +102,7 @@ class StreamedResponsesTest {
 
     @Test
     void large_sorted_range_is_returned_completely() {
-        RangeResponse newestFirst = range(prefixRequest("kept/")
+        RangeResponse newestFirst = callRange(prefixRequest("kept/")
                 .setSortTarget(RangeRequest.SortTarget.MOD)
                 .setSortOrder(RangeRequest.SortOrder.DESCEND)
                 .build());
@@ -126,7 +126,7 @@ class StreamedResponsesTest {
 
         assertAllValuesPresent(deleted.getPrevKvsList());
         assertThat(deleted.getDeleted()).isEqualTo(KEYS);
-        assertThat(range(prefixRequest("deleted/").build()).getCount()).isZero();
+        assertThat(callRange(prefixRequest("deleted/").build()).getCount()).isZero();
     }
 
     @Test
@@ -168,7 +168,7 @@ class StreamedResponsesTest {
             clients.shutdown();
         }
 
-        assertThat(range(prefixRequest("many/").setCountOnly(true).build()).getCount())
+        assertThat(callRange(prefixRequest("many/").setCountOnly(true).build()).getCount())
                 .isEqualTo(200);
     }
 }

@@ -47,12 +47,13 @@ record Transcript(List<Step> steps) {
     Transcript replay(String endpoints, Path scratch) throws IOException, InterruptedException {
         List<Step> repeated = new ArrayList<>();
         for (Step step : steps) {
-            repeated.add(run(step, endpoints, scratch));
+            repeated.add(runStepCommand(step, endpoints, scratch));
         }
         return new Transcript(repeated);
     }
 
-    private static Step run(Step step, String endpoints, Path scratch) throws IOException, InterruptedException {
+    private static Step runStepCommand(Step step, String endpoints, Path scratch)
+            throws IOException, InterruptedException {
         Path output = scratch.resolve("output");
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", step.command)
                 .redirectErrorStream(true)

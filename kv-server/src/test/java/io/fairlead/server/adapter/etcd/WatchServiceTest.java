@@ -39,27 +39,27 @@ class WatchServiceTest {
     }
 
     private static TestMember.Stream<WatchRequest, WatchResponse> openWatchStream() {
-        return member.stream(
+        return member.openStream(
                 "etcdserverpb.Watch/Watch", WatchRequest.getDefaultInstance(), WatchResponse.getDefaultInstance());
     }
 
-    private static WatchRequest createWatchRequest(WatchCreateRequest.Builder watch) {
+    private static WatchRequest toWatchRequest(WatchCreateRequest.Builder watch) {
         return WatchRequest.newBuilder().setCreateRequest(watch).build();
     }
 
-    private static WatchCreateRequest.Builder key(String key) {
+    private static WatchCreateRequest.Builder keyWatchRequest(String key) {
         return WatchCreateRequest.newBuilder().setKey(utf8(key));
     }
 
-    private static WatchCreateRequest.Builder prefix(String prefix) {
-        return key(prefix).setRangeEnd(utf8(prefix + "\uffff"));
+    private static WatchCreateRequest.Builder prefixWatchRequest(String prefix) {
+        return keyWatchRequest(prefix).setRangeEnd(utf8(prefix + "\uffff"));
     }
 
     @Test
     void watcher_receives_events_after_its_creation_revision() throws Exception {
         long before = member.put("w1/a", 0).getHeader().getRevision();
         try (var stream = openWatchStream()) {
-            stream.send(createWatchRequest(prefix("w1/").setPrevKv(true)));
+            stream.send(toWatchRequest(prefixWatchRequest("w1/").setPrevKv(true)));
             WatchResponse created = stream.next();
             assertThat(created.getCreated()).isTrue();
             assertThat(created.getWatchId()).isZero();
@@ -68,7 +68,7 @@ class WatchServiceTest {
             long put = member.put("w1/a", 0).getHeader().getRevision();
             // Read the event before the next write, or both events could arrive in one message.
             WatchResponse changed = stream.next();
-            member.kv()
+            member.kvStub()
                     .deleteRange(
                             DeleteRangeRequest.newBuilder().setKey(utf8("w1/a")).build());
             assertThat(changed.getHeader().getRevision()).isEqualTo(put);
@@ -87,7 +87,7 @@ class WatchServiceTest {
         member.put("w2/b", 0);
         member.put("w2/a", 0);
         try (var stream = openWatchStream()) {
-            stream.send(createWatchRequest(prefix("w2/").setStartRevision(first + 1)));
+            stream.send(toWatchRequest(prefixWatchRequest("w2/").setStartRevision(first + 1)));
             assertThat(stream.next().getCreated()).isTrue();
             member.put("w2/c", 0);
 
@@ -105,10 +105,10 @@ class WatchServiceTest {
     void watcher_of_a_compacted_revision_is_cancelled_with_the_compact_revision() throws Exception {
         long oldRevision = member.put("w3", 0).getHeader().getRevision();
         long compacted = member.put("w3", 0).getHeader().getRevision();
-        member.kv()
+        member.kvStub()
                 .compact(CompactionRequest.newBuilder().setRevision(compacted).build());
         try (var stream = openWatchStream()) {
-            stream.send(createWatchRequest(key("w3").setStartRevision(oldRevision)));
+            stream.send(toWatchRequest(keyWatchRequest("w3").setStartRevision(oldRevision)));
 
             assertThat(stream.next().getCreated()).isTrue();
             WatchResponse cancelled = stream.next();
@@ -122,10 +122,10 @@ class WatchServiceTest {
     @Test
     void invalid_watch_is_reported_as_created_and_cancelled() throws Exception {
         try (var stream = openWatchStream()) {
-            stream.send(createWatchRequest(key("w4").setWatchId(5)));
-            stream.send(createWatchRequest(key("w4").setWatchId(5)));
-            stream.send(createWatchRequest(key("b").setRangeEnd(utf8("a"))));
-            stream.send(createWatchRequest(key("w4").setStartRevision(-1)));
+            stream.send(toWatchRequest(keyWatchRequest("w4").setWatchId(5)));
+            stream.send(toWatchRequest(keyWatchRequest("w4").setWatchId(5)));
+            stream.send(toWatchRequest(keyWatchRequest("b").setRangeEnd(utf8("a"))));
+            stream.send(toWatchRequest(keyWatchRequest("w4").setStartRevision(-1)));
 
             assertThat(stream.next().getWatchId()).isEqualTo(5);
             for (String reason : List.of(
@@ -144,8 +144,8 @@ class WatchServiceTest {
     @Test
     void cancelled_watcher_receives_no_events() throws Exception {
         try (var stream = openWatchStream()) {
-            stream.send(createWatchRequest(key("w5")));
-            stream.send(createWatchRequest(key("w5")));
+            stream.send(toWatchRequest(keyWatchRequest("w5")));
+            stream.send(toWatchRequest(keyWatchRequest("w5")));
             assertThat(stream.next().getWatchId()).isZero();
             assertThat(stream.next().getWatchId()).isEqualTo(1);
 
@@ -165,23 +165,24 @@ class WatchServiceTest {
     void watchers_are_removed_when_the_client_closes_its_stream() throws Exception {
         try (var stream = openWatchStream()) {
             for (int i = 0; i < 100; i++) {
-                stream.send(createWatchRequest(key("w8")));
+                stream.send(toWatchRequest(keyWatchRequest("w8")));
                 stream.next();
             }
-            assertThat(member.metric("fairlead_watchers")).isGreaterThanOrEqualTo(100);
+            assertThat(member.fetchMetric("fairlead_watchers")).isGreaterThanOrEqualTo(100);
         }
 
         Awaitility.await("all watchers are gone")
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(20))
-                .until(() -> member.metric("fairlead_watchers") == 0 && member.metric("fairlead_watch_streams") == 0);
+                .until(() -> member.fetchMetric("fairlead_watchers") == 0
+                        && member.fetchMetric("fairlead_watch_streams") == 0);
     }
 
     @Test
     void progress_is_sent_on_request_and_periodically() throws Exception {
         long revision = member.put("w6/elsewhere", 0).getHeader().getRevision();
         try (var stream = openWatchStream()) {
-            stream.send(createWatchRequest(key("w6")));
+            stream.send(toWatchRequest(keyWatchRequest("w6")));
             stream.next();
             stream.send(WatchRequest.newBuilder()
                     .setProgressRequest(WatchProgressRequest.getDefaultInstance())
@@ -191,7 +192,7 @@ class WatchServiceTest {
             assertThat(requested.getHeader().getRevision()).isGreaterThanOrEqualTo(revision);
             assertThat(requested.getEventsList()).isEmpty();
 
-            stream.send(createWatchRequest(key("w6").setProgressNotify(true)));
+            stream.send(toWatchRequest(keyWatchRequest("w6").setProgressNotify(true)));
             assertThat(stream.next().getCreated()).isTrue();
             WatchResponse later = stream.next();
             assertThat(later.getWatchId()).isEqualTo(1);
@@ -206,16 +207,16 @@ class WatchServiceTest {
         int count = 20;
         try (var stream = openWatchStream()) {
             for (int i = 0; i < count; i++) {
-                member.kv()
+                member.kvStub()
                         .put(PutRequest.newBuilder()
                                 .setKey(utf8("w7/" + i))
                                 .setValue(utf8(large))
                                 .build());
             }
-            stream.send(createWatchRequest(prefix("w7/").setPrevKv(true).setFragment(true)));
+            stream.send(toWatchRequest(prefixWatchRequest("w7/").setPrevKv(true).setFragment(true)));
             stream.next();
 
-            member.kv()
+            member.kvStub()
                     .deleteRange(DeleteRangeRequest.newBuilder()
                             .setKey(utf8("w7/"))
                             .setRangeEnd(utf8("w70"))

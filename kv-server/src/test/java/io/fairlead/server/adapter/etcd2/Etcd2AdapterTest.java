@@ -72,10 +72,10 @@ class Etcd2AdapterTest {
                         "--advertise-client-urls=" + url,
                         "--listen-peer-urls=http://127.0.0.1:" + FreePort.next()))) {
             HttpTester theirs = new HttpTester(port);
-            HttpTester ours = AdapterSupport.http(kv.members().get(0));
+            HttpTester ours = AdapterSupport.httpClientFor(kv.members().get(0));
             AdapterSupport.eventually(
                     () -> assertThat(theirs.send("GET", "/v2/keys").status())
-                            .as("%s", etcd.lines())
+                            .as("%s", etcd.outputLines())
                             .isEqualTo(200));
             Random random = new Random(1);
             SoftAssertions softly = new SoftAssertions();
@@ -85,15 +85,15 @@ class Etcd2AdapterTest {
                                 .mapToObj(name -> "/n" + name)
                                 .collect(Collectors.joining());
                 String[] call = CALLS.get(random.nextInt(CALLS.size())).split(" ", 2);
-                softly.assertThat(sendAndCollectResults(ours, call[0], path + call[1]))
+                softly.assertThat(sendAndCollectResponseAndEvent(ours, call[0], path + call[1]))
                         .as("step %d: %s %s%s", step, call[0], path, call[1])
-                        .isEqualTo(sendAndCollectResults(theirs, call[0], path + call[1]));
+                        .isEqualTo(sendAndCollectResponseAndEvent(theirs, call[0], path + call[1]));
             }
             softly.assertAll();
         }
     }
 
-    private static List<Object> sendAndCollectResults(HttpTester server, String method, String path) {
+    private static List<Object> sendAndCollectResponseAndEvent(HttpTester server, String method, String path) {
         HttpResult response = server.send(method, path);
         if (method.equals("GET") || response.status() >= 300 || path.contains("refresh")) {
             return List.of(response.status(), removeVariableFields(response.json()));
@@ -118,7 +118,7 @@ class Etcd2AdapterTest {
 
     @Test
     void watch_reports_expiry_but_not_ttl_refresh(EmbeddedKv kv) {
-        HttpTester http = AdapterSupport.http(kv.members().get(0));
+        HttpTester http = AdapterSupport.httpClientFor(kv.members().get(0));
         long index = http.send("PUT", "/v2/keys/kites/a", "value=here&ttl=600")
                 .json()
                 .at("/node/modifiedIndex")
@@ -134,7 +134,7 @@ class Etcd2AdapterTest {
 
     @Test
     void expired_directory_is_deleted_with_its_children(EmbeddedKv kv) {
-        HttpTester http = AdapterSupport.http(kv.members().get(0));
+        HttpTester http = AdapterSupport.httpClientFor(kv.members().get(0));
         http.send("PUT", "/v2/keys/brief/deep/file", "value=1");
         assertThat(http.send("PUT", "/v2/keys/brief", "dir=true&prevExist=true&ttl=1")
                         .status())
@@ -145,7 +145,7 @@ class Etcd2AdapterTest {
 
     @Test
     void low_memory_rejects_a_recursive_listing_but_not_a_shallow_one(EmbeddedKv kv) {
-        HttpTester http = AdapterSupport.http(kv.members().get(0));
+        HttpTester http = AdapterSupport.httpClientFor(kv.members().get(0));
         List.of("a/1", "a/2", "a/3", "a/4", "_hidden/1")
                 .forEach(key -> http.send("PUT", "/v2/keys/wide/" + key, "value=" + "x".repeat(100_000)));
         http.send("PUT", "/v2/keys/wide/a-2", "value=1");
@@ -166,7 +166,7 @@ class Etcd2AdapterTest {
 
     @Test
     void malformed_action_record_does_not_hide_an_event(EmbeddedKv kv) {
-        HttpTester http = AdapterSupport.http(kv.members().get(0));
+        HttpTester http = AdapterSupport.httpClientFor(kv.members().get(0));
         TxnRequest.Builder txn = TxnRequest.newBuilder()
                 .addSuccess(StoreOps.put("/odd", ByteString.copyFromUtf8("1"), 0))
                 .addSuccess(StoreOps.put(NodeTree.ACTION_KEY, ByteString.copyFromUtf8("nonsense"), 0));
@@ -184,7 +184,7 @@ class Etcd2AdapterTest {
 
     @Test
     void in_order_keys_stay_sorted_and_are_visible_in_the_v3_api(EmbeddedKv kv) {
-        HttpTester http = AdapterSupport.http(kv.members().get(0));
+        HttpTester http = AdapterSupport.httpClientFor(kv.members().get(0));
         List.of("c", "a", "b").forEach(job -> http.send("POST", "/v2/keys/queue", "value=" + job));
         assertThat(http.send("GET", "/v2/keys/queue?sorted=true").json().findValuesAsText("value"))
                 .containsExactly("c", "a", "b");

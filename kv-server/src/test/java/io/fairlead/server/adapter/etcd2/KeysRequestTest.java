@@ -28,7 +28,7 @@ class KeysRequestTest {
         }
     }
 
-    private static KeysRequest parse(String key, String form) {
+    private static KeysRequest parseKeysRequest(String key, String form) {
         return KeysRequest.of(new WebRequest(
                 "PUT",
                 "/v2/keys/" + key,
@@ -49,10 +49,10 @@ class KeysRequestTest {
     void path_normalization_is_idempotent() {
         Random random = new Random(1);
         for (int i = 0; i < 1000; i++) {
-            String path = parse(randomText(random, "/", "/", ".", "..", "a", "_", "\0", "é"), "")
+            String path = parseKeysRequest(randomText(random, "/", "/", ".", "..", "a", "_", "\0", "é"), "")
                     .path();
             assertThat(path + "/").startsWith("/").doesNotContain("//", "/./", "/../");
-            assertThat(parse(path, "").path()).isEqualTo(path);
+            assertThat(parseKeysRequest(path, "").path()).isEqualTo(path);
         }
     }
 
@@ -63,7 +63,7 @@ class KeysRequestTest {
             String form = randomText(
                     random, "&ttl=", "&dir=", "&prevIndex=", "%", "%41", "-", "1", "9999999999", "true", "=");
             try {
-                KeysRequest request = parse("a", form);
+                KeysRequest request = parseKeysRequest("a", form);
                 assertThat(List.of(request.ttl(), request.index("prevIndex"))).allMatch(number -> number >= 0);
                 assertThat(!request.flag("dir") || request.has("dir")).isTrue();
             } catch (KeysException | WebException e) {
@@ -74,9 +74,10 @@ class KeysRequestTest {
 
     @Test
     void key_above_a_limit_is_rejected() {
-        assertThat(KeysRequest.mayHaveWritten(parse("a/".repeat(100), "").path() + "/00000000000000000001/"))
+        assertThat(KeysRequest.mayHaveWritten(
+                        parseKeysRequest("a/".repeat(100), "").path() + "/00000000000000000001/"))
                 .isTrue();
-        assertThatThrownBy(() -> parse("a/".repeat(101), "")).hasMessageContaining("etcd2_key_segments");
-        assertThatThrownBy(() -> parse("a".repeat(8192), "")).hasMessageContaining("etcd2_key_length");
+        assertThatThrownBy(() -> parseKeysRequest("a/".repeat(101), "")).hasMessageContaining("etcd2_key_segments");
+        assertThatThrownBy(() -> parseKeysRequest("a".repeat(8192), "")).hasMessageContaining("etcd2_key_length");
     }
 }

@@ -61,7 +61,7 @@ class EurekaClientsTest {
     private interface PeerFactory {
         Peer start(ProcessCluster cluster, String service, int port) throws IOException;
 
-        String name(int port);
+        String instanceNameForPort(int port);
     }
 
     @AfterEach
@@ -70,13 +70,13 @@ class EurekaClientsTest {
     }
 
     @AfterAll
-    static void stop() {
+    static void stopCluster() {
         if (started != null) {
             started.close();
         }
     }
 
-    private static ProcessCluster cluster() throws IOException {
+    private static ProcessCluster ensureClusterRunning() throws IOException {
         if (started == null) {
             started = new ProcessCluster(directory, 3);
             started.startAll();
@@ -85,7 +85,7 @@ class EurekaClientsTest {
         return started;
     }
 
-    private static String urls(ProcessCluster cluster, String path) {
+    private static String joinMemberUrls(ProcessCluster cluster, String path) {
         return IntStream.range(0, cluster.size())
                 .mapToObj(member -> cluster.clientUrl(member) + path)
                 .collect(Collectors.joining(","));
@@ -113,14 +113,14 @@ class EurekaClientsTest {
                                 "NODE_PATH",
                                 modules,
                                 "EUREKA_URLS",
-                                urls(cluster, ""),
+                                joinMemberUrls(cluster, ""),
                                 "DELTA",
                                 "" + hasDeltas,
                                 "TTL",
                                 "" + TTL_SECONDS),
-                        List.of("node", NODE_SERVICE.toString(), service, name(port), "" + port));
-                return new Peer(program, name(port), () -> {
-                    List<String> lines = program.lines();
+                        List.of("node", NODE_SERVICE.toString(), service, instanceNameForPort(port), "" + port));
+                return new Peer(program, instanceNameForPort(port), () -> {
+                    List<String> lines = program.outputLines();
                     return lines.isEmpty()
                             ? Set.of()
                             : Set.of(lines.get(lines.size() - 1).split(" ", -1));
@@ -128,7 +128,7 @@ class EurekaClientsTest {
             }
 
             @Override
-            public String name(int port) {
+            public String instanceNameForPort(int port) {
                 return "n" + port;
             }
         });
@@ -156,12 +156,15 @@ class EurekaClientsTest {
                         program.toString(),
                         "--server.port=" + port,
                         "--spring.application.name=" + service));
-                command.addAll(isEureka ? eurekaOptions(cluster) : consulOptions(cluster, name(port)));
-                return new Peer(startProgram(Map.of(), command), name(port), () -> discoveredInstances(http));
+                command.addAll(isEureka ? eurekaOptions(cluster) : consulOptions(cluster, instanceNameForPort(port)));
+                return new Peer(
+                        startProgram(Map.of(), command),
+                        instanceNameForPort(port),
+                        () -> fetchDiscoveredInstances(http));
             }
 
             @Override
-            public String name(int port) {
+            public String instanceNameForPort(int port) {
                 return "http://127.0.0.1:" + port;
             }
         });
@@ -169,7 +172,7 @@ class EurekaClientsTest {
 
     private static List<String> eurekaOptions(ProcessCluster cluster) {
         return List.of(
-                "--eureka.client.service-url.defaultZone=" + urls(cluster, "/eureka/"),
+                "--eureka.client.service-url.defaultZone=" + joinMemberUrls(cluster, "/eureka/"),
                 "--eureka.client.registry-fetch-interval-seconds=1",
                 "--eureka.instance.lease-renewal-interval-in-seconds=1",
                 "--eureka.instance.lease-expiration-duration-in-seconds=" + TTL_SECONDS);
@@ -190,7 +193,7 @@ class EurekaClientsTest {
     }
 
     /** Returns the instances that a sample application has discovered, or an empty set if it has not started yet. */
-    private static Set<String> discoveredInstances(HttpTester http) {
+    private static Set<String> fetchDiscoveredInstances(HttpTester http) {
         try {
             Set<String> found = new TreeSet<>();
             for (JsonNode uri : http.send("GET", "/instances").json()) {
@@ -203,7 +206,7 @@ class EurekaClientsTest {
     }
 
     private void assertDiscoverySurvivesFailover(String service, PeerFactory factory) throws Exception {
-        ProcessCluster cluster = cluster();
+        ProcessCluster cluster = ensureClusterRunning();
         Peer first = factory.start(cluster, service, FreePort.next());
         Peer second = factory.start(cluster, service, FreePort.next());
         awaitDiscovered(first, first.name, second.name);
@@ -212,9 +215,9 @@ class EurekaClientsTest {
         cluster.moveLeader(KILLED);
         cluster.kill(KILLED);
         HttpTester survivor = new HttpTester(cluster.clientPort(SURVIVOR));
-        String expiring = factory.name(1);
+        String expiring = factory.instanceNameForPort(1);
         registerWithoutHeartbeats(survivor, service, expiring);
-        awaitExpiry(expiring, first, second);
+        awaitInstanceExpiry(expiring, first, second);
 
         second.program.stop();
         awaitDiscovered(first, first.name);
@@ -240,7 +243,7 @@ class EurekaClientsTest {
      * Waits until the peers have seen an instance appear and expire, and asserts that they keep seeing each other
      * meanwhile.
      */
-    private static void awaitExpiry(String expiring, Peer... peers) {
+    private static void awaitInstanceExpiry(String expiring, Peer... peers) {
         Set<String> seen = new TreeSet<>();
         Awaitility.await("the instance without heartbeats appears and expires")
                 .atMost(Duration.ofSeconds(60))

@@ -23,7 +23,7 @@ class EurekaReplicatorTest {
     private static HttpTester remote;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void startPeeredMembers() throws IOException {
         int secondPort = FreePort.next();
         first = new TestMember("--eureka-peers=http://127.0.0.1:" + secondPort + "/eureka/");
         second = new TestMember(
@@ -33,7 +33,7 @@ class EurekaReplicatorTest {
     }
 
     @AfterAll
-    static void stop() throws IOException {
+    static void stopMembers() throws IOException {
         first.close();
         second.close();
     }
@@ -43,13 +43,13 @@ class EurekaReplicatorTest {
                 + "\"dataCenterInfo\":{\"name\":\"MyOwn\"}" + extraFields + "}";
     }
 
-    private static void register(HttpTester client, String app, String extraFields) {
+    private static void registerInstance(HttpTester client, String app, String extraFields) {
         assertThat(client.send("POST", "/eureka/apps/" + app, "{\"instance\":" + instanceJson(app, extraFields) + "}")
                         .status())
                 .isEqualTo(204);
     }
 
-    private static String readStatus(HttpTester client, String app) {
+    private static String fetchInstanceStatus(HttpTester client, String app) {
         JsonNode found = client.send("GET", "/eureka/apps/" + app + "/a", "", "accept", "application/json")
                 .json()
                 .path("instance");
@@ -61,7 +61,8 @@ class EurekaReplicatorTest {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(50))
-                .untilAsserted(() -> assertThat(readStatus(client, app)).isEqualTo(expected));
+                .untilAsserted(
+                        () -> assertThat(fetchInstanceStatus(client, app)).isEqualTo(expected));
     }
 
     private static JsonNode sendReplicationItem(String message) {
@@ -72,7 +73,7 @@ class EurekaReplicatorTest {
 
     @Test
     void registration_status_change_and_cancel_are_replicated_to_the_peer() {
-        register(local, "SAID", ",\"lastDirtyTimestamp\":1000");
+        registerInstance(local, "SAID", ",\"lastDirtyTimestamp\":1000");
         awaitStatus(remote, "SAID", "UP UNKNOWN");
 
         local.send("PUT", "/eureka/apps/SAID/a/status?value=OUT_OF_SERVICE");
@@ -86,10 +87,10 @@ class EurekaReplicatorTest {
 
     @Test
     void peer_that_does_not_know_an_instance_gets_it_at_the_next_heartbeat() {
-        register(remote, "LOST", "");
+        registerInstance(remote, "LOST", "");
         awaitStatus(local, "LOST", "UP UNKNOWN");
         sendReplicationItem("{\"appName\":\"LOST\",\"id\":\"a\",\"action\":\"Cancel\"}");
-        assertThat(readStatus(local, "LOST")).isEqualTo("NONE NONE");
+        assertThat(fetchInstanceStatus(local, "LOST")).isEqualTo("NONE NONE");
 
         remote.send("PUT", "/eureka/apps/LOST/a");
 
@@ -98,7 +99,7 @@ class EurekaReplicatorTest {
 
     @Test
     void outdated_peer_heartbeat_gets_409_with_the_newer_instance() {
-        register(local, "NEWER", ",\"lastDirtyTimestamp\":2000");
+        registerInstance(local, "NEWER", ",\"lastDirtyTimestamp\":2000");
         String heartbeat = "{\"appName\":\"NEWER\",\"id\":\"a\",\"action\":\"Heartbeat\",\"lastDirtyTimestamp\":";
 
         assertThat(sendReplicationItem(heartbeat + "2000}")).hasToString("{\"statusCode\":200}");
@@ -110,7 +111,7 @@ class EurekaReplicatorTest {
 
     @Test
     void replicated_metadata_update_is_applied_unless_it_is_older() {
-        register(local, "EDITED", ",\"lastDirtyTimestamp\":2000");
+        registerInstance(local, "EDITED", ",\"lastDirtyTimestamp\":2000");
         String register = "{\"appName\":\"EDITED\",\"id\":\"a\",\"action\":\"Register\",\"instanceInfo\":";
 
         sendReplicationItem(

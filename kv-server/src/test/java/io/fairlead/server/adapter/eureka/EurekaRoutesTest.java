@@ -32,14 +32,14 @@ class EurekaRoutesTest {
     private static HttpTester http;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void startMember() throws IOException {
         // In a slow run, the instances of earlier tests expire together, which must not suspend expiry.
         member = new TestMember("--registry-self-preservation=false");
         http = new HttpTester(member.port());
     }
 
     @AfterAll
-    static void stop() throws IOException {
+    static void stopMember() throws IOException {
         member.close();
     }
 
@@ -49,7 +49,7 @@ class EurekaRoutesTest {
                 + "\"vipAddress\":\"" + app + "\"," + DATA_CENTER + extraFields + "}}";
     }
 
-    private static void register(String app, String id, String extraFields) {
+    private static void registerInstance(String app, String id, String extraFields) {
         HttpResult response =
                 http.send("POST", APPS + app, instanceJson(app, id, extraFields), "content-type", "application/json");
         assertThat(response.status()).as(response.body()).isEqualTo(204);
@@ -62,29 +62,29 @@ class EurekaRoutesTest {
         return response.json();
     }
 
-    private static JsonNode getInstance(String app, String id) {
+    private static JsonNode fetchInstance(String app, String id) {
         return getJson(APPS + app + "/" + id).get("instance");
     }
 
-    private static String readStatus(String app, String id) {
-        JsonNode found = getInstance(app, id);
+    private static String fetchInstanceStatus(String app, String id) {
+        JsonNode found = fetchInstance(app, id);
         return found.get("status").asText() + " "
                 + found.get("overriddenStatus").asText();
     }
 
-    private static int send(String method, String path) {
+    private static int sendAndGetStatus(String method, String path) {
         return http.send(method, path).status();
     }
 
     @Test
     void instance_is_read_as_json_with_the_types_that_clients_expect() {
-        register(
+        registerInstance(
                 "Typed",
                 "10.1.0.7:typed:8080",
                 ",\"metadata\":{\"NODE_GROUP_ID\":0},\"lastDirtyTimestamp\":\"1699999999000\","
                         + "\"homePageUrl\":\"http://10.1.0.7:8080/\",\"sid\":\"na\",\"asgName\":null");
 
-        JsonNode found = getInstance("typed", "10.1.0.7:typed:8080");
+        JsonNode found = fetchInstance("typed", "10.1.0.7:typed:8080");
 
         long registeredMillis = found.at("/leaseInfo/registrationTimestamp").asLong();
         assertThat(found)
@@ -105,7 +105,7 @@ class EurekaRoutesTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "*/*", "application/xml"})
     void response_is_xml_unless_json_is_requested(String accept) {
-        register("plain", "a", ",\"metadata\":{\"NODE_GROUP_ID\":0,\"a b\":\"<&>\"},\"homePageUrl\":\"\"");
+        registerInstance("plain", "a", ",\"metadata\":{\"NODE_GROUP_ID\":0,\"a b\":\"<&>\"},\"homePageUrl\":\"\"");
 
         HttpResult response = accept.isEmpty()
                 ? http.send("GET", APPS + "PLAIN")
@@ -153,7 +153,7 @@ class EurekaRoutesTest {
                         .status())
                 .isEqualTo(204);
 
-        JsonNode found = getInstance("FROMXML", "x:1");
+        JsonNode found = fetchInstance("FROMXML", "x:1");
 
         assertThat(found.get("metadata")).hasToString("{\"a_b$c d\":\"<1>\"}");
         assertThat(found.at("/port/$").asInt()).isEqualTo(81);
@@ -168,7 +168,7 @@ class EurekaRoutesTest {
                 + "\"isCoordinatingDiscoveryServer\":false,\"metadata\":{\"n\":1,\"b\":true,\"gone\":null}}}";
         assertThat(http.send("POST", APPS + "Sloppy", body).status()).isEqualTo(204);
 
-        JsonNode found = getInstance("SLOPPY", "h9");
+        JsonNode found = fetchInstance("SLOPPY", "h9");
 
         assertThat(found.get("port")).hasToString("{\"$\":8081,\"@enabled\":\"true\"}");
         assertThat(found.get("metadata")).hasToString("{\"b\":\"true\",\"n\":\"1\"}");
@@ -179,7 +179,7 @@ class EurekaRoutesTest {
     @ParameterizedTest
     @ValueSource(strings = {"/eureka/apps", "/eureka/apps/", "/eureka/v2/apps/", "/eureka/v1/apps"})
     void applications_are_listed_under_every_path_prefix(String path) {
-        register("rooted", "a", "");
+        registerInstance("rooted", "a", "");
 
         JsonNode all = getJson(path).get("applications");
 
@@ -190,7 +190,7 @@ class EurekaRoutesTest {
 
     @Test
     void eureka_instance_is_visible_in_the_native_api() {
-        register("shared", "a", ",\"metadata\":{\"zone\":\"z1\"}");
+        registerInstance("shared", "a", ",\"metadata\":{\"zone\":\"z1\"}");
 
         JsonNode found =
                 http.send("GET", "/registry/v1/services/shared/instances/a").json();
@@ -213,7 +213,7 @@ class EurekaRoutesTest {
         assertThat(found.get("hostName").asText()).isEqualTo("10.2.0.1");
         assertThat(found.at("/metadata/zone").asText()).isEqualTo("z2");
         http.send("POST", "/registry/v1/services/native/instances/n1/drain");
-        assertThat(readStatus("native", "n1")).isEqualTo("OUT_OF_SERVICE UNKNOWN");
+        assertThat(fetchInstanceStatus("native", "n1")).isEqualTo("OUT_OF_SERVICE UNKNOWN");
     }
 
     @Test
@@ -224,7 +224,7 @@ class EurekaRoutesTest {
                 "/registry/v1/services/odd/instances/a",
                 "{\"host\":\"h\",\"ttlSeconds\":5000000000,\"extras\":" + extras + "}");
 
-        JsonNode found = getInstance("ODD", "a");
+        JsonNode found = fetchInstance("ODD", "a");
 
         assertThat(found.get("countryId").asInt()).isEqualTo(1);
         assertThat(found.at("/port/$").asInt()).isEqualTo(7001);
@@ -235,13 +235,13 @@ class EurekaRoutesTest {
 
     @Test
     void zone_is_shared_between_eureka_and_the_native_api() {
-        register("placed", "a", ",\"metadata\":{\"zone\":\"z1\"}");
+        registerInstance("placed", "a", ",\"metadata\":{\"zone\":\"z1\"}");
 
         http.send("PATCH", "/registry/v1/services/placed/instances/a", "{\"zone\":\"z2\"}");
-        assertThat(getInstance("placed", "a").at("/metadata/zone").asText()).isEqualTo("z2");
-        assertThat(send("PUT", APPS + "PLACED/a/metadata?zone=z3")).isEqualTo(200);
+        assertThat(fetchInstance("placed", "a").at("/metadata/zone").asText()).isEqualTo("z2");
+        assertThat(sendAndGetStatus("PUT", APPS + "PLACED/a/metadata?zone=z3")).isEqualTo(200);
 
-        assertThat(getInstance("placed", "a").at("/metadata/zone").asText()).isEqualTo("z3");
+        assertThat(fetchInstance("placed", "a").at("/metadata/zone").asText()).isEqualTo("z3");
         assertThat(http.send("GET", "/registry/v1/services/placed/instances/a")
                         .json()
                         .get("zone")
@@ -251,14 +251,15 @@ class EurekaRoutesTest {
 
     @Test
     void heartbeat_returns_an_empty_body_and_404_for_unknown_or_newer_instances() {
-        register("beating", "a", ",\"lastDirtyTimestamp\":1000");
+        registerInstance("beating", "a", ",\"lastDirtyTimestamp\":1000");
 
         HttpResult response = http.send("PUT", APPS + "BEATING/a?status=UP&lastDirtyTimestamp=1000", "{}");
         assertThat(response.status()).isEqualTo(200);
         assertThat(response.headers().firstValue("content-length")).contains("0");
-        assertThat(send("PUT", APPS + "BEATING/a")).isEqualTo(200);
-        assertThat(send("PUT", APPS + "BEATING/a?lastDirtyTimestamp=999")).isEqualTo(200);
-        assertThat(send("PUT", APPS + "BEATING/a?lastDirtyTimestamp=99999999999999"))
+        assertThat(sendAndGetStatus("PUT", APPS + "BEATING/a")).isEqualTo(200);
+        assertThat(sendAndGetStatus("PUT", APPS + "BEATING/a?lastDirtyTimestamp=999"))
+                .isEqualTo(200);
+        assertThat(sendAndGetStatus("PUT", APPS + "BEATING/a?lastDirtyTimestamp=99999999999999"))
                 .isEqualTo(404);
         HttpResult unknown = http.send("PUT", APPS + "BEATING/b");
         assertThat(unknown.status()).isEqualTo(404);
@@ -267,71 +268,73 @@ class EurekaRoutesTest {
 
     @Test
     void instance_without_heartbeats_expires_after_its_lease_duration() {
-        register("mortal", "b", ",\"leaseInfo\":{\"durationInSecs\":600}");
-        assertThat(InstanceLease.find(http, "mortal", "b").grantedSeconds()).isEqualTo(600);
+        registerInstance("mortal", "b", ",\"leaseInfo\":{\"durationInSecs\":600}");
+        assertThat(InstanceLease.findForInstance(http, "mortal", "b").fetchGrantedTtlSeconds())
+                .isEqualTo(600);
 
         long startNanos = System.nanoTime();
-        register("mortal", "a", ",\"leaseInfo\":{\"durationInSecs\":3}");
+        registerInstance("mortal", "a", ",\"leaseInfo\":{\"durationInSecs\":3}");
 
         Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(100))
-                .until(() -> send("GET", APPS + "MORTAL/a") == 404);
+                .until(() -> sendAndGetStatus("GET", APPS + "MORTAL/a") == 404);
 
         assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(Duration.ofMillis(2_900));
-        assertThat(send("PUT", APPS + "MORTAL/a")).isEqualTo(404);
+        assertThat(sendAndGetStatus("PUT", APPS + "MORTAL/a")).isEqualTo(404);
     }
 
     @Test
     void status_override_applies_until_it_is_deleted() {
-        register("walk", "a", "");
-        assertThat(readStatus("walk", "a")).isEqualTo("UP UNKNOWN");
+        registerInstance("walk", "a", "");
+        assertThat(fetchInstanceStatus("walk", "a")).isEqualTo("UP UNKNOWN");
 
-        assertThat(send("PUT", APPS + "WALK/a/status?value=OUT_OF_SERVICE")).isEqualTo(200);
-        assertThat(getInstance("walk", "a").get("actionType").asText()).isEqualTo("MODIFIED");
-        register("walk", "a", "");
-        assertThat(send("PUT", APPS + "WALK/a?status=UP")).isEqualTo(200);
-        assertThat(readStatus("walk", "a")).isEqualTo("OUT_OF_SERVICE OUT_OF_SERVICE");
+        assertThat(sendAndGetStatus("PUT", APPS + "WALK/a/status?value=OUT_OF_SERVICE"))
+                .isEqualTo(200);
+        assertThat(fetchInstance("walk", "a").get("actionType").asText()).isEqualTo("MODIFIED");
+        registerInstance("walk", "a", "");
+        assertThat(sendAndGetStatus("PUT", APPS + "WALK/a?status=UP")).isEqualTo(200);
+        assertThat(fetchInstanceStatus("walk", "a")).isEqualTo("OUT_OF_SERVICE OUT_OF_SERVICE");
 
-        assertThat(send("DELETE", APPS + "WALK/a/status")).isEqualTo(200);
-        assertThat(readStatus("walk", "a")).isEqualTo("UNKNOWN UNKNOWN");
-        assertThat(send("PUT", APPS + "WALK/a?status=UP")).isEqualTo(404);
-        register("walk", "a", "");
-        assertThat(readStatus("walk", "a")).isEqualTo("UP UNKNOWN");
-        assertThat(send("DELETE", APPS + "WALK/a/status?value=UP")).isEqualTo(200);
-        assertThat(readStatus("walk", "a")).isEqualTo("UP UNKNOWN");
+        assertThat(sendAndGetStatus("DELETE", APPS + "WALK/a/status")).isEqualTo(200);
+        assertThat(fetchInstanceStatus("walk", "a")).isEqualTo("UNKNOWN UNKNOWN");
+        assertThat(sendAndGetStatus("PUT", APPS + "WALK/a?status=UP")).isEqualTo(404);
+        registerInstance("walk", "a", "");
+        assertThat(fetchInstanceStatus("walk", "a")).isEqualTo("UP UNKNOWN");
+        assertThat(sendAndGetStatus("DELETE", APPS + "WALK/a/status?value=UP")).isEqualTo(200);
+        assertThat(fetchInstanceStatus("walk", "a")).isEqualTo("UP UNKNOWN");
     }
 
     @Test
     void old_registration_that_comes_late_changes_nothing() {
-        register("late", "a", ",\"status\":\"DOWN\",\"lastDirtyTimestamp\":1000");
-        register("late", "a", ",\"status\":\"OUT_OF_SERVICE\",\"lastDirtyTimestamp\":2000");
-        register("late", "a", ",\"status\":\"UP\",\"lastDirtyTimestamp\":1500");
+        registerInstance("late", "a", ",\"status\":\"DOWN\",\"lastDirtyTimestamp\":1000");
+        registerInstance("late", "a", ",\"status\":\"OUT_OF_SERVICE\",\"lastDirtyTimestamp\":2000");
+        registerInstance("late", "a", ",\"status\":\"UP\",\"lastDirtyTimestamp\":1500");
 
-        assertThat(readStatus("late", "a")).isEqualTo("OUT_OF_SERVICE UNKNOWN");
+        assertThat(fetchInstanceStatus("late", "a")).isEqualTo("OUT_OF_SERVICE UNKNOWN");
     }
 
     @Test
     void metadata_can_be_added_and_changes_the_version_but_not_the_hash() {
-        register("tagged", "a", ",\"metadata\":{\"x\":\"1\"}");
+        registerInstance("tagged", "a", ",\"metadata\":{\"x\":\"1\"}");
         JsonNode before = getJson("/eureka/apps/delta").get("applications");
 
-        assertThat(send("PUT", APPS + "TAGGED/a/metadata?y=2&y=3&z=%3Cscript%3E"))
+        assertThat(sendAndGetStatus("PUT", APPS + "TAGGED/a/metadata?y=2&y=3&z=%3Cscript%3E"))
                 .isEqualTo(200);
 
         JsonNode after = getJson("/eureka/apps/delta").get("applications");
-        assertThat(getInstance("tagged", "a").get("metadata"))
+        assertThat(fetchInstance("tagged", "a").get("metadata"))
                 .hasToString("{\"x\":\"1\",\"y\":\"2\",\"z\":\"<script>\"}");
         assertThat(after.get("versions__delta")).isNotEqualTo(before.get("versions__delta"));
         assertThat(after.get("apps__hashcode")).isEqualTo(before.get("apps__hashcode"));
-        assertThat(send("PUT", APPS + "TAGGED/b/metadata?y=2")).isEqualTo(404);
+        assertThat(sendAndGetStatus("PUT", APPS + "TAGGED/b/metadata?y=2")).isEqualTo(404);
     }
 
     @Test
     void delta_lists_added_and_deleted_instances() {
-        register("leaving", "a", "");
-        register("leaving", "b", "");
-        assertThat(send("DELETE", APPS + "LEAVING/a")).isEqualTo(200);
+        registerInstance("leaving", "a", "");
+        registerInstance("leaving", "b", "");
+        assertThat(sendAndGetStatus("DELETE", APPS + "LEAVING/a")).isEqualTo(200);
 
         JsonNode delta = getJson("/eureka/v2/apps/delta").get("applications");
 
@@ -346,13 +349,13 @@ class EurekaRoutesTest {
         }
         assertThat(delta.get("apps__hashcode"))
                 .isEqualTo(getJson("/eureka/apps").at("/applications/apps__hashcode"));
-        assertThat(send("DELETE", APPS + "LEAVING/a")).isEqualTo(404);
+        assertThat(sendAndGetStatus("DELETE", APPS + "LEAVING/a")).isEqualTo(404);
     }
 
     @Test
     void instance_is_found_by_each_of_its_comma_separated_vips() {
-        register("listed", "a", ",\"secureVipAddress\":\"s1, s2\"");
-        register("listed", "b", ",\"vipAddress\":\"v1,v2\"");
+        registerInstance("listed", "a", ",\"secureVipAddress\":\"s1, s2\"");
+        registerInstance("listed", "b", ",\"vipAddress\":\"v1,v2\"");
 
         assertThat(getJson("/eureka/vips/V2").findValuesAsText("instanceId")).containsExactly("b");
         assertThat(getJson("/eureka/svips/s2").findValuesAsText("instanceId")).containsExactly("a");
@@ -363,7 +366,7 @@ class EurekaRoutesTest {
 
     @Test
     void compact_response_contains_only_the_essential_fields() {
-        register("compact", "a", ",\"metadata\":{\"x\":\"1\"}");
+        registerInstance("compact", "a", ",\"metadata\":{\"x\":\"1\"}");
 
         JsonNode found = http.send(
                         "GET", APPS + "COMPACT/a", "", "accept", "application/json", "x-eureka-accept", "compact")
@@ -427,7 +430,7 @@ class EurekaRoutesTest {
 
         assertThat(response.status()).isEqualTo(400);
         assertThat(response.body()).contains(message);
-        assertThat(send("GET", APPS + "BAD")).isEqualTo(404);
+        assertThat(sendAndGetStatus("GET", APPS + "BAD")).isEqualTo(404);
     }
 
     @Test
@@ -439,21 +442,25 @@ class EurekaRoutesTest {
         HttpResult response = http.send("POST", APPS + "BAD", body);
 
         assertThat(response.status()).as(response.body()).isEqualTo(400);
-        assertThat(send("GET", APPS + "BAD")).isEqualTo(404);
+        assertThat(sendAndGetStatus("GET", APPS + "BAD")).isEqualTo(404);
     }
 
     @Test
     void invalid_admin_requests_get_an_error_status() {
-        register("watched", "a", "");
+        registerInstance("watched", "a", "");
 
         assertThat(http.send("PUT", APPS + "WATCHED/a/status?value=SIDEWAYS").body())
                 .contains("OUT_OF_SERVICE");
-        assertThat(send("PUT", APPS + "WATCHED/a/status")).isEqualTo(400);
-        assertThat(send("PUT", APPS + "WATCHED/b/status?value=UP")).isEqualTo(404);
-        assertThat(send("PUT", APPS + "WATCHED/a?lastDirtyTimestamp=soon")).isEqualTo(400);
-        assertThat(send("PUT", "/eureka/asg/x/status?value=ENABLED")).isEqualTo(400);
-        assertThat(send("POST", APPS + "WATCHED/a")).isEqualTo(405);
-        assertThat(List.of(send("GET", "/eureka/status"), send("GET", "/eureka/serverinfo/statusoverrides")))
+        assertThat(sendAndGetStatus("PUT", APPS + "WATCHED/a/status")).isEqualTo(400);
+        assertThat(sendAndGetStatus("PUT", APPS + "WATCHED/b/status?value=UP")).isEqualTo(404);
+        assertThat(sendAndGetStatus("PUT", APPS + "WATCHED/a?lastDirtyTimestamp=soon"))
+                .isEqualTo(400);
+        assertThat(sendAndGetStatus("PUT", "/eureka/asg/x/status?value=ENABLED"))
+                .isEqualTo(400);
+        assertThat(sendAndGetStatus("POST", APPS + "WATCHED/a")).isEqualTo(405);
+        assertThat(List.of(
+                        sendAndGetStatus("GET", "/eureka/status"),
+                        sendAndGetStatus("GET", "/eureka/serverinfo/statusoverrides")))
                 .containsOnly(200);
     }
 }

@@ -18,23 +18,23 @@ class EurekaRulesTest {
     private static HttpTester http;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void startMember() throws IOException {
         member = new TestMember("--eureka-port=" + PORT, "--eureka-lease-exists-rule");
         http = new HttpTester(PORT);
     }
 
     @AfterAll
-    static void stop() throws IOException {
+    static void stopMember() throws IOException {
         member.close();
     }
 
-    private static void register(String id, String status) {
+    private static void registerInstance(String id, String status) {
         String body = "{\"instance\":{\"app\":\"A\",\"instanceId\":\"" + id + "\",\"hostName\":\"h\",\"ipAddr\":\"i\","
                 + "\"status\":\"" + status + "\",\"dataCenterInfo\":{\"name\":\"MyOwn\"}}}";
         assertThat(http.send("POST", "/eureka/apps/A", body).status()).isEqualTo(204);
     }
 
-    private static String readStatus(HttpTester client, String id) {
+    private static String fetchInstanceStatus(HttpTester client, String id) {
         return client.send("GET", "/eureka/apps/A/" + id, "", "accept", "application/json")
                 .json()
                 .at("/instance/status")
@@ -43,10 +43,10 @@ class EurekaRulesTest {
 
     @Test
     void dedicated_eureka_port_does_not_serve_other_apis() {
-        register("ported", "UP");
+        registerInstance("ported", "UP");
 
-        assertThat(readStatus(http, "ported")).isEqualTo("UP");
-        assertThat(readStatus(new HttpTester(member.port()), "ported")).isEqualTo("UP");
+        assertThat(fetchInstanceStatus(http, "ported")).isEqualTo("UP");
+        assertThat(fetchInstanceStatus(new HttpTester(member.port()), "ported")).isEqualTo("UP");
         assertThat(http.send("GET", "/health").status()).isEqualTo(200);
         assertThat(http.send("GET", "/v3/kv/range").status()).isEqualTo(404);
         assertThat(http.send("GET", "/registry/v1/services").status()).isEqualTo(404);
@@ -54,12 +54,12 @@ class EurekaRulesTest {
 
     @Test
     void lease_exists_rule_keeps_an_instance_up_when_it_registers_as_out_of_service() {
-        register("steady", "UP");
-        register("steady", "OUT_OF_SERVICE");
-        assertThat(readStatus(http, "steady")).isEqualTo("UP");
+        registerInstance("steady", "UP");
+        registerInstance("steady", "OUT_OF_SERVICE");
+        assertThat(fetchInstanceStatus(http, "steady")).isEqualTo("UP");
 
-        register("steady", "DOWN");
-        register("steady", "OUT_OF_SERVICE");
-        assertThat(readStatus(http, "steady")).isEqualTo("OUT_OF_SERVICE");
+        registerInstance("steady", "DOWN");
+        registerInstance("steady", "OUT_OF_SERVICE");
+        assertThat(fetchInstanceStatus(http, "steady")).isEqualTo("OUT_OF_SERVICE");
     }
 }

@@ -29,13 +29,13 @@ class RecentChangesTest {
     void changed_instance_is_in_delta_for_exactly_three_minutes() {
         long oldestMillis = NOW_MILLIS - RETENTION.toMillis();
 
-        assertThat(idsInDelta(instance("kept", oldestMillis), instance("expired", oldestMillis - 1)))
+        assertThat(idsInDelta(newInstance("kept", oldestMillis), newInstance("expired", oldestMillis - 1)))
                 .containsExactly("kept");
     }
 
     @Test
     void removals_are_in_delta_for_exactly_three_minutes() {
-        changes.add(List.of(removal("a"), removal("b")));
+        changes.add(List.of(newRemovalEvent("a"), newRemovalEvent("b")));
 
         nanos += RETENTION.toNanos();
         assertThat(idsInDelta()).containsExactly("a", "b");
@@ -45,9 +45,9 @@ class RecentChangesTest {
 
     @Test
     void second_removal_restarts_retention_of_that_instance_only() {
-        changes.add(List.of(removal("a"), removal("b")));
+        changes.add(List.of(newRemovalEvent("a"), newRemovalEvent("b")));
         nanos++;
-        changes.add(List.of(removal("a")));
+        changes.add(List.of(newRemovalEvent("a")));
 
         nanos += RETENTION.toNanos();
         assertThat(idsInDelta()).containsExactly("a");
@@ -55,7 +55,7 @@ class RecentChangesTest {
 
     @Test
     void change_with_old_timestamp_is_retained_from_its_arrival() {
-        RegisteredInstance late = instance("a", 1);
+        RegisteredInstance late = newInstance("a", 1);
         changes.add(List.of(new RegistryEvent(1, 1, RegistryEvent.Kind.REGISTERED, late, null)));
 
         nanos += RETENTION.toNanos();
@@ -66,9 +66,9 @@ class RecentChangesTest {
 
     @Test
     void instance_removed_and_registered_in_one_batch_is_not_reported_as_deleted() {
-        RegisteredInstance returned = instance("a", NOW_MILLIS);
-        changes.add(
-                List.of(removal("a"), new RegistryEvent(2, NOW_MILLIS, RegistryEvent.Kind.REGISTERED, returned, null)));
+        RegisteredInstance returned = newInstance("a", NOW_MILLIS);
+        changes.add(List.of(
+                newRemovalEvent("a"), new RegistryEvent(2, NOW_MILLIS, RegistryEvent.Kind.REGISTERED, returned, null)));
 
         assertThat(changes.delta(RegistrySnapshots.of(returned))).containsExactly(InstanceDelta.of(returned));
     }
@@ -76,7 +76,7 @@ class RecentChangesTest {
     @Test
     void delta_is_incomplete_for_exactly_three_minutes_after_removal_is_evicted() {
         for (int i = 0; i < 300; i++) {
-            changes.add(List.of(removal("i" + i)));
+            changes.add(List.of(newRemovalEvent("i" + i)));
         }
 
         nanos += RETENTION.toNanos() - 1;
@@ -91,12 +91,12 @@ class RecentChangesTest {
                 .toList();
     }
 
-    private static RegistryEvent removal(String id) {
-        RegisteredInstance removed = instance(id, NOW_MILLIS);
+    private static RegistryEvent newRemovalEvent(String id) {
+        RegisteredInstance removed = newInstance(id, NOW_MILLIS);
         return new RegistryEvent(1, NOW_MILLIS, RegistryEvent.Kind.LEFT, removed, removed);
     }
 
-    private static RegisteredInstance instance(String id, long changedAtMillis) {
+    private static RegisteredInstance newInstance(String id, long changedAtMillis) {
         return new RegisteredInstance(
                 new InstanceBuilder()
                         .service("orders")

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RenewalTimesTest {
-    private static final RegisteredInstance INSTANCE = instance(1);
+    private static final RegisteredInstance INSTANCE = newInstanceWithLease(1);
 
     private long nowMillis = 1_000_000;
     private long heartbeatMillis = nowMillis;
@@ -35,9 +35,9 @@ class RenewalTimesTest {
     private final Clock clock = time.withZone(ZoneOffset.UTC);
     private final MemoryBudget memory = new MemoryBudget(16 << 20, System::nanoTime);
     private final RenewalTimes times =
-            new RenewalTimes(this::timeToLive, clock, () -> nowMillis * 1_000_000, Runnable::run, memory);
+            new RenewalTimes(this::fakeLeaseTtlLookup, clock, () -> nowMillis * 1_000_000, Runnable::run, memory);
 
-    private static RegisteredInstance instance(long lease) {
+    private static RegisteredInstance newInstanceWithLease(long lease) {
         return new RegisteredInstance(
                 new InstanceBuilder()
                         .service("orders")
@@ -48,13 +48,13 @@ class RenewalTimesTest {
                 1);
     }
 
-    private CompletionStage<TimeToLive> timeToLive(long lease) {
+    private CompletionStage<TimeToLive> fakeLeaseTtlLookup(long lease) {
         requests++;
         return leaderResponds.thenApply(
                 any -> new TimeToLive(Math.max(0, heartbeatMillis + 90_000 - nowMillis) / 1000, 90));
     }
 
-    private long advanceClockAndRead(long millis) {
+    private long advanceClockAndReadRenewalTime(long millis) {
         nowMillis += millis;
         times.refresh(List.of(INSTANCE)).toCompletableFuture().join();
         return times.lastRenewalMillis(INSTANCE);
@@ -62,23 +62,23 @@ class RenewalTimesTest {
 
     @Test
     void last_renewal_time_advances_only_with_heartbeats() {
-        long first = advanceClockAndRead(5_300);
+        long first = advanceClockAndReadRenewalTime(5_300);
         assertThat(first).isBetween(heartbeatMillis, heartbeatMillis + 1000);
         for (int i = 0; i < 100; i++) {
-            assertThat(advanceClockAndRead(1_370)).isEqualTo(first);
+            assertThat(advanceClockAndReadRenewalTime(1_370)).isEqualTo(first);
         }
 
         heartbeatMillis = nowMillis;
-        assertThat(advanceClockAndRead(2_500)).isBetween(heartbeatMillis, heartbeatMillis + 1000);
+        assertThat(advanceClockAndReadRenewalTime(2_500)).isBetween(heartbeatMillis, heartbeatMillis + 1000);
 
         times.onHeartbeat(INSTANCE.lease());
-        assertThat(advanceClockAndRead(0)).isEqualTo(nowMillis);
+        assertThat(advanceClockAndReadRenewalTime(0)).isEqualTo(nowMillis);
     }
 
     @Test
     void frequent_reads_share_one_request_to_the_leader() {
         for (int i = 0; i < 100; i++) {
-            advanceClockAndRead(9);
+            advanceClockAndReadRenewalTime(9);
         }
         assertThat(requests).isOne();
     }
@@ -88,7 +88,7 @@ class RenewalTimesTest {
         leaderResponds = new CompletableFuture<>();
 
         times.refresh(LongStream.rangeClosed(1, 2_500)
-                        .mapToObj(RenewalTimesTest::instance)
+                        .mapToObj(RenewalTimesTest::newInstanceWithLease)
                         .toList())
                 .toCompletableFuture()
                 .join();
@@ -102,7 +102,7 @@ class RenewalTimesTest {
 
     @Test
     void memory_of_a_removed_instance_is_released() {
-        advanceClockAndRead(0);
+        advanceClockAndReadRenewalTime(0);
         assertThat(memory.bytes(MemoryBudget.Use.CACHES)).isPositive();
 
         times.onChanges(List.of(new RegistryEvent(2, nowMillis, RegistryEvent.Kind.LEFT, INSTANCE, INSTANCE)));
@@ -115,14 +115,15 @@ class RenewalTimesTest {
     void every_member_shows_heartbeats_without_a_change_of_the_instance() {
         try (EmbeddedKv kv = EmbeddedKv.builder().members(3).start()) {
             EmbeddedMember first = kv.members().get(0);
-            HttpTester http = AdapterSupport.http(first);
-            eventually(() -> AdapterSupport.register(http, "orders", "a", "'host':'192.0.2.1','ttlSeconds':90"));
+            HttpTester http = AdapterSupport.httpClientFor(first);
+            eventually(
+                    () -> AdapterSupport.registerInstance(http, "orders", "a", "'host':'192.0.2.1','ttlSeconds':90"));
             for (EmbeddedMember member : kv.members()) {
                 for (String path : List.of("apps/ORDERS/a", "instances/a", "apps/ORDERS", "vips/orders", "apps")) {
                     eventually(() -> {
                         assertThat(http.send("PUT", "/eureka/apps/ORDERS/a").status())
                                 .isEqualTo(200);
-                        var lease = AdapterSupport.http(member)
+                        var lease = AdapterSupport.httpClientFor(member)
                                 .send("GET", "/eureka/" + path, "", "accept", "application/json")
                                 .json()
                                 .findPath("leaseInfo");

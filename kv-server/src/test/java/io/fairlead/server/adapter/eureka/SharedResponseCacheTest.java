@@ -27,14 +27,14 @@ class SharedResponseCacheTest {
     private final SharedResponseCache cache = new SharedResponseCache(Duration.ofDays(1), memory);
     private final List<Long> renderedRevisions = new ArrayList<>();
 
-    private CompletionStage<SharedBody> getResponse(long revision) {
+    private CompletionStage<SharedBody> getOrRenderResponse(long revision) {
         return cache.get(revision, () -> {
             renderedRevisions.add(revision);
-            return body("" + revision);
+            return completedTextBody("" + revision);
         });
     }
 
-    private static CompletionStage<SharedBody> body(String text) {
+    private static CompletionStage<SharedBody> completedTextBody(String text) {
         return completedFuture(new SharedBody.Plain(HttpBody.of(text)));
     }
 
@@ -49,9 +49,9 @@ class SharedResponseCacheTest {
 
     @Test
     void response_is_rendered_once_per_revision() throws Exception {
-        assertThat(awaitBodyText(getResponse(7))).isEqualTo("7");
-        assertThat(awaitBodyText(getResponse(7))).isEqualTo("7");
-        assertThat(awaitBodyText(getResponse(5))).isEqualTo("7");
+        assertThat(awaitBodyText(getOrRenderResponse(7))).isEqualTo("7");
+        assertThat(awaitBodyText(getOrRenderResponse(7))).isEqualTo("7");
+        assertThat(awaitBodyText(getOrRenderResponse(5))).isEqualTo("7");
 
         assertThat(renderedRevisions).containsExactly(7L);
     }
@@ -63,12 +63,12 @@ class SharedResponseCacheTest {
         CompletionStage<SharedBody> first = cache.get(1, () -> {
             started.complete(null);
             release.join();
-            return body("1");
+            return completedTextBody("1");
         });
         started.get(60, TimeUnit.SECONDS);
 
-        CompletionStage<SharedBody> second = getResponse(2);
-        CompletionStage<SharedBody> third = getResponse(3);
+        CompletionStage<SharedBody> second = getOrRenderResponse(2);
+        CompletionStage<SharedBody> third = getOrRenderResponse(3);
         release.complete(null);
 
         assertThat(awaitBodyText(first)).isEqualTo("1");
@@ -79,17 +79,17 @@ class SharedResponseCacheTest {
 
     @Test
     void response_is_charged_to_the_budget_and_dropped_when_memory_is_short() throws Exception {
-        awaitBodyText(getResponse(7));
+        awaitBodyText(getOrRenderResponse(7));
         assertThat(memory.bytes(MemoryBudget.Use.CACHES)).isPositive();
 
         memory.open(MemoryBudget.Use.RESPONSES).charge(memory.maxBytes());
 
         assertThat(memory.bytes(MemoryBudget.Use.CACHES)).isZero();
-        assertThat(awaitBodyText(getResponse(7))).isEqualTo("7");
+        assertThat(awaitBodyText(getOrRenderResponse(7))).isEqualTo("7");
         assertThat(renderedRevisions).containsExactly(7L, 7L);
     }
 
-    private SharedBody render(byte[] content) {
+    private SharedBody renderSharedBody(byte[] content) {
         return SharedBody.render(
                         () -> BodySource.of(out -> () -> {
                             out.write(content);
@@ -100,7 +100,7 @@ class SharedResponseCacheTest {
                 .join();
     }
 
-    private static byte[] read(HttpBody streamed) {
+    private static byte[] readStreamedBody(HttpBody streamed) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         BodySource.Chunk chunk;
         do {
@@ -117,10 +117,10 @@ class SharedResponseCacheTest {
     void large_response_is_kept_only_compressed() throws Exception {
         byte[] content = "instance ".repeat(300_000).getBytes(UTF_8);
 
-        SharedBody body = render(content);
+        SharedBody body = renderSharedBody(content);
 
         assertThat(body.bytes()).isLessThan(content.length / 20);
-        assertThat(read(body.forClient(false))).isEqualTo(content);
+        assertThat(readStreamedBody(body.forClient(false))).isEqualTo(content);
         assertThat(new GZIPInputStream(
                                 new ByteArrayInputStream(body.forClient(true).compressed()))
                         .readAllBytes())
@@ -133,7 +133,7 @@ class SharedResponseCacheTest {
         byte[] content = new byte[1 << 20];
         new Random(1).nextBytes(content);
 
-        assertThat(read(render(content).forClient(true))).isEqualTo(content);
+        assertThat(readStreamedBody(renderSharedBody(content).forClient(true))).isEqualTo(content);
         assertThat(memory.bytes(MemoryBudget.Use.RESPONSES)).isZero();
     }
 
@@ -144,6 +144,6 @@ class SharedResponseCacheTest {
         });
         assertThatThrownBy(() -> awaitBodyText(failed)).hasRootCauseMessage("no memory");
 
-        assertThat(awaitBodyText(getResponse(1))).isEqualTo("1");
+        assertThat(awaitBodyText(getOrRenderResponse(1))).isEqualTo("1");
     }
 }

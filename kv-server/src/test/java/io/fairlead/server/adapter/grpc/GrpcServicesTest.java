@@ -42,24 +42,24 @@ class GrpcServicesTest {
     private static GrpcTestClient calls;
 
     @BeforeAll
-    static void start(@TempDir Path directory) throws IOException {
+    static void startMember(@TempDir Path directory) throws IOException {
         member = new InProcessMember(directory);
         calls = new GrpcTestClient(member.port());
     }
 
     @AfterAll
-    static void stop() {
+    static void stopMember() {
         calls.close();
         member.close();
     }
 
-    private static HealthCheckRequest healthRequest(String service) {
+    private static HealthCheckRequest newHealthRequest(String service) {
         return HealthCheckRequest.newBuilder().setService(service).build();
     }
 
-    private static Iterator<HealthCheckResponse> watch(GrpcTestClient calls, String service) {
-        return calls.stream(
-                "grpc.health.v1.Health/Watch", healthRequest(service), HealthCheckResponse.getDefaultInstance());
+    private static Iterator<HealthCheckResponse> watchHealth(GrpcTestClient calls, String service) {
+        return calls.callServerStreaming(
+                "grpc.health.v1.Health/Watch", newHealthRequest(service), HealthCheckResponse.getDefaultInstance());
     }
 
     @Test
@@ -67,7 +67,7 @@ class GrpcServicesTest {
         for (String service : List.of("", "etcdserverpb.KV", "readonly")) {
             assertThat(calls.call(
                                     "grpc.health.v1.Health/Check",
-                                    healthRequest(service),
+                                    newHealthRequest(service),
                                     HealthCheckResponse.getDefaultInstance())
                             .getStatus())
                     .as(service)
@@ -85,20 +85,20 @@ class GrpcServicesTest {
     void health_check_of_an_unknown_service_returns_not_found() {
         assertThatThrownBy(() -> calls.call(
                         "grpc.health.v1.Health/Check",
-                        healthRequest("nobody"),
+                        newHealthRequest("nobody"),
                         HealthCheckResponse.getDefaultInstance()))
                 .isInstanceOfSatisfying(StatusRuntimeException.class, failure -> {
                     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.NOT_FOUND);
                     assertThat(failure.getStatus().getDescription()).isEqualTo("unknown service");
                 });
-        assertThat(watch(calls, "nobody").next().getStatus()).isEqualTo(ServingStatus.SERVICE_UNKNOWN);
+        assertThat(watchHealth(calls, "nobody").next().getStatus()).isEqualTo(ServingStatus.SERVICE_UNKNOWN);
     }
 
     @Test
     void health_watch_reports_not_serving_on_shutdown(@TempDir Path directory) throws IOException {
         InProcessMember other = new InProcessMember(directory);
         try (GrpcTestClient toOther = new GrpcTestClient(other.port())) {
-            Iterator<HealthCheckResponse> statuses = watch(toOther, "");
+            Iterator<HealthCheckResponse> statuses = watchHealth(toOther, "");
             assertThat(statuses.next().getStatus()).isEqualTo(ServingStatus.SERVING);
 
             other.close();

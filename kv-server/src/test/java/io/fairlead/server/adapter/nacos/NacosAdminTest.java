@@ -38,22 +38,22 @@ class NacosAdminTest {
 
     NacosAdminTest(EmbeddedKv kv) {
         this.kv = kv;
-        http = AdapterSupport.http(kv.members().get(0));
+        http = AdapterSupport.httpClientFor(kv.members().get(0));
     }
 
-    private HttpResult send(String method, String path, String... headers) {
+    private HttpResult sendNacosRequest(String method, String path, String... headers) {
         return http.send(method, "/nacos" + path, "", headers);
     }
 
     private JsonNode sendAndGetData(String method, String path, String... headers) {
-        HttpResult response = send(method, path, headers);
+        HttpResult response = sendNacosRequest(method, path, headers);
         assertThat(response.status()).as(path + " " + response.body()).isEqualTo(200);
         assertThat(response.json().path("code").asInt(-1)).as(path).isEqualTo(path.startsWith("/v1/") ? 200 : 0);
         return response.json().path("data");
     }
 
-    private void assertFails(int status, int code, String method, String path, String... headers) {
-        HttpResult response = send(method, path, headers);
+    private void assertRequestFails(int status, int code, String method, String path, String... headers) {
+        HttpResult response = sendNacosRequest(method, path, headers);
         assertThat(List.of(response.status(), response.json().path("code").asInt()))
                 .as(path + " " + response.body())
                 .containsExactly(status, code);
@@ -61,9 +61,9 @@ class NacosAdminTest {
 
     @Test
     void unsupported_requests_get_nacos_errors_without_shadowing_etcd_paths() {
-        assertFails(501, 40001, "POST", "/v3/admin/core/ops/raft");
-        assertFails(405, 40001, "PUT", "/v2/core/cluster/node/list");
-        assertFails(404, 20004, "GET", "/v2/unknown");
+        assertRequestFails(501, 40001, "POST", "/v3/admin/core/ops/raft");
+        assertRequestFails(405, 40001, "PUT", "/v2/core/cluster/node/list");
+        assertRequestFails(404, 20004, "GET", "/v2/unknown");
         assertThat(http.send("GET", "/v3/admin/ai/mcp/list").json().path("data").asText())
                 .startsWith("GET /v3/admin/ai/mcp/list is not supported");
         assertThat(http.send("GET", "/v1/cs/capacity").body()).startsWith("GET /v1/cs/capacity is not supported");
@@ -76,10 +76,10 @@ class NacosAdminTest {
     @Test
     void v3_api_publishes_searches_annotates_and_deletes_a_document() {
         String id = "?namespaceId=life&groupName=G&dataId=a.yaml";
-        assertFails(400, 10000, "POST", CONFIG + "?dataId=a&content=1");
-        assertFails(400, 10000, "POST", CONFIG + id);
-        assertFails(400, 20002, "POST", CONFIG + id + "!&content=1");
-        assertFails(404, 20004, "GET", CONFIG + id);
+        assertRequestFails(400, 10000, "POST", CONFIG + "?dataId=a&content=1");
+        assertRequestFails(400, 10000, "POST", CONFIG + id);
+        assertRequestFails(400, 20002, "POST", CONFIG + id + "!&content=1");
+        assertRequestFails(404, 20004, "GET", CONFIG + id);
         assertThat(sendAndGetData("GET", "/v3/console/cs/config" + id).isNull()).isTrue();
 
         sendAndGetData("POST", CONFIG + id + "&content=one&configTags=t&appName=shop");
@@ -90,7 +90,7 @@ class NacosAdminTest {
         assertThat(sendAndGetData("GET", CONFIG + "/beta" + id).path("grayRule").asText())
                 .contains("127.0.0.1");
         sendAndGetData("DELETE", CONFIG + "/beta" + id);
-        assertFails(404, 20004, "GET", CONFIG + "/beta" + id);
+        assertRequestFails(404, 20004, "GET", CONFIG + "/beta" + id);
 
         String list = CONFIG + "/list?namespaceId=life&";
         assertThat(sendAndGetData("GET", list + "dataId=a*&configTags=t&type=yaml&configDetail=*w*")
@@ -161,13 +161,13 @@ class NacosAdminTest {
     void namespaces_are_validated_as_in_nacos() {
         String path = "/v3/admin/core/namespace";
         sendAndGetData("POST", path + "?namespaceId=dev&namespaceName=Dev");
-        assertFails(400, 22002, "POST", path + "?namespaceId=dev&namespaceName=Other");
-        assertFails(400, 22002, "POST", path + "?namespaceId=public&namespaceName=Other");
-        assertFails(400, 22000, "POST", path + "?namespaceId=a/b&namespaceName=Other");
-        assertFails(400, 22000, "PUT", path + "?namespaceId=dev&namespaceName=a*");
-        assertFails(400, 10000, "POST", path + "?namespaceId=other");
+        assertRequestFails(400, 22002, "POST", path + "?namespaceId=dev&namespaceName=Other");
+        assertRequestFails(400, 22002, "POST", path + "?namespaceId=public&namespaceName=Other");
+        assertRequestFails(400, 22000, "POST", path + "?namespaceId=a/b&namespaceName=Other");
+        assertRequestFails(400, 22000, "PUT", path + "?namespaceId=dev&namespaceName=a*");
+        assertRequestFails(400, 10000, "POST", path + "?namespaceId=other");
         sendAndGetData("PUT", path + "?namespaceId=other&namespaceName=Other");
-        assertFails(404, 22001, "GET", path + "?namespaceId=other");
+        assertRequestFails(404, 22001, "GET", path + "?namespaceId=other");
 
         assertThat(sendAndGetData("GET", path + "/list").findValuesAsText("namespace"))
                 .startsWith("public")
@@ -182,23 +182,23 @@ class NacosAdminTest {
 
     @Test
     @Order(Order.DEFAULT + 1)
-    void user_made_through_nacos_sees_its_own_listeners_on_all_members() {
+    void user_created_through_nacos_sees_only_listeners_of_readable_documents_on_all_members() {
         String[] root = AuthFixture.enableAuth(http).rootHeader();
         sendAndGetData("POST", "/v1/auth/users?username=ann&password=ann", root);
-        assertFails(400, 20002, "POST", "/v3/auth/user?username=ann&password=other", root);
+        assertRequestFails(400, 20002, "POST", "/v3/auth/user?username=ann&password=other", root);
         sendAndGetData("POST", "/v1/auth/roles?username=ann&role=shop", root);
         sendAndGetData("POST", "/v3/auth/permission?role=shop&resource=shop:*:*&action=r", root);
-        assertFails(400, 20002, "POST", "/v3/auth/permission?role=shop&resource=shop:*:*&action=w", root);
-        assertFails(400, 20002, "DELETE", "/v3/auth/user?username=root", root);
-        assertFails(403, 10001, "GET", "/v3/auth/user/list", AuthFixture.basicAuth("ann"));
+        assertRequestFails(400, 20002, "POST", "/v3/auth/permission?role=shop&resource=shop:*:*&action=w", root);
+        assertRequestFails(400, 20002, "DELETE", "/v3/auth/user?username=root", root);
+        assertRequestFails(403, 10001, "GET", "/v3/auth/user/list", AuthFixture.basicAuthHeader("ann"));
         assertThat(sendAndGetData("GET", "/v3/auth/role/list", root).findValuesAsText("role"))
                 .containsExactly("shop", "ROLE_ADMIN");
         assertThat(sendAndGetData("GET", "/v3/auth/permission/list?role=shop", root)
                         .findValuesAsText("resource"))
                 .containsExactly("shop:*:*");
 
-        HttpTester other = AdapterSupport.http(kv.members().get(1));
-        eventually(() -> assertThat(other.send("GET", "/v1/core/cluster/self", "", AuthFixture.basicAuth("ann"))
+        HttpTester other = AdapterSupport.httpClientFor(kv.members().get(1));
+        eventually(() -> assertThat(other.send("GET", "/v1/core/cluster/self", "", AuthFixture.basicAuthHeader("ann"))
                         .status())
                 .isEqualTo(200));
         CompletableFuture<HttpResult> poll = CompletableFuture.supplyAsync(() -> other.send(
@@ -212,20 +212,23 @@ class NacosAdminTest {
         String byAddress = "/v3/admin/cs/listener?ip=127.0.0.1&all=true";
         eventually(() -> assertThat(sendAndGetData("GET", byAddress, root).path("listenersStatus"))
                 .hasSize(2));
-        assertThat(sendAndGetData("GET", byAddress, AuthFixture.basicAuth("ann"))
+        assertThat(sendAndGetData("GET", byAddress, AuthFixture.basicAuthHeader("ann"))
                         .path("listenersStatus"))
                 .hasToString("{\"a+G+shop\":\"\"}");
         assertThat(sendAndGetData("GET", byAddress + "&aggregation=false", root).path("listenersStatus"))
                 .isEmpty();
-        assertThat(send("GET", "/v1/cs/configs/listener?dataId=a&group=G&tenant=shop", AuthFixture.basicAuth("ann"))
+        assertThat(sendNacosRequest(
+                                "GET",
+                                "/v1/cs/configs/listener?dataId=a&group=G&tenant=shop",
+                                AuthFixture.basicAuthHeader("ann"))
                         .body())
                 .contains("\"lisentersGroupkeyStatus\":{\"127.0.0.1\":\"\"}");
-        assertFails(
+        assertRequestFails(
                 403,
                 10001,
                 "GET",
                 CONFIG + "/listener?dataId=b&groupName=G&namespaceId=bank",
-                AuthFixture.basicAuth("ann"));
+                AuthFixture.basicAuthHeader("ann"));
         sendAndGetData("POST", CONFIG + "?dataId=a&groupName=G&namespaceId=shop&content=1", root);
         poll.join();
         assertThat(sendAndGetData("GET", byAddress, root).path("listenersStatus"))
@@ -236,7 +239,8 @@ class NacosAdminTest {
                         .status())
                 .isEqualTo(200);
         sendAndGetData("DELETE", "/v3/auth/permission?role=shop&resource=shop:*:*&action=r", root);
-        assertFails(403, 10001, "GET", CONFIG + "?dataId=a&groupName=G&namespaceId=shop&username=ann&password=new");
+        assertRequestFails(
+                403, 10001, "GET", CONFIG + "?dataId=a&groupName=G&namespaceId=shop&username=ann&password=new");
         sendAndGetData("DELETE", "/v1/auth/roles?role=shop", root);
         sendAndGetData("DELETE", "/v1/auth/users?username=ann", root);
         assertThat(sendAndGetData("GET", "/v3/auth/user/search?username=", root))
@@ -252,10 +256,11 @@ class NacosAdminTest {
                 "/v2/console/health/readiness",
                 "/v3/console/health/readiness",
                 "/v3/admin/core/state/readiness");
-        probes.forEach(path -> assertThat(send("GET", path).status()).as(path).isEqualTo(200));
+        probes.forEach(path ->
+                assertThat(sendNacosRequest("GET", path).status()).as(path).isEqualTo(200));
         assertThat(sendAndGetData("GET", "/v1/core/cluster/nodes").findValuesAsText("state"))
                 .containsExactly("UP", "UP", "UP");
-        assertFails(400, 23000, "GET", "/v2/core/cluster/node/list?state=asleep");
+        assertRequestFails(400, 23000, "GET", "/v2/core/cluster/node/list?state=asleep");
 
         kv.members().get(2).stop();
         eventually(() -> assertThat(sendAndGetData("GET", "/v3/admin/core/cluster/node/list?state=down")
@@ -263,8 +268,10 @@ class NacosAdminTest {
                 .containsExactly(kv.members().get(2).endpoint().getAuthority()));
 
         kv.members().get(1).kill();
-        eventually(() -> assertThat(send("GET", "/v1/cs/health").body()).startsWith("DOWN:"));
-        probes.forEach(path -> assertThat(send("GET", path).status()).as(path).isEqualTo(503));
+        eventually(() ->
+                assertThat(sendNacosRequest("GET", "/v1/cs/health").body()).startsWith("DOWN:"));
+        probes.forEach(path ->
+                assertThat(sendNacosRequest("GET", path).status()).as(path).isEqualTo(503));
         assertThat(sendAndGetData("GET", "/v2/core/cluster/node/self/health").asText())
                 .isEqualTo("DOWN");
         assertThat(sendAndGetData("GET", "/v3/console/health/liveness").asText())

@@ -39,11 +39,11 @@ class NacosClientTest {
         return properties;
     }
 
-    private static List<String> hosts(List<Instance> instances) {
+    private static List<String> ipAddressesOf(List<Instance> instances) {
         return instances.stream().map(Instance::getIp).toList();
     }
 
-    private static <T> void awaitNext(BlockingQueue<T> queue, T expected) throws InterruptedException {
+    private static <T> void pollQueueUntilValue(BlockingQueue<T> queue, T expected) throws InterruptedException {
         T next = queue.poll(60, TimeUnit.SECONDS);
         while (next != null && !next.equals(expected)) {
             next = queue.poll(60, TimeUnit.SECONDS);
@@ -58,8 +58,9 @@ class NacosClientTest {
         try {
             BlockingQueue<List<String>> notifications = new LinkedBlockingQueue<>();
             eventually(() -> provider.registerInstance("orders", "10.0.0.1", 8080));
-            consumer.subscribe("orders", event -> notifications.add(hosts(((NamingEvent) event).getInstances())));
-            awaitNext(notifications, List.of("10.0.0.1"));
+            consumer.subscribe(
+                    "orders", event -> notifications.add(ipAddressesOf(((NamingEvent) event).getInstances())));
+            pollQueueUntilValue(notifications, List.of("10.0.0.1"));
 
             AdapterSupport.awaitLeader(kv).kill();
 
@@ -73,7 +74,7 @@ class NacosClientTest {
             assertThat(next).containsExactlyInAnyOrder("10.0.0.1", "10.0.0.2");
 
             second.shutDown();
-            awaitNext(notifications, List.of("10.0.0.1"));
+            pollQueueUntilValue(notifications, List.of("10.0.0.1"));
         } finally {
             provider.shutDown();
             consumer.shutDown();
@@ -83,7 +84,7 @@ class NacosClientTest {
     @Test
     void instance_that_was_taken_offline_stays_offline_when_its_client_reconnects(EmbeddedKv kv) throws Exception {
         EmbeddedMember home = kv.members().get(0);
-        HttpTester http = AdapterSupport.http(kv.members().get(1));
+        HttpTester http = AdapterSupport.httpClientFor(kv.members().get(1));
         String instance = "/nacos/v1/ns/instance?serviceName=offline&ip=10.0.0.1&port=8080";
         String record = "/registry/v1/services/offline/instances/10.0.0.1%238080%23DEFAULT?consistent";
         NamingService provider =
@@ -111,9 +112,9 @@ class NacosClientTest {
     void document_of_2_mib_works_through_every_api_while_etcd_keeps_its_limit(EmbeddedKv kv) throws Exception {
         String value = "订\"".repeat(1 << 19);
         String path = "/config/v1/documents/large.yml";
-        HttpTester first = AdapterSupport.http(kv.members().get(0));
-        HttpTester second = AdapterSupport.http(kv.members().get(1));
-        HttpTester third = AdapterSupport.http(kv.members().get(2));
+        HttpTester first = AdapterSupport.httpClientFor(kv.members().get(0));
+        HttpTester second = AdapterSupport.httpClientFor(kv.members().get(1));
+        HttpTester third = AdapterSupport.httpClientFor(kv.members().get(2));
         ConfigService configs = NacosFactory.createConfigService(clientProperties(kv));
         try {
             assertThat(first.send("PUT", path, "a: " + value).status()).isEqualTo(200);
@@ -158,13 +159,13 @@ class NacosClientTest {
                     received.add(content);
                 }
             });
-            publish(configs, "a: 1");
-            awaitNext(received, "a: 1");
+            publishConfigWithRetries(configs, "a: 1");
+            pollQueueUntilValue(received, "a: 1");
 
             AdapterSupport.awaitLeader(kv).kill();
 
-            publish(configs, "a: 2");
-            awaitNext(received, "a: 2");
+            publishConfigWithRetries(configs, "a: 2");
+            pollQueueUntilValue(received, "a: 2");
             assertThat(configs.publishConfigCas("app.yaml", "G", "a: 3", "another", "yaml"))
                     .isFalse();
             assertThat(configs.getConfig("app.yaml", "G", 60_000)).isEqualTo("a: 2");
@@ -176,7 +177,7 @@ class NacosClientTest {
     }
 
     /** Publishes with retries, because the client fails while it is disconnected or the cluster has no leader. */
-    private static void publish(ConfigService configs, String content) {
+    private static void publishConfigWithRetries(ConfigService configs, String content) {
         eventually(() -> assertThat(configs.publishConfig("app.yaml", "G", content, "yaml"))
                 .isTrue());
     }

@@ -76,16 +76,17 @@ class NacosConnectionTest {
         assertThat(running).isEmpty();
     }
 
-    private void push(int version) {
-        connection.push("a", NacosMessage.push("Push").with("version", "v" + version), () -> push(version));
+    private void pushVersionToClient(int version) {
+        connection.push(
+                "a", NacosMessage.push("Push").with("version", "v" + version), () -> pushVersionToClient(version));
     }
 
     @Test
     void client_that_did_not_read_receives_only_the_latest_push() throws Exception {
         subscribe(1000, "a");
         stream.waitingBytes = Integer.MAX_VALUE;
-        push(1);
-        push(2);
+        pushVersionToClient(1);
+        pushVersionToClient(2);
         assertThat(stream.sent).isEmpty();
 
         stream.waitingBytes = 0;

@@ -26,21 +26,22 @@ class NacosHttpTest {
     private final HttpTester http;
 
     NacosHttpTest(EmbeddedKv kv) {
-        http = AdapterSupport.http(kv.members().get(0));
+        http = AdapterSupport.httpClientFor(kv.members().get(0));
     }
 
-    private HttpResult send(String method, String path, String form, String... headers) {
+    private HttpResult sendNacosRequest(String method, String path, String form, String... headers) {
         return http.send(method, "/nacos/v1/" + path, form, headers);
     }
 
     private JsonNode listInstances(String query) {
-        return send("GET", "ns/instance/list?serviceName=" + query, "").json();
+        return sendNacosRequest("GET", "ns/instance/list?serviceName=" + query, "")
+                .json();
     }
 
     @Test
-    void instance_without_heartbeats_turns_unhealthy_expires_and_is_restored_by_a_full_beat() {
+    void instance_without_heartbeats_turns_unhealthy_expires_and_is_restored_by_a_full_heartbeat() {
         String instance = "serviceName=G%40%40silent&ip=192.0.2.1&port=80";
-        assertThat(send(
+        assertThat(sendNacosRequest(
                                 "POST",
                                 "ns/instance",
                                 instance
@@ -49,18 +50,18 @@ class NacosHttpTest {
                 .isEqualTo("ok");
         eventually(() -> assertThat(listInstances("silent&groupName=G").findValuesAsText("healthy"))
                 .containsExactly("false"));
-        send(
+        sendNacosRequest(
                 "POST",
                 "ns/instance",
                 instance + "&metadata=preserved.heart.beat.timeout=1000,preserved.ip.delete.timeout=3000");
         eventually(() -> assertThat(listInstances("G@@silent").path("hosts")).isEmpty());
 
-        assertThat(send("PUT", "ns/instance/beat?" + instance, "")
+        assertThat(sendNacosRequest("PUT", "ns/instance/beat?" + instance, "")
                         .json()
                         .path("code")
                         .asInt())
                 .isEqualTo(20404);
-        assertThat(send(
+        assertThat(sendNacosRequest(
                                 "PUT",
                                 "ns/instance/beat?serviceName=G@@silent",
                                 "beat={\"ip\":\"192.0.2.1\",\"port\":80,\"weight\":2}&")
@@ -73,23 +74,26 @@ class NacosHttpTest {
 
     @Test
     void all_instances_are_reported_healthy_below_the_protect_threshold() {
-        send("POST", "ns/service", "serviceName=weak");
+        sendNacosRequest("POST", "ns/service", "serviceName=weak");
         String unprobed = "serviceName=weak&checkPort=80&useInstancePort4Check=true&healthChecker={\"type\":\"NONE\"}";
-        send("PUT", "ns/cluster", unprobed + "&clusterName=EAST");
-        send("PUT", "ns/cluster", unprobed + "&clusterName=DEFAULT");
-        send("POST", "ns/instance", "serviceName=weak&ip=127.0.0.1&port=80&ephemeral=false&clusterName=EAST");
-        send("POST", "ns/instance", "serviceName=weak&ip=127.0.0.2&port=80&ephemeral=false&namespaceId=public");
-        send("PUT", "ns/health/instance", "serviceName=weak&ip=127.0.0.2&port=80&healthy=false");
+        sendNacosRequest("PUT", "ns/cluster", unprobed + "&clusterName=EAST");
+        sendNacosRequest("PUT", "ns/cluster", unprobed + "&clusterName=DEFAULT");
+        sendNacosRequest(
+                "POST", "ns/instance", "serviceName=weak&ip=127.0.0.1&port=80&ephemeral=false&clusterName=EAST");
+        sendNacosRequest(
+                "POST", "ns/instance", "serviceName=weak&ip=127.0.0.2&port=80&ephemeral=false&namespaceId=public");
+        sendNacosRequest("PUT", "ns/health/instance", "serviceName=weak&ip=127.0.0.2&port=80&healthy=false");
         assertThat(listInstances("weak&healthyOnly=true").findValuesAsText("ip"))
                 .containsExactly("127.0.0.1");
         assertThat(listInstances("weak&clusters=DEFAULT").findValuesAsText("ip"))
                 .containsExactly("127.0.0.2");
 
-        send("PUT", "ns/service", "serviceName=weak&protectThreshold=0.5");
+        sendNacosRequest("PUT", "ns/service", "serviceName=weak&protectThreshold=0.5");
 
         assertThat(listInstances("weak&healthyOnly=true").findValuesAsText("healthy"))
                 .containsExactly("true", "true");
-        assertThat(send("POST", "ns/instance", "serviceName=weak&ip=127.0.0.3").body())
+        assertThat(sendNacosRequest("POST", "ns/instance", "serviceName=weak&ip=127.0.0.3")
+                        .body())
                 .isEqualTo("Param 'port' is required.");
     }
 
@@ -100,10 +104,10 @@ class NacosHttpTest {
             listInstances("pushed&udpPort=" + socket.getLocalPort());
             DatagramPacket packet = new DatagramPacket(new byte[2000], 2000);
             socket.receive(packet);
-            AdapterSupport.register(http, "pushed", "a", "'host':'192.0.2.7'");
+            AdapterSupport.registerInstance(http, "pushed", "a", "'host':'192.0.2.7'");
             socket.receive(packet);
             assertThat(new String(packet.getData(), UTF_8)).contains("192.0.2.7");
-            assertThat(send("GET", "ns/service/subscribers?serviceName=pushed", "")
+            assertThat(sendNacosRequest("GET", "ns/service/subscribers?serviceName=pushed", "")
                             .json()
                             .path("count")
                             .asInt())
@@ -113,57 +117,65 @@ class NacosHttpTest {
 
     @Test
     void long_poll_returns_on_md5_change_and_echoes_the_requested_key() {
-        send("POST", "cs/configs", "dataId=heard&group=G&content=1");
-        String md5 = send("GET", "cs/configs?dataId=heard&group=G", "")
+        sendNacosRequest("POST", "cs/configs", "dataId=heard&group=G&content=1");
+        String md5 = sendNacosRequest("GET", "cs/configs?dataId=heard&group=G", "")
                 .headers()
                 .firstValue("Content-MD5")
                 .orElseThrow();
         String listenerForm = "Listening-Configs=heard%02G%02" + md5 + "%02public%01&";
-        assertThat(send("POST", "cs/configs/listener", listenerForm, "Long-Pulling-Timeout", "600")
+        assertThat(sendNacosRequest("POST", "cs/configs/listener", listenerForm, "Long-Pulling-Timeout", "600")
                         .body())
                 .isEmpty();
         CompletableFuture<HttpResult> poll = CompletableFuture.supplyAsync(
-                () -> send("POST", "cs/configs/listener", listenerForm, "Long-Pulling-Timeout", "50000"));
+                () -> sendNacosRequest("POST", "cs/configs/listener", listenerForm, "Long-Pulling-Timeout", "50000"));
 
-        assertThat(send("POST", "cs/configs", "dataId=heard&group=G&content=2", "casMd5", "another")
+        assertThat(sendNacosRequest("POST", "cs/configs", "dataId=heard&group=G&content=2", "casMd5", "another")
                         .body())
                 .startsWith("Cas publish fail");
-        assertThat(send("POST", "cs/configs", "dataId=heard&group=G&content=2", "casMd5", md5)
+        assertThat(sendNacosRequest("POST", "cs/configs", "dataId=heard&group=G&content=2", "casMd5", md5)
                         .body())
                 .isEqualTo("true");
 
         assertThat(poll.join().body()).isEqualTo("heard%02G%02public%01\n");
-        assertThat(send("GET", "cs/history?search=accurate&dataId=heard&group=G", "")
+        assertThat(sendNacosRequest("GET", "cs/history?search=accurate&dataId=heard&group=G", "")
                         .json()
                         .findValuesAsText("opType"))
                 .containsExactly("U", "I");
-        assertThat(send("GET", "cs/history?nid=1&dataId=heard&group=G", "")
+        assertThat(sendNacosRequest("GET", "cs/history?nid=1&dataId=heard&group=G", "")
                         .json()
                         .path("content")
                         .asText())
                 .isEqualTo("1");
-        assertThat(send("GET", "cs/configs?search=blur&dataId=he*d", "").json().findValuesAsText("content"))
+        assertThat(sendNacosRequest("GET", "cs/configs?search=blur&dataId=he*d", "")
+                        .json()
+                        .findValuesAsText("content"))
                 .containsExactly("2");
     }
 
     @Test
     void beta_and_tag_releases_reach_only_matching_clients() {
         String document = "cs/configs?dataId=gray&group=G";
-        send("POST", document, "content=all");
-        send("POST", document, "content=beta", "betaIps", "192.0.2.1");
-        assertThat(send("GET", document, "", "X-Real-IP", "192.0.2.1").body()).isEqualTo("beta");
-        assertThat(send("GET", document, "").body()).isEqualTo("all");
-        send("DELETE", document + "&beta=true", "");
-        assertThat(send("GET", document, "", "X-Real-IP", "192.0.2.1").body()).isEqualTo("all");
+        sendNacosRequest("POST", document, "content=all");
+        sendNacosRequest("POST", document, "content=beta", "betaIps", "192.0.2.1");
+        assertThat(sendNacosRequest("GET", document, "", "X-Real-IP", "192.0.2.1")
+                        .body())
+                .isEqualTo("beta");
+        assertThat(sendNacosRequest("GET", document, "").body()).isEqualTo("all");
+        sendNacosRequest("DELETE", document + "&beta=true", "");
+        assertThat(sendNacosRequest("GET", document, "", "X-Real-IP", "192.0.2.1")
+                        .body())
+                .isEqualTo("all");
 
-        send("POST", document, "content=blue&tag=blue");
-        assertThat(send("GET", document + "&tag=blue", "").body()).isEqualTo("blue");
-        assertThat(send("GET", document + "&tag=red", "").status()).isEqualTo(404);
-        send("DELETE", document + "&tag=blue", "");
-        assertThat(send("GET", document, "", "Vipserver-Tag", "blue").body()).isEqualTo("all");
+        sendNacosRequest("POST", document, "content=blue&tag=blue");
+        assertThat(sendNacosRequest("GET", document + "&tag=blue", "").body()).isEqualTo("blue");
+        assertThat(sendNacosRequest("GET", document + "&tag=red", "").status()).isEqualTo(404);
+        sendNacosRequest("DELETE", document + "&tag=blue", "");
+        assertThat(sendNacosRequest("GET", document, "", "Vipserver-Tag", "blue")
+                        .body())
+                .isEqualTo("all");
     }
 
-    private static byte[] zip(String... namesAndTexts) throws IOException {
+    private static byte[] buildZipArchive(String... namesAndTexts) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
             for (int i = 0; i < namesAndTexts.length; i += 2) {
@@ -176,7 +188,7 @@ class NacosHttpTest {
 
     @Test
     void import_only_previews_unless_apply_is_set() throws IOException {
-        byte[] export = zip(
+        byte[] export = buildZipArchive(
                 "G/app",
                 "名: 1\r\n",
                 "G/old",
@@ -186,19 +198,20 @@ class NacosHttpTest {
                 ".metadata.yml",
                 "metadata:\n- {dataId: app, group: G, type: yaml}\n");
         String app = "cs/configs?tenant=moved&group=G&dataId=app";
-        send("POST", "cs/configs", "tenant=moved&group=G&dataId=old&content=1");
+        sendNacosRequest("POST", "cs/configs", "tenant=moved&group=G&dataId=old&content=1");
 
         assertThat(http.send("POST", "/nacos/import?namespace=moved", export).body())
                 .startsWith("new      G/app\nchanged  G/old\n1 new, 1 changed");
-        assertThat(send("GET", app, "").status()).isEqualTo(404);
+        assertThat(sendNacosRequest("GET", app, "").status()).isEqualTo(404);
         http.send("POST", "/nacos/import?namespace=moved&apply", export);
 
-        assertThat(send("GET", app, "").body()).isEqualTo("名: 1\r\n");
-        assertThat(send("GET", app, "").headers().firstValue("Config-Type")).contains("yaml");
+        assertThat(sendNacosRequest("GET", app, "").body()).isEqualTo("名: 1\r\n");
+        assertThat(sendNacosRequest("GET", app, "").headers().firstValue("Config-Type"))
+                .contains("yaml");
         assertThat(http.send("POST", "/nacos/import?namespace=moved", export).body())
                 .startsWith("0 new, 0 changed, 2 unchanged");
         assertThat(http.send("POST", "/nacos/import", "a: 1").body()).startsWith("invalid Nacos export");
-        assertThat(http.send("POST", "/nacos/import", zip("G/huge", "0".repeat(33 << 20)))
+        assertThat(http.send("POST", "/nacos/import", buildZipArchive("G/huge", "0".repeat(33 << 20)))
                         .status())
                 .isEqualTo(413);
     }

@@ -30,41 +30,41 @@ class NacosLimitsTest {
     private static TestMember.Stream<Payload, Payload> stream;
 
     @BeforeAll
-    static void start() throws Exception {
+    static void startMemberWithAuth() throws Exception {
         member = new TestMember();
         http = new HttpTester(member.port());
-        put("@sys/nacos/services/public/DEFAULT_GROUP/broken", "{\"name\":");
-        put("@sys/nacos/services/public/DEFAULT_GROUP/forged", "{\"name\":\"other\"}");
-        put("@sys/nacos/namespaces/forged", "{\"namespace\":\"\",\"namespaceShowName\":\"forged\"}");
-        put("@sys/limits/prefix/@sys/registry/instances/public/DEFAULT_GROUP/quota/", "keys=2");
-        put("@sys/limits/prefix/@sys/config/quota/", "keys=5");
-        put("@sys/limits/prefix/@sys/config/slow/", "requests=2");
+        putEtcdKey("@sys/nacos/services/public/DEFAULT_GROUP/broken", "{\"name\":");
+        putEtcdKey("@sys/nacos/services/public/DEFAULT_GROUP/forged", "{\"name\":\"other\"}");
+        putEtcdKey("@sys/nacos/namespaces/forged", "{\"namespace\":\"\",\"namespaceShowName\":\"forged\"}");
+        putEtcdKey("@sys/limits/prefix/@sys/registry/instances/public/DEFAULT_GROUP/quota/", "keys=2");
+        putEtcdKey("@sys/limits/prefix/@sys/config/quota/", "keys=5");
+        putEtcdKey("@sys/limits/prefix/@sys/config/slow/", "requests=2");
         AdapterSupport.enableAuthentication(http, "@sys/registry/instances/public/DEFAULT_GROUP/half/192.0.2.1");
-        token = send("POST", "auth/login", "username=root&password=root", "")
+        token = sendFormRequest("POST", "auth/login", "username=root&password=root", "")
                 .json()
                 .path("accessToken")
                 .asText();
-        stream = member.stream(
+        stream = member.openStream(
                 "BiRequestStream/requestBiStream", Payload.getDefaultInstance(), Payload.getDefaultInstance());
         stream.send(buildPayload("ConnectionSetupRequest", "", "{\"abilityTable\":{}}"));
         stream.next();
     }
 
     @AfterAll
-    static void stop() throws IOException {
+    static void stopMember() throws IOException {
         stream.close();
         member.close();
     }
 
-    private static void put(String key, String value) {
-        member.kv()
+    private static void putEtcdKey(String key, String value) {
+        member.kvStub()
                 .put(PutRequest.newBuilder()
                         .setKey(TestMember.utf8(key))
                         .setValue(TestMember.utf8(value))
                         .build());
     }
 
-    private static HttpResult send(String method, String path, String form, String accessToken) {
+    private static HttpResult sendFormRequest(String method, String path, String form, String accessToken) {
         return http.send(
                 method,
                 "/nacos/v1/" + path,
@@ -85,20 +85,27 @@ class NacosLimitsTest {
         return payload.build();
     }
 
-    private static JsonNode call(String type, String accessToken, String json) {
-        Payload response =
-                member.call("Request/request", buildPayload(type, accessToken, json), Payload.getDefaultInstance());
+    private static JsonNode sendGrpcRequest(String type, String accessToken, String json) {
+        Payload response = member.callUnary(
+                "Request/request", buildPayload(type, accessToken, json), Payload.getDefaultInstance());
         return NacosGrpcRequest.of(Caller.SERVER, response).json();
     }
 
     @Test
     void payload_is_parsed_only_after_authentication() {
         String deep = "[".repeat(100_000);
-        assertThat(call("ServiceListRequest", "", deep).path("errorCode").asInt())
+        assertThat(sendGrpcRequest("ServiceListRequest", "", deep)
+                        .path("errorCode")
+                        .asInt())
                 .isEqualTo(403);
-        assertThat(call("ServiceListRequest", token, deep).path("message").asText())
+        assertThat(sendGrpcRequest("ServiceListRequest", token, deep)
+                        .path("message")
+                        .asText())
                 .contains("json_depth");
-        assertThat(call("ServiceListRequest", "", "{\"a\":[{}],\"headers\":{\"accessToken\":\"" + token + "\"}}")
+        assertThat(sendGrpcRequest(
+                                "ServiceListRequest",
+                                "",
+                                "{\"a\":[{}],\"headers\":{\"accessToken\":\"" + token + "\"}}")
                         .path("success")
                         .asBoolean())
                 .isTrue();
@@ -107,10 +114,11 @@ class NacosLimitsTest {
     @Test
     void credentials_are_accepted_in_the_query_and_in_the_form() {
         String form = "dataId=a&content=b";
-        assertThat(send("POST", "cs/configs", form, "").status()).isEqualTo(403);
-        assertThat(send("POST", "cs/configs?accessToken=" + token, form, "").body())
+        assertThat(sendFormRequest("POST", "cs/configs", form, "").status()).isEqualTo(403);
+        assertThat(sendFormRequest("POST", "cs/configs?accessToken=" + token, form, "")
+                        .body())
                 .isEqualTo("true");
-        assertThat(send("POST", "cs/configs", form + "&accessToken=" + token, "")
+        assertThat(sendFormRequest("POST", "cs/configs", form + "&accessToken=" + token, "")
                         .body())
                 .isEqualTo("true");
         assertThat(http.send("GET", "/nacos/v1/cs/configs?dataId=a&username=root&password=root")
@@ -128,28 +136,28 @@ class NacosLimitsTest {
 
     @Test
     void malformed_login_is_rejected_without_quoting_it() {
-        HttpResult response = send("POST", "auth/login", "username=root&password=se%qzret", "");
+        HttpResult response = sendFormRequest("POST", "auth/login", "username=root&password=se%qzret", "");
         assertThat(response.status()).isEqualTo(400);
         assertThat(response.body()).doesNotContain("qz");
     }
 
     @Test
     void batch_with_a_refused_instance_registers_none() {
-        String app = send("POST", "auth/login", "username=app&password=app", "")
+        String app = sendFormRequest("POST", "auth/login", "username=app&password=app", "")
                 .json()
                 .path("accessToken")
                 .asText();
         String batch = "{\"serviceName\":\"half\",\"instances\":[{\"ip\":\"192.0.2.1\"}";
 
-        assertThat(call("BatchInstanceRequest", app, batch + ",{\"ip\":\"192.0.2.2\"}]}")
+        assertThat(sendGrpcRequest("BatchInstanceRequest", app, batch + ",{\"ip\":\"192.0.2.2\"}]}")
                         .path("errorCode")
                         .asInt())
                 .isEqualTo(403);
 
-        assertThat(call("ServiceQueryRequest", token, "{\"serviceName\":\"half\"}")
+        assertThat(sendGrpcRequest("ServiceQueryRequest", token, "{\"serviceName\":\"half\"}")
                         .at("/serviceInfo/hosts"))
                 .isEmpty();
-        assertThat(call("BatchInstanceRequest", app, batch + "]}")
+        assertThat(sendGrpcRequest("BatchInstanceRequest", app, batch + "]}")
                         .path("success")
                         .asBoolean())
                 .isTrue();
@@ -158,17 +166,17 @@ class NacosLimitsTest {
     @Test
     void refused_batch_does_not_update_its_existing_instances() {
         String batch = "{\"serviceName\":\"quota\",\"instances\":[{\"ip\":\"192.0.2.1\",\"weight\":%d}%s]}";
-        call("BatchInstanceRequest", token, batch.formatted(1, ""));
+        sendGrpcRequest("BatchInstanceRequest", token, batch.formatted(1, ""));
         long revision = member.replica().revision();
 
-        JsonNode rejected = call(
+        JsonNode rejected = sendGrpcRequest(
                 "BatchInstanceRequest", token, batch.formatted(7, ",{\"ip\":\"192.0.2.2\"},{\"ip\":\"192.0.2.3\"}"));
 
         assertThat(rejected.path("message").asText()).contains("2 keys below");
         assertThat(member.replica().revision()).isEqualTo(revision);
     }
 
-    private static HttpResult importThreeBatches(String namespace) throws IOException {
+    private static HttpResult importThreeLargeDocuments(String namespace) throws IOException {
         ByteArrayOutputStream archive = new ByteArrayOutputStream();
         try (ZipOutputStream zip = new ZipOutputStream(archive)) {
             for (int i = 0; i < 3; i++) {
@@ -184,18 +192,18 @@ class NacosLimitsTest {
     void import_above_a_quota_writes_nothing() throws IOException {
         long revision = member.replica().revision();
 
-        assertThat(importThreeBatches("quota").body()).contains("5 keys below");
+        assertThat(importThreeLargeDocuments("quota").body()).contains("5 keys below");
         assertThat(member.replica().revision()).isEqualTo(revision);
     }
 
     @Test
     void rate_limit_does_not_stop_an_import_halfway() throws IOException {
-        assertThat(importThreeBatches("slow").body()).contains("3 new", "Imported");
+        assertThat(importThreeLargeDocuments("slow").body()).contains("3 new", "Imported");
     }
 
     @Test
     void metadata_is_parsed_only_after_the_permission_check() {
-        String app = send("POST", "auth/login", "username=app&password=app", "")
+        String app = sendFormRequest("POST", "auth/login", "username=app&password=app", "")
                 .json()
                 .path("accessToken")
                 .asText();
@@ -203,9 +211,11 @@ class NacosLimitsTest {
 
         for (String route : List.of("POST ns/instance", "PUT ns/instance", "PUT ns/instance/beat", "POST ns/service")) {
             String[] parts = route.split(" ", 2);
-            assertThat(send(parts[0], parts[1], form, app).status()).as(route).isEqualTo(403);
+            assertThat(sendFormRequest(parts[0], parts[1], form, app).status())
+                    .as(route)
+                    .isEqualTo(403);
         }
-        assertThat(send("POST", "ns/instance", form, token).status()).isEqualTo(400);
+        assertThat(sendFormRequest("POST", "ns/instance", form, token).status()).isEqualTo(400);
     }
 
     @Test
@@ -214,12 +224,12 @@ class NacosLimitsTest {
                 .mapToObj(port -> "{\"ip\":\"192.0.2.1\",\"port\":" + port + ",\"metadata\":{\"a\":\""
                         + "x".repeat(4000) + "\"}}")
                 .collect(Collectors.joining(","));
-        call("BatchInstanceRequest", token, "{\"serviceName\":\"large\",\"instances\":[" + instances + "]}");
+        sendGrpcRequest("BatchInstanceRequest", token, "{\"serviceName\":\"large\",\"instances\":[" + instances + "]}");
 
-        assertThat(call("ServiceQueryRequest", token, "{\"serviceName\":\"large\"}")
+        assertThat(sendGrpcRequest("ServiceQueryRequest", token, "{\"serviceName\":\"large\"}")
                         .at("/serviceInfo/hosts"))
                 .hasSize(80);
-        assertThat(send("GET", "ns/instance/list?serviceName=large", "", token)
+        assertThat(sendFormRequest("GET", "ns/instance/list?serviceName=large", "", token)
                         .json()
                         .path("hosts"))
                 .hasSize(80);
@@ -228,35 +238,38 @@ class NacosLimitsTest {
     @Test
     void search_returns_a_page_of_large_documents() {
         for (int i = 0; i < 6; i++) {
-            send("POST", "cs/configs", "tenant=found&dataId=d" + i + "&content=" + "x".repeat(40_000), token);
+            sendFormRequest(
+                    "POST", "cs/configs", "tenant=found&dataId=d" + i + "&content=" + "x".repeat(40_000), token);
         }
         String search = "cs/configs?search=blur&tenant=found&pageSize=2000000000&dataId=";
 
-        assertThat(send("GET", search + "d*", "", token).json().findValuesAsText("dataId"))
+        assertThat(sendFormRequest("GET", search + "d*", "", token).json().findValuesAsText("dataId"))
                 .containsExactly("d0", "d1", "d2", "d3", "d4", "d5");
-        JsonNode second = send("GET", "cs/configs?search=blur&tenant=found&pageSize=2&pageNo=2", "", token)
+        JsonNode second = sendFormRequest("GET", "cs/configs?search=blur&tenant=found&pageSize=2&pageNo=2", "", token)
                 .json();
         assertThat(second.findValuesAsText("dataId")).containsExactly("d2", "d3");
         assertThat(second.path("totalCount").asInt()).isEqualTo(6);
-        assertThat(send("GET", search + "none", "", token).json().get("pageItems"))
+        assertThat(sendFormRequest("GET", search + "none", "", token).json().get("pageItems"))
                 .isEmpty();
     }
 
     @Test
     void malformed_records_affect_only_themselves() {
-        assertThat(send("GET", "ns/service/list", "", token).body())
+        assertThat(sendFormRequest("GET", "ns/service/list", "", token).body())
                 .contains("doms")
                 .doesNotContain("other", "broken");
-        assertThat(send("GET", "ns/instance/list?serviceName=broken", "", token).status())
+        assertThat(sendFormRequest("GET", "ns/instance/list?serviceName=broken", "", token)
+                        .status())
                 .isEqualTo(200);
-        assertThat(send("GET", "console/namespaces", "", token).body())
+        assertThat(sendFormRequest("GET", "console/namespaces", "", token).body())
                 .contains("public")
                 .doesNotContain("forged");
     }
 
     @Test
     void long_field_is_rejected_with_the_name_of_the_limit() {
-        HttpResult response = send("GET", "ns/instance/list?serviceName=a&clusters=" + "x".repeat(5000), "", token);
+        HttpResult response =
+                sendFormRequest("GET", "ns/instance/list?serviceName=a&clusters=" + "x".repeat(5000), "", token);
         assertThat(response.status()).isEqualTo(413);
         assertThat(response.body()).contains("nacos_field_characters");
     }

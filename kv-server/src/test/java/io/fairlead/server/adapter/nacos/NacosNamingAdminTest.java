@@ -36,32 +36,32 @@ class NacosNamingAdminTest {
     private static HttpTester http;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void startMember() throws IOException {
         member = new TestMember();
         http = new HttpTester(member.port());
     }
 
     @AfterAll
-    static void stop() throws IOException {
+    static void stopMember() throws IOException {
         member.close();
     }
 
-    private static HttpResult send(String method, String path) {
+    private static HttpResult sendNacosRequest(String method, String path) {
         return http.send(method, "/nacos/" + path);
     }
 
     private static HttpResult sendExpectingOk(String method, String path) {
-        HttpResult response = send(method, path);
+        HttpResult response = sendNacosRequest(method, path);
         assertThat(response.status()).as(path + ": " + response.body()).isEqualTo(200);
         return response;
     }
 
-    private static JsonNode getData(String path) {
+    private static JsonNode fetchDataField(String path) {
         return sendExpectingOk("GET", path).json().get("data");
     }
 
     private static String sendAndGetError(String method, String path) {
-        HttpResult response = send(method, path);
+        HttpResult response = sendNacosRequest(method, path);
         return response.status() + " " + response.json().get("code");
     }
 
@@ -74,7 +74,7 @@ class NacosNamingAdminTest {
                 + "&healthChecker=" + urlEncodeJson(checker);
     }
 
-    private static String checkOutputOf(String service) {
+    private static String fetchHealthCheckOutput(String service) {
         return http.send("GET", "/registry/v1/services/" + service)
                 .json()
                 .at("/instances/0/checks/0/output")
@@ -89,11 +89,14 @@ class NacosNamingAdminTest {
         assertThat(sendAndGetError("POST", "v2/ns/" + service)).isEqualTo("400 21007");
         assertThat(sendAndGetError("PUT", V3 + service + "&selector=" + urlEncodeJson("{'type':'label'}")))
                 .isEqualTo("400 21006");
-        assertThat(getData("v2/ns/" + service).toString()).contains("\"serviceName\":\"Pay\"", "clusterMap", "0.5");
+        assertThat(fetchDataField("v2/ns/" + service).toString())
+                .contains("\"serviceName\":\"Pay\"", "clusterMap", "0.5");
 
         String list = V3 + "service/list?namespaceId=life&serviceNameParam=";
-        assertThat(getData(list + "P.y").findValuesAsText("name")).containsExactly("Pay");
-        assertThat(getData(list + "&ignoreEmptyService=true").get("totalCount").asInt())
+        assertThat(fetchDataField(list + "P.y").findValuesAsText("name")).containsExactly("Pay");
+        assertThat(fetchDataField(list + "&ignoreEmptyService=true")
+                        .get("totalCount")
+                        .asInt())
                 .isZero();
         assertThat(sendAndGetError("GET", list + "(")).isEqualTo("400 20002");
 
@@ -122,7 +125,7 @@ class NacosNamingAdminTest {
         sendExpectingOk("PUT", "v1/ns/" + instance + "1&metadata=put=1");
         assertThat(sendExpectingOk("PUT", "v1/ns/" + batch + "all=1").json().get("updated"))
                 .hasSize(2);
-        assertThat(getData(V3 + instance + 1).get("metadata"))
+        assertThat(fetchDataField(V3 + instance + 1).get("metadata"))
                 .hasToString("{\"all\":\"1\",\"own\":\"1\",\"put\":\"1\"}");
 
         String first = "&instances=" + urlEncodeJson("[{'ip':'127.0.0.1','port':1},{'ip':'127.0.0.1','port':9}]");
@@ -131,8 +134,8 @@ class NacosNamingAdminTest {
                         .at("/data/updated"))
                 .hasToString("[\"127.0.0.1:1:unknown:DEFAULT:ephemeral\"]");
         assertThat(sendAndGetError("PUT", V3 + batch + "bad=1&instances=x")).isEqualTo("400 20002");
-        assertThat(getData(V3 + instance + 1).get("metadata")).hasToString("{\"own\":\"1\",\"put\":\"1\"}");
-        assertThat(getData(V3 + instance + 2).get("metadata")).hasToString("{\"all\":\"1\"}");
+        assertThat(fetchDataField(V3 + instance + 1).get("metadata")).hasToString("{\"own\":\"1\",\"put\":\"1\"}");
+        assertThat(fetchDataField(V3 + instance + 2).get("metadata")).hasToString("{\"all\":\"1\"}");
     }
 
     @Test
@@ -140,18 +143,19 @@ class NacosNamingAdminTest {
         String address = "?serviceName=db&ephemeral=false&ip=127.0.0.1&port=" + FreePort.next();
         sendExpectingOk("POST", "v1/ns/instance" + address);
         eventually(() -> assertThat(
-                        getData(V3 + "instance" + address).get("healthy").asBoolean())
+                        fetchDataField(V3 + "instance" + address).get("healthy").asBoolean())
                 .isFalse());
         for (boolean isHealthy : List.of(true, false, true)) {
             sendExpectingOk("PUT", "v1/ns/health/instance" + address + "&healthy=" + isHealthy);
-            assertThat(getData(V3 + "instance" + address).get("healthy").asBoolean())
+            assertThat(fetchDataField(V3 + "instance" + address).get("healthy").asBoolean())
                     .isEqualTo(isHealthy);
         }
         sendExpectingOk("PUT", clusterUpdatePath("db", "{'type':'TCP'}"));
-        assertThat(send("PUT", "v1/ns/health/instance" + address + "&healthy=true")
+        assertThat(sendNacosRequest("PUT", "v1/ns/health/instance" + address + "&healthy=true")
                         .body())
                 .startsWith("health check is still working");
-        assertThat(send("PUT", clusterUpdatePath("db", "{'type':'MYSQL'}")).body())
+        assertThat(sendNacosRequest("PUT", clusterUpdatePath("db", "{'type':'MYSQL'}"))
+                        .body())
                 .contains("'MYSQL' is not supported");
 
         sendExpectingOk("PUT", clusterUpdatePath("db", "{'type':'NONE'}"));
@@ -159,7 +163,7 @@ class NacosNamingAdminTest {
         sendExpectingOk("POST", "v1/ns/instance" + address);
         for (boolean isHealthy : List.of(true, false)) {
             sendExpectingOk("PUT", V3 + "health/instance" + address + "&healthy=" + isHealthy);
-            assertThat(getData(V3 + "instance" + address).get("healthy").asBoolean())
+            assertThat(fetchDataField(V3 + "instance" + address).get("healthy").asBoolean())
                     .isEqualTo(isHealthy);
         }
     }
@@ -177,25 +181,25 @@ class NacosNamingAdminTest {
             String instance = V3 + "instance?serviceName=web&ephemeral=false&healthy=false&ip=127.0.0.1&port="
                     + target.getAddress().getPort();
             sendExpectingOk("POST", instance);
-            eventually(() ->
-                    assertThat(getData(instance).get("healthy").asBoolean()).isTrue());
+            eventually(() -> assertThat(fetchDataField(instance).get("healthy").asBoolean())
+                    .isTrue());
 
             sendExpectingOk("PUT", clusterUpdatePath("web", "{'type':'HTTP','path':'/up'}"));
-            eventually(() -> assertThat(checkOutputOf("web")).contains("403"));
+            eventually(() -> assertThat(fetchHealthCheckOutput("web")).contains("403"));
             sendExpectingOk(
                     "PUT", clusterUpdatePath("web", "{'type':'HTTP','path':'/up?x','headers':'Key: secret|Other:1'}"));
-            eventually(() -> assertThat(checkOutputOf("web")).contains("200"));
+            eventually(() -> assertThat(fetchHealthCheckOutput("web")).contains("200"));
 
-            long revision = revisionOf("web");
+            long revision = fetchInstanceRevision("web");
             sendExpectingOk("POST", instance.replace("&healthy=false", ""));
-            assertThat(revisionOf("web")).isEqualTo(revision);
+            assertThat(fetchInstanceRevision("web")).isEqualTo(revision);
             assertThat(http.send("GET", "/registry/v1/services/web").body()).doesNotContain("secret");
         } finally {
             target.stop(0);
         }
     }
 
-    private static long revisionOf(String service) {
+    private static long fetchInstanceRevision(String service) {
         return http.send("GET", "/registry/v1/services/" + service)
                 .json()
                 .at("/instances/0/revision")
@@ -203,7 +207,7 @@ class NacosNamingAdminTest {
     }
 
     @Test
-    void routes_of_versions_1_and_2_that_scripts_use_respond() {
+    void nacos_v1_and_v2_admin_routes_return_the_expected_fields() {
         String instance = "?serviceName=script&ip=127.0.0.1&port=1";
         sendExpectingOk("POST", "v2/ns/instance" + instance);
         sendExpectingOk("POST", "v1/cs/configs?tenant=script&group=G&dataId=listed&content=1");
@@ -224,7 +228,7 @@ class NacosNamingAdminTest {
 
     @Test
     void namespace_needs_an_id_or_a_name() {
-        assertThat(send("POST", "v1/console/namespaces").status()).isEqualTo(400);
+        assertThat(sendNacosRequest("POST", "v1/console/namespaces").status()).isEqualTo(400);
         assertThat(sendExpectingOk("POST", "v1/console/namespaces?namespaceName=Generated")
                         .body())
                 .isEqualTo("true");
@@ -232,7 +236,7 @@ class NacosNamingAdminTest {
 
     @Test
     void changing_a_nacos_switch_is_rejected_as_unsupported() {
-        assertThat(getData(V3 + "ops/switches").get("healthCheckEnabled").asBoolean())
+        assertThat(fetchDataField(V3 + "ops/switches").get("healthCheckEnabled").asBoolean())
                 .isTrue();
         assertThat(sendAndGetError("PUT", V3 + "ops/switches?entry=healthCheckEnabled&value=false"))
                 .isEqualTo("501 40001");
@@ -252,7 +256,7 @@ class NacosNamingAdminTest {
         return instance;
     }
 
-    private static List<String> instanceIdsOf(String service) {
+    private static List<String> fetchInstanceIds(String service) {
         return sendExpectingOk("GET", "v1/ns/instance/list?serviceName=" + service)
                 .json()
                 .findValuesAsText("instanceId");
@@ -264,34 +268,37 @@ class NacosNamingAdminTest {
         NamingService newer = NacosFactory.createNamingService("127.0.0.1:" + member.port());
         try {
             older.batchRegisterInstance("batch", "DEFAULT_GROUP", List.of(newInstance("dubbo"), newInstance("tri")));
-            assertThat(instanceIdsOf("batch")).containsExactly("id-dubbo", "id-tri");
+            assertThat(fetchInstanceIds("batch")).containsExactly("id-dubbo", "id-tri");
             sendExpectingOk("PUT", "v1/ns/instance?serviceName=batch&ip=127.0.0.1&port=20880&enabled=false");
-            assertThat(instanceIdsOf("batch")).isEmpty();
+            assertThat(fetchInstanceIds("batch")).isEmpty();
 
             older.registerInstance("shared", newInstance("older"));
             newer.registerInstance("shared", newInstance("newer"));
             newer.deregisterInstance("shared", newInstance("newer"));
-            assertThat(instanceIdsOf("shared")).containsExactly("id-older");
+            assertThat(fetchInstanceIds("shared")).containsExactly("id-older");
             newer.registerInstance("shared", newInstance("newer"));
             older.deregisterInstance("shared", newInstance("older"));
-            assertThat(instanceIdsOf("shared")).containsExactly("id-newer");
+            assertThat(fetchInstanceIds("shared")).containsExactly("id-newer");
 
             newer.getAllInstances("batch");
-            String id = getData(V3 + "client/service/publisher/list?serviceName=shared")
+            String id = fetchDataField(V3 + "client/service/publisher/list?serviceName=shared")
                     .at("/0/clientId")
                     .asText();
-            assertThat(getData("v2/ns/client/list").toString()).contains(id);
-            assertThat(getData(V3 + "client?clientId=" + id).get("version").asText())
+            assertThat(fetchDataField("v2/ns/client/list").toString()).contains(id);
+            assertThat(fetchDataField(V3 + "client?clientId=" + id)
+                            .get("version")
+                            .asText())
                     .startsWith("Nacos-Java-Client");
-            assertThat(getData(V3 + "client/subscribe/list?clientId=" + id).findValuesAsText("serviceName"))
+            assertThat(fetchDataField(V3 + "client/subscribe/list?clientId=" + id)
+                            .findValuesAsText("serviceName"))
                     .containsExactly("batch");
-            assertThat(getData(V3 + "service/subscribers?serviceName=batch")
+            assertThat(fetchDataField(V3 + "service/subscribers?serviceName=batch")
                             .get("totalCount")
                             .asInt())
                     .isEqualTo(1);
 
             newer.deregisterInstance("shared", newInstance("newer"));
-            assertThat(instanceIdsOf("shared")).isEmpty();
+            assertThat(fetchInstanceIds("shared")).isEmpty();
         } finally {
             older.shutDown();
             newer.shutDown();
@@ -311,7 +318,7 @@ class NacosNamingAdminTest {
             String instance = V3 + "instance?groupName=G&serviceName=kept&ip=127.0.0.1&port=20880";
             sendExpectingOk("POST", instance + "&metadata=own=1");
             admin.updateInstance("kept", "G", newInstance("tri"));
-            assertThat(getData(instance).get("metadata")).hasToString("{\"own\":\"1\",\"protocol\":\"tri\"}");
+            assertThat(fetchDataField(instance).get("metadata")).hasToString("{\"own\":\"1\",\"protocol\":\"tri\"}");
             sendExpectingOk("DELETE", instance);
             assertThat(admin.deleteService("kept", "G")).isTrue();
         } finally {

@@ -54,7 +54,7 @@ class NacosTeamsTest {
     private static String root;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void startMemberWithTeams() throws IOException {
         member = new TestMember("--bcrypt-cost=4");
         http = new HttpTester(member.port());
         teams = AuthFixture.enableAuth(http)
@@ -67,7 +67,7 @@ class NacosTeamsTest {
     }
 
     @AfterAll
-    static void stop() throws IOException {
+    static void stopMember() throws IOException {
         member.close();
     }
 
@@ -76,17 +76,17 @@ class NacosTeamsTest {
         return teams.addUser(name, grants).createToken(name, name);
     }
 
-    private static HttpResult send(String token, String method, String path) {
+    private static HttpResult sendWithToken(String token, String method, String path) {
         return http.send(method, "/nacos/v1/" + path, "", "accessToken", token);
     }
 
     private static String sendExpectingOk(String token, String method, String path) {
-        HttpResult response = send(token, method, path);
+        HttpResult response = sendWithToken(token, method, path);
         assertThat(response.status()).as(path + ": " + response.body()).isEqualTo(200);
         return response.body();
     }
 
-    private static void register(String service, String ip) {
+    private static void registerInstanceAsRoot(String service, String ip) {
         sendExpectingOk(
                 root,
                 "POST",
@@ -94,11 +94,11 @@ class NacosTeamsTest {
                         + "&metadata=preserved.heart.beat.timeout=600000,preserved.ip.delete.timeout=600000");
     }
 
-    private static void publish(String document, String content) {
+    private static void publishDocumentAsRoot(String document, String content) {
         sendExpectingOk(root, "POST", "cs/configs?dataId=" + document + "&content=" + content);
     }
 
-    private static String instancesOf(String service) {
+    private static String fetchInstanceList(String service) {
         return sendExpectingOk(root, "GET", "ns/instance/list?serviceName=" + service);
     }
 
@@ -113,7 +113,7 @@ class NacosTeamsTest {
 
         Connection(TestMember server) throws InterruptedException {
             calls = new GrpcTestClient(server.port());
-            pushes = calls.open("BiRequestStream/requestBiStream", EMPTY, EMPTY);
+            pushes = calls.openBidiStream("BiRequestStream/requestBiStream", EMPTY, EMPTY);
             pushes.send(buildPayload("ConnectionSetup", "", "{'abilityTable':{}}"));
             pushes.next();
         }
@@ -125,11 +125,11 @@ class NacosTeamsTest {
             return payload.build();
         }
 
-        JsonNode call(String token, String type, String json) {
-            return call(buildPayload(type, token, json));
+        JsonNode sendGrpcRequest(String token, String type, String json) {
+            return sendGrpcRequest(buildPayload(type, token, json));
         }
 
-        private JsonNode call(Payload request) {
+        private JsonNode sendGrpcRequest(Payload request) {
             return NacosGrpcRequest.of(Caller.SERVER, calls.call("Request/request", request, EMPTY))
                     .json();
         }
@@ -138,11 +138,11 @@ class NacosTeamsTest {
         int queryWithPassword(String user, String password, String service) {
             Payload.Builder request = buildPayload("ServiceQuery", "", "{'serviceName':'" + service + "'}").toBuilder();
             request.getMetadataBuilder().putHeaders("username", user).putHeaders("password", password);
-            return call(request.build()).path("errorCode").asInt();
+            return sendGrpcRequest(request.build()).path("errorCode").asInt();
         }
 
         int callAndGetErrorCode(String token, String type, String json) {
-            return call(token, type, json).path("errorCode").asInt();
+            return sendGrpcRequest(token, type, json).path("errorCode").asInt();
         }
 
         /** Reads server pushes until one contains {@code text}, and returns them concatenated. */
@@ -163,11 +163,11 @@ class NacosTeamsTest {
         }
     }
 
-    private static String listenRequest(String... documents) {
+    private static String configListenRequestJson(String... documents) {
         return "{'configListenContexts':[{'dataId':'" + String.join("'},{'dataId':'", documents) + "'}]}";
     }
 
-    private static HttpResult poll(String token, int millis, String... documents) {
+    private static HttpResult longPollDocuments(String token, int millis, String... documents) {
         String lines = String.join("%02DEFAULT_GROUP%02%01", documents) + "%02DEFAULT_GROUP%02%01";
         return http.send(
                 "POST",
@@ -191,7 +191,9 @@ class NacosTeamsTest {
                 "DELETE ns/service?serviceName=a-web")) {
             String[] parts = route.split(" ", 2);
             for (String other : List.of(b, reader, "")) {
-                assertThat(send(other, parts[0], parts[1]).status()).as(route).isEqualTo(403);
+                assertThat(sendWithToken(other, parts[0], parts[1]).status())
+                        .as(route)
+                        .isEqualTo(403);
             }
             sendExpectingOk(a, parts[0], parts[1]);
         }
@@ -208,11 +210,13 @@ class NacosTeamsTest {
             String[] parts = route.split(" ", 2);
             sendExpectingOk(b, parts[0], parts[1]);
             for (String other : List.of(a, reader, "")) {
-                assertThat(send(other, parts[0], parts[1]).status()).as(route).isEqualTo(403);
+                assertThat(sendWithToken(other, parts[0], parts[1]).status())
+                        .as(route)
+                        .isEqualTo(403);
             }
         }
         assertThat(sendExpectingOk(b, "GET", "cs/history?dataId=b.txt")).contains("\"srcUser\":\"b\"");
-        assertThat(send(a, "GET", "cs/history?dataId=b.txt").status()).isEqualTo(403);
+        assertThat(sendWithToken(a, "GET", "cs/history?dataId=b.txt").status()).isEqualTo(403);
         assertThat(previewImport(b, "b.txt").body()).contains("1 new");
         assertThat(previewImport(b, "other.txt").status()).isEqualTo(403);
     }
@@ -230,9 +234,9 @@ class NacosTeamsTest {
     void lists_are_filtered_before_they_are_paged() {
         String token = addUserWithToken("lister", "write service m-* lists", "write document m-* lists");
         for (String name : List.of("hidden", "m-1", "m-2")) {
-            register(name + "&namespaceId=lists", "192.0.2.1");
+            registerInstanceAsRoot(name + "&namespaceId=lists", "192.0.2.1");
             sendExpectingOk(root, "POST", "ns/service?namespaceId=lists&serviceName=" + name + "-declared");
-            publish(name + "&tenant=lists", "x");
+            publishDocumentAsRoot(name + "&tenant=lists", "x");
         }
         String page = "namespaceId=lists&pageSize=1&pageNo=2";
 
@@ -242,10 +246,10 @@ class NacosTeamsTest {
                 .contains("\"count\":4", "m-1-declared");
         assertThat(sendExpectingOk(token, "GET", "cs/configs?search=blur&" + page))
                 .contains("\"totalCount\":2", "m-2");
-        assertThat(send(token, "GET", "console/namespaces").json().findValuesAsText("namespace"))
+        assertThat(sendWithToken(token, "GET", "console/namespaces").json().findValuesAsText("namespace"))
                 .containsExactly("lists");
         assertThat(sendExpectingOk(a, "GET", "ns/service/list?" + page)).isEqualTo("{\"count\":0,\"doms\":[]}");
-        assertThat(send("", "GET", "console/namespaces").json().findValuesAsText("namespace"))
+        assertThat(sendWithToken("", "GET", "console/namespaces").json().findValuesAsText("namespace"))
                 .containsExactly("");
     }
 
@@ -256,11 +260,11 @@ class NacosTeamsTest {
         String create = "console/namespaces?customNamespaceId=shop&namespaceName=Shop";
         String delete = "console/namespaces?namespaceId=shop";
 
-        assertThat(send(part, "POST", create).status()).isEqualTo(403);
+        assertThat(sendWithToken(part, "POST", create).status()).isEqualTo(403);
         sendExpectingOk(whole, "POST", create);
         assertThat(sendExpectingOk(part, "GET", "console/namespaces")).contains("Shop");
         assertThat(sendExpectingOk(reader, "GET", "console/namespaces")).doesNotContain("shop");
-        assertThat(send(part, "DELETE", delete).status()).isEqualTo(403);
+        assertThat(sendWithToken(part, "DELETE", delete).status()).isEqualTo(403);
         sendExpectingOk(whole, "DELETE", delete);
     }
 
@@ -281,7 +285,7 @@ class NacosTeamsTest {
                                     "content-type",
                                     "application/x-www-form-urlencoded"),
                             http.send("GET", url, "", "accessToken", token),
-                            http.send("GET", url, "", AuthFixture.bearer(token))))
+                            http.send("GET", url, "", AuthFixture.bearerHeader(token))))
                     .extracting(HttpResult::status)
                     .containsOnly(token.equals(a) ? 200 : 403);
         }
@@ -323,22 +327,23 @@ class NacosTeamsTest {
     @Test
     void unreadable_document_does_not_disturb_other_listeners() throws Exception {
         String token = addUserWithToken("mixed", "read document mixed");
-        publish("secret", "1");
+        publishDocumentAsRoot("secret", "1");
         try (Connection connection = new Connection()) {
             assertThat(connection
-                            .call(token, "ConfigBatchListen", listenRequest("secret", "missing", "mixed"))
+                            .sendGrpcRequest(
+                                    token, "ConfigBatchListen", configListenRequestJson("secret", "missing", "mixed"))
                             .toString())
                     .contains("\"success\":true", "\"changedConfigs\":[]");
 
-            publish("secret", "2");
-            publish("mixed", "1");
+            publishDocumentAsRoot("secret", "2");
+            publishDocumentAsRoot("mixed", "1");
 
             assertThat(connection.readPushesUntil("mixed")).doesNotContain("secret");
         }
-        assertThat(poll(token, 30_000, "secret", "mixed").body())
+        assertThat(longPollDocuments(token, 30_000, "secret", "mixed").body())
                 .contains("mixed")
                 .doesNotContain("secret");
-        assertThat(poll(token, 30_000, "secret").status()).isEqualTo(403);
+        assertThat(longPollDocuments(token, 30_000, "secret").status()).isEqualTo(403);
     }
 
     @Test
@@ -346,18 +351,18 @@ class NacosTeamsTest {
         String token = addUserWithToken("gone", "read namespace public");
         try (Connection connection = new Connection();
                 DatagramSocket udp = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-            connection.call(token, "SubscribeService", "{'serviceName':'watched'}");
-            connection.call(token, "ConfigBatchListen", listenRequest("watched.txt"));
+            connection.sendGrpcRequest(token, "SubscribeService", "{'serviceName':'watched'}");
+            connection.sendGrpcRequest(token, "ConfigBatchListen", configListenRequestJson("watched.txt"));
             sendExpectingOk(token, "GET", "ns/instance/list?serviceName=watched&udpPort=" + udp.getLocalPort());
             connection.readPushesUntil("watched");
             teams.deleteUser("gone");
 
-            register("watched", "192.0.2.66");
-            publish("watched.txt", "1");
+            registerInstanceAsRoot("watched", "192.0.2.66");
+            publishDocumentAsRoot("watched.txt", "1");
 
             // Pushes arrive in order, so a push for the changes above would arrive before those for these new
             // subscriptions.
-            connection.call(reader, "SubscribeService", "{'serviceName':'later'}");
+            connection.sendGrpcRequest(reader, "SubscribeService", "{'serviceName':'later'}");
             assertThat(connection.readPushesUntil("later")).doesNotContain("192.0.2.66", "watched.txt");
             sendExpectingOk(reader, "GET", "ns/instance/list?serviceName=later&udpPort=" + udp.getLocalPort());
             udp.setSoTimeout(60_000);
@@ -373,17 +378,17 @@ class NacosTeamsTest {
     void another_user_on_the_connection_cannot_remove_subscriptions_or_instances() throws Exception {
         String instance = "{'serviceName':'a-shared','type':'%sInstance','instance':{'ip':'%s'}}";
         try (Connection connection = new Connection()) {
-            connection.call(a, "Instance", instance.formatted("register", "192.0.2.1"));
-            connection.call(a, "SubscribeService", "{'serviceName':'a-shared'}");
+            connection.sendGrpcRequest(a, "Instance", instance.formatted("register", "192.0.2.1"));
+            connection.sendGrpcRequest(a, "SubscribeService", "{'serviceName':'a-shared'}");
 
-            connection.call(reader, "SubscribeService", "{'serviceName':'a-shared','subscribe':false}");
+            connection.sendGrpcRequest(reader, "SubscribeService", "{'serviceName':'a-shared','subscribe':false}");
             assertThat(connection.callAndGetErrorCode(
                             reader, "Instance", instance.formatted("deregister", "192.0.2.1")))
                     .isEqualTo(403);
-            connection.call(root, "Instance", instance.formatted("register", "192.0.2.2"));
+            connection.sendGrpcRequest(root, "Instance", instance.formatted("register", "192.0.2.2"));
 
             assertThat(connection.readPushesUntil("192.0.2.2")).contains("192.0.2.1");
-            assertThat(instancesOf("a-shared")).contains("192.0.2.1");
+            assertThat(fetchInstanceList("a-shared")).contains("192.0.2.1");
         }
     }
 
@@ -399,25 +404,25 @@ class NacosTeamsTest {
                                 base64.encodeToString("@sys/limits/user/limited".getBytes(UTF_8)),
                                 base64.encodeToString("watches=2".getBytes(UTF_8))));
         try (Connection connection = new Connection()) {
-            assertThat(poll(token, 30_000, "1", "2", "3").status()).isEqualTo(429);
+            assertThat(longPollDocuments(token, 30_000, "1", "2", "3").status()).isEqualTo(429);
             assertThat(connection.callAndGetErrorCode(token, "SubscribeService", "{'serviceName':'1'}"))
                     .isZero();
-            assertThat(connection.callAndGetErrorCode(token, "ConfigBatchListen", listenRequest("counted")))
+            assertThat(connection.callAndGetErrorCode(token, "ConfigBatchListen", configListenRequestJson("counted")))
                     .isZero();
-            assertThat(connection.callAndGetErrorCode(token, "ConfigBatchListen", listenRequest("counted")))
+            assertThat(connection.callAndGetErrorCode(token, "ConfigBatchListen", configListenRequestJson("counted")))
                     .isZero();
-            assertThat(connection.callAndGetErrorCode(token, "ConfigBatchListen", listenRequest("2")))
+            assertThat(connection.callAndGetErrorCode(token, "ConfigBatchListen", configListenRequestJson("2")))
                     .isEqualTo(429);
             assertThat(connection.callAndGetErrorCode(token, "SubscribeService", "{'serviceName':'2'}"))
                     .isEqualTo(429);
 
-            publish("counted", "1");
+            publishDocumentAsRoot("counted", "1");
             assertThat(connection
-                            .call(token, "ConfigBatchListen", listenRequest("counted", "2"))
+                            .sendGrpcRequest(token, "ConfigBatchListen", configListenRequestJson("counted", "2"))
                             .findValuesAsText("dataId"))
                     .containsExactly("counted");
 
-            connection.call(token, "SubscribeService", "{'serviceName':'1','subscribe':false}");
+            connection.sendGrpcRequest(token, "SubscribeService", "{'serviceName':'1','subscribe':false}");
             assertThat(connection.callAndGetErrorCode(token, "SubscribeService", "{'serviceName':'2'}"))
                     .isZero();
         }
@@ -429,7 +434,8 @@ class NacosTeamsTest {
         return properties;
     }
 
-    private static void listen(ConfigService client, String document, List<String> received) throws NacosException {
+    private static void addConfigListener(ConfigService client, String document, List<String> received)
+            throws NacosException {
         client.addListener(document, GROUP, new AbstractListener() {
             @Override
             public void receiveConfigInfo(String content) {
@@ -440,13 +446,13 @@ class NacosTeamsTest {
 
     /** The Nacos naming and config clients of one application. */
     private record Application(NamingService naming, ConfigService configs) implements AutoCloseable {
-        static Application of(String user, String password) throws NacosException {
+        static Application connectAsUser(String user, String password) throws NacosException {
             return new Application(
                     NacosFactory.createNamingService(clientProperties(user, password)),
                     NacosFactory.createConfigService(clientProperties(user, password)));
         }
 
-        List<String> addressesOf(String service) throws NacosException {
+        List<String> lookUpInstanceAddresses(String service) throws NacosException {
             return naming.getAllInstances(service).stream().map(Instance::getIp).toList();
         }
 
@@ -461,10 +467,10 @@ class NacosTeamsTest {
     @Tag("extended")
     void java_clients_can_access_only_their_own_teams_group() throws Exception {
         teams.addUser("orders", "write group orders").addUser("billing", "write group billing");
-        try (Application orders = Application.of("orders", "orders");
-                Application billing = Application.of("any", teams.createToken("billing", "billing"));
-                Application readOnly = Application.of("reader", "reader");
-                Application anonymous = Application.of("", "")) {
+        try (Application orders = Application.connectAsUser("orders", "orders");
+                Application billing = Application.connectAsUser("any", teams.createToken("billing", "billing"));
+                Application readOnly = Application.connectAsUser("reader", "reader");
+                Application anonymous = Application.connectAsUser("", "")) {
             Map<String, Application> byGroup = Map.of("orders", orders, "billing", billing);
             for (String group : byGroup.keySet()) {
                 Application own = byGroup.get(group);
@@ -499,7 +505,7 @@ class NacosTeamsTest {
                 eventually(() -> assertThat(readOnly.naming.getAllInstances("api", group))
                         .isEmpty());
             }
-            assertThat(anonymous.addressesOf("open")).isEmpty();
+            assertThat(anonymous.lookUpInstanceAddresses("open")).isEmpty();
         }
     }
 
@@ -514,28 +520,29 @@ class NacosTeamsTest {
     void java_client_recovers_when_its_permission_returns() throws Exception {
         teams.addUser("paused", "write service paused", "write document paused.txt");
         List<String> received = new CopyOnWriteArrayList<>();
-        try (Application paused = Application.of("paused", "paused")) {
-            listen(paused.configs, "paused.txt", received);
-            listen(paused.configs, "granted-later.txt", received);
-            publish("granted-later.txt", "granted");
+        try (Application paused = Application.connectAsUser("paused", "paused")) {
+            addConfigListener(paused.configs, "paused.txt", received);
+            addConfigListener(paused.configs, "granted-later.txt", received);
+            publishDocumentAsRoot("granted-later.txt", "granted");
             paused.naming.registerInstance("paused", "192.0.2.1", 80);
-            assertThat(paused.addressesOf("paused")).hasSize(1);
+            assertThat(paused.lookUpInstanceAddresses("paused")).hasSize(1);
             assertThat(paused.configs.publishConfig("paused.txt", GROUP, "first"))
                     .isTrue();
             eventually(() -> assertThat(received).contains("first"));
 
             teams.sendAsRoot("DELETE", "/auth/v1/roles/paused/grants?type=service&name=paused", "");
             teams.sendAsRoot("DELETE", "/auth/v1/roles/paused/grants?type=document&name=paused.txt", "");
-            register("paused", "192.0.2.2");
-            publish("paused.txt", "second");
+            registerInstanceAsRoot("paused", "192.0.2.2");
+            publishDocumentAsRoot("paused.txt", "second");
 
-            eventually(() -> assertThat(instancesOf("paused")).doesNotContain("192.0.2.1"));
-            assertThat(paused.addressesOf("paused")).containsExactly("192.0.2.1");
+            eventually(() -> assertThat(fetchInstanceList("paused")).doesNotContain("192.0.2.1"));
+            assertThat(paused.lookUpInstanceAddresses("paused")).containsExactly("192.0.2.1");
             assertThat(received).doesNotContain("second", "granted");
 
-            teams.grant("paused", "write service paused").grant("paused", "read document *");
+            teams.addGrant("paused", "write service paused").addGrant("paused", "read document *");
 
-            eventually(() -> assertThat(paused.addressesOf("paused")).hasSize(2));
+            eventually(
+                    () -> assertThat(paused.lookUpInstanceAddresses("paused")).hasSize(2));
             eventually(() -> assertThat(received).contains("second", "granted"));
         }
     }
@@ -552,12 +559,12 @@ class NacosTeamsTest {
                     .addUser("app", "write service web");
             String instance = "{'serviceName':'web','instance':{'ip':'%s'}}";
             assertThat(stays.callAndGetErrorCode(
-                            AdapterSupport.token(api, "stays"), "Instance", instance.formatted("192.0.2.1")))
+                            AdapterSupport.fetchAuthToken(api, "stays"), "Instance", instance.formatted("192.0.2.1")))
                     .isZero();
             assertThat(ends.callAndGetErrorCode(
-                            AdapterSupport.token(api, "app"), "Instance", instance.formatted("192.0.2.2")))
+                            AdapterSupport.fetchAuthToken(api, "app"), "Instance", instance.formatted("192.0.2.2")))
                     .isZero();
-            AdapterSupport.expiredToken(api); // When a newer token has expired, the earlier ones have too.
+            AdapterSupport.awaitExpiredRootToken(api); // When a newer token has expired, the earlier ones have too.
 
             users.sendAsRoot("POST", "/v3/auth/user/changepw", "{\"name\":\"app\",\"password\":\"new\"}");
 

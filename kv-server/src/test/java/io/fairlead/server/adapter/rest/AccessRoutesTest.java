@@ -26,14 +26,14 @@ class AccessRoutesTest {
     private static AuthFixture teams;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void startMemberWithAuth() throws IOException {
         member = new TestMember();
         http = new HttpTester(member.port());
         teams = AuthFixture.enableAuth(http);
     }
 
     @AfterAll
-    static void stop() throws IOException {
+    static void stopMember() throws IOException {
         member.close();
     }
 
@@ -41,14 +41,14 @@ class AccessRoutesTest {
         return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
     }
 
-    private static int read(String key, String... headers) {
+    private static int readKeyAndGetStatus(String key, String... headers) {
         return http.send("POST", "/v3/kv/range", "{\"key\":\"" + base64(key) + "\"}", headers)
                 .status();
     }
 
-    private static String[] tokenOfNewRole(String role, String... grants) {
+    private static String[] createRoleAndTokenHeader(String role, String... grants) {
         teams.addRole(role, grants);
-        return AuthFixture.bearer(
+        return AuthFixture.bearerHeader(
                 teams.sendAsRoot("POST", "/auth/v1/tokens", "{\"name\":\"%s\",\"role\":\"%s\"}".formatted(role, role))
                         .json()
                         .get("token")
@@ -78,10 +78,10 @@ class AccessRoutesTest {
         "znode /, zookeeper/tree/, zookeeper/sessions/1"
     })
     void grant_covers_its_resource_and_not_a_similar_one(String resource, String inside, String outside) {
-        String[] token = tokenOfNewRole("r" + NAMES.incrementAndGet(), "read " + resource);
+        String[] token = createRoleAndTokenHeader("r" + NAMES.incrementAndGet(), "read " + resource);
 
-        assertThat(read("@sys/" + inside, token)).isEqualTo(200);
-        assertThat(read("@sys/" + outside, token)).isEqualTo(403);
+        assertThat(readKeyAndGetStatus("@sys/" + inside, token)).isEqualTo(200);
+        assertThat(readKeyAndGetStatus("@sys/" + outside, token)).isEqualTo(403);
         assertThat(http.send("POST", "/v3/kv/put", "{\"key\":\"" + base64("@sys/" + inside) + "\"}", token)
                         .status())
                 .isEqualTo(403);
@@ -89,11 +89,11 @@ class AccessRoutesTest {
 
     @Test
     void grant_on_all_consul_keys_excludes_system_keys() {
-        String[] token = tokenOfNewRole("all-keys", "write consul-key *");
+        String[] token = createRoleAndTokenHeader("all-keys", "write consul-key *");
 
-        assertThat(read("0", token)).isEqualTo(200);
-        assertThat(read("z", token)).isEqualTo(200);
-        assertThat(read("@sys/config/p/doc/g/d", token)).isEqualTo(403);
+        assertThat(readKeyAndGetStatus("0", token)).isEqualTo(200);
+        assertThat(readKeyAndGetStatus("z", token)).isEqualTo(200);
+        assertThat(readKeyAndGetStatus("@sys/config/p/doc/g/d", token)).isEqualTo(403);
     }
 
     @ParameterizedTest
@@ -120,12 +120,13 @@ class AccessRoutesTest {
 
     @Test
     void revoking_a_grant_leaves_an_overlapping_one_complete() {
-        String[] token = tokenOfNewRole("overlap", "write namespace p", "read service * p *");
+        String[] token = createRoleAndTokenHeader("overlap", "write namespace p", "read service * p *");
 
         teams.sendAsRoot("DELETE", "/auth/v1/roles/overlap/grants?type=namespace&name=p", "");
 
-        assertThat(read("@sys/registry/instances/p/g/s/i", token)).isEqualTo(200);
-        assertThat(read("@sys/config/p/doc/g/d", token)).isEqualTo(403);
+        assertThat(readKeyAndGetStatus("@sys/registry/instances/p/g/s/i", token))
+                .isEqualTo(200);
+        assertThat(readKeyAndGetStatus("@sys/config/p/doc/g/d", token)).isEqualTo(403);
         assertThat(http.send("GET", "/auth/v1/roles/overlap/grants", "", token)
                         .json()
                         .get("grants"))
@@ -173,7 +174,8 @@ class AccessRoutesTest {
 
         teams.sendAsRoot("DELETE", "/auth/v1/tokens/old", "");
 
-        assertThat(read("app/a", AuthFixture.bearer(value))).isEqualTo(401);
+        assertThat(readKeyAndGetStatus("app/a", AuthFixture.bearerHeader(value)))
+                .isEqualTo(401);
         assertThat(http.send("GET", "/config/v1/documents/a", "", password).status())
                 .isEqualTo(401);
     }
@@ -181,21 +183,21 @@ class AccessRoutesTest {
     @Test
     void token_is_revoked_with_its_user_or_role_even_if_the_name_is_reused() {
         teams.addUser("gone", "read consul-key a");
-        String[] ofUser = AuthFixture.bearer(teams.createToken("of-gone", "gone"));
-        String[] ofRole = tokenOfNewRole("gone-role", "read consul-key a");
-        assertThat(read("a", ofUser)).isEqualTo(200);
+        String[] ofUser = AuthFixture.bearerHeader(teams.createToken("of-gone", "gone"));
+        String[] ofRole = createRoleAndTokenHeader("gone-role", "read consul-key a");
+        assertThat(readKeyAndGetStatus("a", ofUser)).isEqualTo(200);
 
         teams.deleteUser("gone");
         teams.sendAsRoot("POST", "/v3/auth/user/add", "{\"name\":\"gone\",\"password\":\"x\"}");
         teams.sendAsRoot("POST", "/v3/auth/role/delete", "{\"role\":\"gone-role\"}");
 
-        assertThat(read("a", ofUser)).isEqualTo(401);
-        assertThat(read("a", ofRole)).isEqualTo(401);
+        assertThat(readKeyAndGetStatus("a", ofUser)).isEqualTo(401);
+        assertThat(readKeyAndGetStatus("a", ofRole)).isEqualTo(401);
     }
 
     @Test
-    void caller_can_look_up_its_own_roles_and_ranges() {
-        String[] token = tokenOfNewRole("self", "read consul-key a/");
+    void caller_can_look_up_its_own_roles_and_permitted_key_ranges() {
+        String[] token = createRoleAndTokenHeader("self", "read consul-key a/");
 
         assertThat(http.send("GET", "/auth/v1/self", "", token).json())
                 .hasToString(("{'user':'token:self','root':false,'anonymous':false,'roles':['self'],"
@@ -208,9 +210,9 @@ class AccessRoutesTest {
     @Test
     void only_writers_of_a_document_see_the_clients_of_other_users() {
         String document = "/config/v1/documents/watched";
-        String[] owner = tokenOfNewRole("owner", "write document watched");
-        String[] watcher = tokenOfNewRole("watcher", "read document watched");
-        String[] other = tokenOfNewRole("other", "read document watched");
+        String[] owner = createRoleAndTokenHeader("owner", "write document watched");
+        String[] watcher = createRoleAndTokenHeader("watcher", "read document watched");
+        String[] other = createRoleAndTokenHeader("other", "read document watched");
         http.send("PUT", document, "a", owner);
         http.send("GET", document + "?client=watching-client", "", watcher);
         teams.setAnonymousRole("http", "owner");
@@ -236,11 +238,12 @@ class AccessRoutesTest {
     @Test
     void token_expires() {
         HttpResult created = sendAsRoot("POST", "/auth/v1/tokens", "{'name':'brief','role':'root','ttl':'1s'}");
-        String[] token = AuthFixture.bearer(created.json().get("token").asText());
+        String[] token = AuthFixture.bearerHeader(created.json().get("token").asText());
 
         HttpResult longLived = sendAsRoot("POST", "/auth/v1/tokens", "{'name':'hourly','role':'root','ttl':'1h'}");
         assertThat(longLived.json().get("expired").asBoolean()).isFalse();
-        AdapterSupport.eventually(() -> assertThat(read("a", token)).isEqualTo(401));
+        AdapterSupport.eventually(
+                () -> assertThat(readKeyAndGetStatus("a", token)).isEqualTo(401));
     }
 
     @Test
@@ -252,10 +255,11 @@ class AccessRoutesTest {
             assertThat(http.send("PUT", "/config/v1/documents/open", "a").status())
                     .isEqualTo(401);
             assertThat(http.send("GET", "/auth/v1/tokens").status()).isEqualTo(401);
-            assertThat(http.send("GET", "/config/v1/documents/open", "", AuthFixture.bearer("wrong"))
+            assertThat(http.send("GET", "/config/v1/documents/open", "", AuthFixture.bearerHeader("wrong"))
                             .status())
                     .isEqualTo(401);
-            assertThat(read("@sys/config/public/doc/DEFAULT_GROUP/open")).isNotEqualTo(200);
+            assertThat(readKeyAndGetStatus("@sys/config/public/doc/DEFAULT_GROUP/open"))
+                    .isNotEqualTo(200);
             assertThat(sendAsRoot("PUT", "/auth/v1/anonymous/http", "{'role':'root'}")
                             .body())
                     .contains("cannot have the root role");
@@ -269,7 +273,7 @@ class AccessRoutesTest {
     void read_only_anonymous_caller_gets_no_lease() {
         teams.addRole("readers", "read consul-key a").setAnonymousRole("etcd", "readers");
         try {
-            assertThat(read("a")).isEqualTo(200);
+            assertThat(readKeyAndGetStatus("a")).isEqualTo(200);
             assertThat(http.send("POST", "/v3/lease/grant", "{\"TTL\":60}").body())
                     .contains("user name is empty");
         } finally {

@@ -23,7 +23,7 @@ class CanarySafetyTest {
     private final HttpTester http;
 
     CanarySafetyTest(EmbeddedKv kv) {
-        http = AdapterSupport.http(kv.members().get(0));
+        http = AdapterSupport.httpClientFor(kv.members().get(0));
     }
 
     private void publishCanary(String name, String rule) {
@@ -34,7 +34,7 @@ class CanarySafetyTest {
     }
 
     /** Returns whether the client gets the canary version, and asserts that all protocols agree. */
-    private boolean isSelected(String name, String... headers) {
+    private boolean receivesCanaryVersion(String name, String... headers) {
         List<Boolean> results =
                 List.of(DOCUMENTS + name + ".yml", NACOS + name + ".yml", "/spring/" + name + "-default.yml").stream()
                         .map(path -> http.send("GET", path, "", headers).body().contains("new"))
@@ -47,23 +47,24 @@ class CanarySafetyTest {
     void canary_rule_matches_the_last_forwarded_address_that_is_not_a_proxy() {
         publishCanary("address", "address=10.1.0.0/16,2001:db8::1");
 
-        assertThat(isSelected("address", "X-Forwarded-For", "10.1.0.1, 10.9.0.1"))
+        assertThat(receivesCanaryVersion("address", "X-Forwarded-For", "10.1.0.1, 10.9.0.1"))
                 .isTrue();
-        assertThat(isSelected("address", "X-Forwarded-For", "[2001:db8::1]:443"))
+        assertThat(receivesCanaryVersion("address", "X-Forwarded-For", "[2001:db8::1]:443"))
                 .isTrue();
-        assertThat(isSelected("address", "X-Real-IP", "10.1.0.1:5000")).isTrue();
-        assertThat(isSelected("address", "X-Forwarded-For", "10.1.0.1, 10.2.0.1"))
+        assertThat(receivesCanaryVersion("address", "X-Real-IP", "10.1.0.1:5000"))
+                .isTrue();
+        assertThat(receivesCanaryVersion("address", "X-Forwarded-For", "10.1.0.1, 10.2.0.1"))
                 .isFalse();
-        assertThat(isSelected("address", "X-Forwarded-For", "10.1.0.1, unknown"))
+        assertThat(receivesCanaryVersion("address", "X-Forwarded-For", "10.1.0.1, unknown"))
                 .isFalse();
     }
 
     @Test
-    void percentage_divides_the_clients_behind_one_proxy() {
+    void percentage_canary_splits_clients_that_share_a_proxy() {
         publishCanary("share", "percent=50");
 
         assertThat(IntStream.range(0, 40)
-                        .filter(i -> isSelected("share", "X-Forwarded-For", "10.1.0." + i))
+                        .filter(i -> receivesCanaryVersion("share", "X-Forwarded-For", "10.1.0." + i))
                         .count())
                 .isBetween(10L, 30L);
     }
@@ -95,7 +96,7 @@ class CanarySafetyTest {
         assertThat(http.send("POST", NACOS + "refused.yml&content=new", "", "betaIps", "")
                         .status())
                 .isEqualTo(400);
-        assertThat(isSelected("refused")).isFalse();
+        assertThat(receivesCanaryVersion("refused")).isFalse();
     }
 
     @Test

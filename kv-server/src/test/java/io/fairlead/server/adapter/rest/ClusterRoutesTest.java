@@ -68,7 +68,7 @@ class ClusterRoutesTest {
             String document = "/config/v1/documents/orders.yml?client=orders-1&wait=1m&known=";
             HttpTester other = new HttpTester(cluster.clientPort(2));
 
-            try (Client client = cluster.client(1)) {
+            try (Client client = cluster.newClient(1)) {
                 var unused = client.getWatchClient()
                         .watch(
                                 bytes("@sys/registry/"),

@@ -29,9 +29,9 @@ class CompactionBoundaryTest {
 
     @Test
     void registry_history_starts_exactly_at_compacted_revision() throws InterruptedException {
-        register("a");
-        long compacted = register("b");
-        register("c");
+        registerInstance("a");
+        long compacted = registerInstance("b");
+        registerInstance("c");
         compact(compacted);
 
         String service = "/registry/v1/services/orders?revision=";
@@ -47,26 +47,26 @@ class CompactionBoundaryTest {
 
         try (HttpTester.EventStream stream =
                 http.openEventStream("/registry/v1/events", "Last-Event-ID", Long.toString(compacted - 1))) {
-            assertThat(nextValues(stream, "id", 2)).containsExactly("b", "c");
+            assertThat(readFieldOfNextEvents(stream, "id", 2)).containsExactly("b", "c");
         }
     }
 
     @Test
     void config_stream_replays_every_version_from_compacted_revision() throws InterruptedException {
-        publish("first");
-        long compacted = publish("second");
-        publish("third");
-        publish("fourth");
+        publishDocument("first");
+        long compacted = publishDocument("second");
+        publishDocument("third");
+        publishDocument("fourth");
         compact(compacted);
 
         try (HttpTester.EventStream stream =
                 http.openEventStream("/config/v1/events?namespace=public&after=" + (compacted - 1))) {
-            assertThat(nextValues(stream, "version", 3)).containsExactly("2", "3", "4");
+            assertThat(readFieldOfNextEvents(stream, "version", 3)).containsExactly("2", "3", "4");
         }
     }
 
     /** Returns a field's values from the next {@code count} events that have the field. */
-    private static List<String> nextValues(HttpTester.EventStream stream, String field, int count)
+    private static List<String> readFieldOfNextEvents(HttpTester.EventStream stream, String field, int count)
             throws InterruptedException {
         List<String> values = new ArrayList<>();
         while (values.size() < count) {
@@ -75,12 +75,12 @@ class CompactionBoundaryTest {
         return values;
     }
 
-    private long register(String id) {
-        AdapterSupport.register(http, "orders", id, "'host':'h'");
+    private long registerInstance(String id) {
+        AdapterSupport.registerInstance(http, "orders", id, "'host':'h'");
         return member.replica().revision();
     }
 
-    private long publish(String content) {
+    private long publishDocument(String content) {
         assertThat(http.send("PUT", "/config/v1/documents/a.txt", content).status())
                 .isBetween(200, 201);
         return member.replica().revision();

@@ -26,7 +26,7 @@ class ConfigListenersTest {
     void listeners_receive_all_changes_across_a_failover() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
             cluster.startAll();
-            int leader = cluster.leader();
+            int leader = cluster.findLeader();
             int port = URI.create(cluster.clientUrl((leader + 1) % 3)).getPort();
             HttpTester http = new HttpTester(port);
             http.send("PUT", DOCUMENT, "a: 1\n");

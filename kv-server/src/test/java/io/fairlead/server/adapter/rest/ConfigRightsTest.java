@@ -28,7 +28,7 @@ class ConfigRightsTest {
     private static HttpTester http;
 
     @BeforeAll
-    static void start() throws Exception {
+    static void startMemberWithAuth() throws Exception {
         member = new TestMember();
         http = new HttpTester(member.port());
         try (Client client =
@@ -38,9 +38,9 @@ class ConfigRightsTest {
             addUserWithRole(auth, "application");
             addUserWithRole(auth, "editor");
             addUserWithRole(auth, "auditor");
-            grant(auth, "auditor", "@sys/config/prod/", Permission.Type.READ);
-            grant(auth, "application", "@sys/config/prod/doc/", Permission.Type.READ);
-            grant(auth, "editor", "@sys/config/prod/", Permission.Type.READWRITE);
+            grantPrefixPermission(auth, "auditor", "@sys/config/prod/", Permission.Type.READ);
+            grantPrefixPermission(auth, "application", "@sys/config/prod/doc/", Permission.Type.READ);
+            grantPrefixPermission(auth, "editor", "@sys/config/prod/", Permission.Type.READWRITE);
             awaitResult(auth.authEnable());
         }
     }
@@ -51,7 +51,8 @@ class ConfigRightsTest {
         awaitResult(auth.userGrantRole(bytes(name), bytes(name)));
     }
 
-    private static void grant(Auth auth, String role, String prefix, Permission.Type type) throws Exception {
+    private static void grantPrefixPermission(Auth auth, String role, String prefix, Permission.Type type)
+            throws Exception {
         String end = prefix.substring(0, prefix.length() - 1) + "0"; // '0' follows '/' in ASCII.
         awaitResult(auth.roleGrantPermission(bytes(role), bytes(prefix), bytes(end), type));
     }
@@ -65,7 +66,7 @@ class ConfigRightsTest {
     }
 
     @AfterAll
-    static void stop() throws IOException {
+    static void stopMember() throws IOException {
         member.close();
     }
 

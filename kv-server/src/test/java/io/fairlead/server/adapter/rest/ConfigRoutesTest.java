@@ -29,13 +29,13 @@ class ConfigRoutesTest {
     private static HttpTester http;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void startMember() throws IOException {
         member = new TestMember();
         http = new HttpTester(member.port());
     }
 
     @AfterAll
-    static void stop() throws IOException {
+    static void stopMember() throws IOException {
         member.close();
     }
 
@@ -45,12 +45,12 @@ class ConfigRoutesTest {
         return response.json();
     }
 
-    private static HttpResult get(String path, String... headers) {
+    private static HttpResult getDocument(String path, String... headers) {
         return http.send("GET", DOCUMENTS + path, "", headers);
     }
 
     private static void putConfigKey(String key, String value) {
-        var unused = member.kv()
+        var unused = member.kvStub()
                 .put(PutRequest.newBuilder()
                         .setKey(TestMember.utf8("@sys/config/" + key))
                         .setValue(TestMember.utf8(value))
@@ -84,11 +84,12 @@ class ConfigRoutesTest {
                         .get("version")
                         .asLong())
                 .isEqualTo(2);
-        assertThat(get("good/history?namespace=bad").json().get("versions")).hasSize(2);
-        assertThat(get("garbage?namespace=bad").body()).contains("malformed");
+        assertThat(getDocument("good/history?namespace=bad").json().get("versions"))
+                .hasSize(2);
+        assertThat(getDocument("garbage?namespace=bad").body()).contains("malformed");
         sendExpectingOk("DELETE", "garbage?namespace=bad", "");
         sendExpectingOk("PUT", "no-action?namespace=bad", "repaired");
-        assertThat(get("no-action?namespace=bad").body()).isEqualTo("repaired");
+        assertThat(getDocument("no-action?namespace=bad").body()).isEqualTo("repaired");
     }
 
     @Test
@@ -108,11 +109,12 @@ class ConfigRoutesTest {
         JsonNode published = sendExpectingOk("PUT", "orders.yml?comment=first%20try", "port: 80\n");
 
         assertThat(published.get("version").asInt()).isEqualTo(1);
-        HttpResult read = get("orders.yml");
+        HttpResult read = getDocument("orders.yml");
         assertThat(read.body()).isEqualTo("port: 80\n");
         assertThat(read.headers().firstValue("content-type")).contains("application/yaml; charset=utf-8");
         assertThat(read.headers().firstValue("etag")).contains("\"1\"");
-        JsonNode version = get("orders.yml/history").json().get("versions").get(0);
+        JsonNode version =
+                getDocument("orders.yml/history").json().get("versions").get(0);
         assertThat(version.get("comment").asText()).isEqualTo("first try");
         assertThat(version.get("address").asText()).isEqualTo("127.0.0.1");
         assertThat(version.get("time").asText()).startsWith("20").endsWith("Z");
@@ -124,9 +126,9 @@ class ConfigRoutesTest {
         sendExpectingOk("PUT", "same.json?namespace=apart", "{\"of\":\"namespace\"}");
         sendExpectingOk("PUT", "same.json?namespace=apart&group=b", "{\"of\":\"group\"}");
 
-        assertThat(get("same.json?namespace=apart").body()).contains("namespace");
-        assertThat(get("same.json?namespace=apart&group=b").body()).contains("group");
-        assertThat(get("same.json").status()).isEqualTo(404);
+        assertThat(getDocument("same.json?namespace=apart").body()).contains("namespace");
+        assertThat(getDocument("same.json?namespace=apart&group=b").body()).contains("group");
+        assertThat(getDocument("same.json").status()).isEqualTo(404);
         assertThat(http.send("GET", "/config/v1/documents?namespace=apart")
                         .json()
                         .findValuesAsText("group"))
@@ -145,13 +147,13 @@ class ConfigRoutesTest {
         sendExpectingOk("PUT", "changed.yml", "a: 1\nb: 2\n");
         sendExpectingOk("PUT", "changed.yml", "a: 1\nb: 3\n");
 
-        assertThat(get("changed.yml/diff").body()).contains("-b: 2\n+b: 3\n");
+        assertThat(getDocument("changed.yml/diff").body()).contains("-b: 2\n+b: 3\n");
         assertThat(sendExpectingOk("POST", "changed.yml/rollback?to=1", "")
                         .get("comment")
                         .asText())
                 .isEqualTo("rolled back to version 1");
-        assertThat(get("changed.yml").body()).isEqualTo("a: 1\nb: 2\n");
-        assertThat(get("changed.yml/diff?from=1&to=3").body()).isEmpty();
+        assertThat(getDocument("changed.yml").body()).isEqualTo("a: 1\nb: 2\n");
+        assertThat(getDocument("changed.yml/diff?from=1&to=3").body()).isEmpty();
     }
 
     @Test
@@ -160,25 +162,28 @@ class ConfigRoutesTest {
         long revision = sendExpectingOk("DELETE", "lost.toml?comment=oops", "")
                 .get("revision")
                 .asLong();
-        member.kv().compact(CompactionRequest.newBuilder().setRevision(revision).build());
+        member.kvStub()
+                .compact(CompactionRequest.newBuilder().setRevision(revision).build());
 
-        assertThat(get("lost.toml").status()).isEqualTo(404);
-        assertThat(get("lost.toml/history").json().findValuesAsText("action")).containsExactly("deleted", "published");
-        assertThat(get("lost.toml/history/1").body()).isEqualTo("a = 1\n");
+        assertThat(getDocument("lost.toml").status()).isEqualTo(404);
+        assertThat(getDocument("lost.toml/history").json().findValuesAsText("action"))
+                .containsExactly("deleted", "published");
+        assertThat(getDocument("lost.toml/history/1").body()).isEqualTo("a = 1\n");
         assertThat(sendExpectingOk("POST", "lost.toml/rollback?to=1", "")
                         .get("version")
                         .asInt())
                 .isEqualTo(3);
-        assertThat(get("lost.toml").body()).isEqualTo("a = 1\n");
+        assertThat(getDocument("lost.toml").body()).isEqualTo("a = 1\n");
     }
 
     @Test
     void last_hundred_versions_are_kept() {
         IntStream.rangeClosed(1, 102).forEach(i -> sendExpectingOk("PUT", "busy.txt", "text " + i));
 
-        List<String> versions = get("busy.txt/history").json().findValuesAsText("version");
+        List<String> versions = getDocument("busy.txt/history").json().findValuesAsText("version");
         assertThat(versions).hasSize(100).startsWith("102").endsWith("3");
-        assertThat(get("busy.txt/history/2").body()).contains("version 2 of busy.txt not found", "the last 100");
+        assertThat(getDocument("busy.txt/history/2").body())
+                .contains("version 2 of busy.txt not found", "the last 100");
     }
 
     @Test
@@ -191,7 +196,7 @@ class ConfigRoutesTest {
         HttpResult second = http.send("PUT", DOCUMENTS + "edited.yml", "a: second\n", "if-match", "\"1\"");
         assertThat(second.status()).isEqualTo(409);
         assertThat(second.body()).contains("edited.yml is now at version 2");
-        assertThat(get("edited.yml").body()).isEqualTo("a: first\n");
+        assertThat(getDocument("edited.yml").body()).isEqualTo("a: first\n");
     }
 
     @Test
@@ -206,7 +211,7 @@ class ConfigRoutesTest {
         assertThat(http.send("POST", DOCUMENTS + "tried.yml/gray/promote?known=2")
                         .status())
                 .isEqualTo(409);
-        assertThat(get("tried.yml?label=x").body()).isEqualTo("a: 3\n");
+        assertThat(getDocument("tried.yml?label=x").body()).isEqualTo("a: 3\n");
         sendExpectingOk("PUT", "tried.yml?known=1", "a: 5\n");
     }
 
@@ -222,7 +227,7 @@ class ConfigRoutesTest {
                 .toList();
 
         assertThat(statuses).containsOnlyOnce(200).containsOnly(200, 409);
-        assertThat(get("raced.txt/history").json().get("versions")).hasSize(1);
+        assertThat(getDocument("raced.txt/history").json().get("versions")).hasSize(1);
     }
 
     @Test
@@ -230,15 +235,16 @@ class ConfigRoutesTest {
         sendExpectingOk("PUT", "gray.yml", "a: all\n");
         sendExpectingOk("PUT", "gray.yml/gray?label=canary&address=10.1.0.0/16", "a: some\n");
 
-        assertThat(get("gray.yml").body()).isEqualTo("a: all\n");
-        assertThat(get("gray.yml?label=canary").body()).isEqualTo("a: some\n");
-        assertThat(get("gray.yml", "x-config-labels", "blue, canary").body()).isEqualTo("a: some\n");
+        assertThat(getDocument("gray.yml").body()).isEqualTo("a: all\n");
+        assertThat(getDocument("gray.yml?label=canary").body()).isEqualTo("a: some\n");
+        assertThat(getDocument("gray.yml", "x-config-labels", "blue, canary").body())
+                .isEqualTo("a: some\n");
 
         sendExpectingOk("PUT", "gray.yml/gray?address=127.0.0.0/8", "a: near\n");
-        assertThat(get("gray.yml").body()).isEqualTo("a: near\n");
+        assertThat(getDocument("gray.yml").body()).isEqualTo("a: near\n");
 
         sendExpectingOk("DELETE", "gray.yml/gray", "");
-        assertThat(get("gray.yml?label=canary").body()).isEqualTo("a: all\n");
+        assertThat(getDocument("gray.yml?label=canary").body()).isEqualTo("a: all\n");
     }
 
     @Test
@@ -246,7 +252,7 @@ class ConfigRoutesTest {
         sendExpectingOk("PUT", "share.yml", "a: all\n");
         sendExpectingOk("PUT", "share.yml/gray?percent=50", "a: some\n");
         long canaryClients = IntStream.range(0, 100)
-                .filter(i -> get("share.yml?client=orders-" + i).body().equals("a: some\n"))
+                .filter(i -> getDocument("share.yml?client=orders-" + i).body().equals("a: some\n"))
                 .count();
         assertThat(canaryClients).isBetween(25L, 75L);
 
@@ -254,7 +260,7 @@ class ConfigRoutesTest {
                         .get("comment")
                         .asText())
                 .isEqualTo("promoted version 2");
-        assertThat(get("share.yml?client=anybody").body()).isEqualTo("a: some\n");
+        assertThat(getDocument("share.yml?client=anybody").body()).isEqualTo("a: some\n");
         assertThat(http.send("POST", DOCUMENTS + "share.yml/gray/promote").body())
                 .contains("share.yml has no canary (gray) release");
     }
@@ -262,22 +268,22 @@ class ConfigRoutesTest {
     @Test
     void long_poll_returns_when_a_new_version_is_published() {
         sendExpectingOk("PUT", "polled.yml", "a: 1\n");
-        assertThat(get("polled.yml?known=1&wait=10ms").status()).isEqualTo(304);
-        awaitWatchers("polled.yml", 0);
+        assertThat(getDocument("polled.yml?known=1&wait=10ms").status()).isEqualTo(304);
+        awaitWatcherCount("polled.yml", 0);
 
         CompletableFuture<HttpResult> waiting =
-                CompletableFuture.supplyAsync(() -> get("polled.yml?wait=5m", "if-none-match", "\"1\""));
-        awaitWatchers("polled.yml", 1);
+                CompletableFuture.supplyAsync(() -> getDocument("polled.yml?wait=5m", "if-none-match", "\"1\""));
+        awaitWatcherCount("polled.yml", 1);
         assertThat(waiting).isNotDone();
         sendExpectingOk("PUT", "polled.yml", "a: 2\n");
 
         assertThat(waiting.join().body()).isEqualTo("a: 2\n");
-        awaitWatchers("polled.yml", 0);
+        awaitWatcherCount("polled.yml", 0);
     }
 
-    private static void awaitWatchers(String document, int count) {
-        eventually(() ->
-                assertThat(get(document + "/readers").json().get("watchers")).hasSize(count));
+    private static void awaitWatcherCount(String document, int count) {
+        eventually(() -> assertThat(getDocument(document + "/readers").json().get("watchers"))
+                .hasSize(count));
     }
 
     @Test
@@ -311,7 +317,7 @@ class ConfigRoutesTest {
         long now = sendExpectingOk("PUT", "late.yml?namespace=late", "a: 1\n")
                 .get("revision")
                 .asLong();
-        member.kv().compact(CompactionRequest.newBuilder().setRevision(now).build());
+        member.kvStub().compact(CompactionRequest.newBuilder().setRevision(now).build());
 
         try (EventStreamReader listener = new EventStreamReader(
                 member.port(), "/config/v1/documents/late.yml/events?namespace=late&after=" + known)) {
@@ -351,7 +357,7 @@ class ConfigRoutesTest {
         HttpResult response = http.send("PUT", DOCUMENTS + "saved.yml", file);
 
         assertThat(response.status()).as(response.body()).isEqualTo(200);
-        assertThat(get("saved.yml").body()).isEqualTo(text);
+        assertThat(getDocument("saved.yml").body()).isEqualTo(text);
     }
 
     @Test
@@ -359,7 +365,7 @@ class ConfigRoutesTest {
         String name = "a%2Fb%22%3Cscript%3Ealert(1)%3C%2Fscript%3E%25";
         sendExpectingOk("PUT", name + "?namespace=n%2Fs&group=g%22&type=text", "<script>alert(2)</script>");
 
-        HttpResult read = get(name + "?namespace=n%2Fs&group=g%22");
+        HttpResult read = getDocument(name + "?namespace=n%2Fs&group=g%22");
         assertThat(read.body()).isEqualTo("<script>alert(2)</script>");
         assertThat(read.headers().firstValue("content-type")).contains("text/plain; charset=utf-8");
         assertThat(read.headers().firstValue("x-content-type-options")).contains("nosniff");
@@ -373,15 +379,15 @@ class ConfigRoutesTest {
         HttpResult response = http.send("PUT", DOCUMENTS + "long.txt", "x".repeat(3 << 20));
 
         assertThat(response.status()).isEqualTo(413);
-        assertThat(get("long.txt").status()).isEqualTo(404);
+        assertThat(getDocument("long.txt").status()).isEqualTo(404);
         assertThat(response.body()).contains("document too large", "2621440 bytes");
     }
 
     @Test
     void invalid_requests_get_descriptive_errors() {
-        assertThat(get("nothing.yml").body())
+        assertThat(getDocument("nothing.yml").body())
                 .contains("document nothing.yml not found in group DEFAULT_GROUP of namespace public");
-        assertThat(get("nothing.yml/history").status()).isEqualTo(404);
+        assertThat(getDocument("nothing.yml/history").status()).isEqualTo(404);
         assertThat(http.send("DELETE", DOCUMENTS + "nothing.yml").status()).isEqualTo(404);
         assertThat(http.send("POST", DOCUMENTS + "nothing.yml/rollback").body()).contains("for example to=7");
         assertThat(http.send("PUT", DOCUMENTS + "nothing.yml/gray?label=a", "a: 1")
@@ -391,7 +397,7 @@ class ConfigRoutesTest {
                 .contains("must select clients");
         assertThat(http.send("PUT", DOCUMENTS + "nothing.yml?type=word", "a: 1").body())
                 .contains("unknown document type 'word'");
-        assertThat(get("nothing.yml?wait=soon").body()).contains("wait must be a duration of at most 10m");
-        assertThat(get("nothing.yml?format=xml").body()).contains("format must be json or text");
+        assertThat(getDocument("nothing.yml?wait=soon").body()).contains("wait must be a duration of at most 10m");
+        assertThat(getDocument("nothing.yml?format=xml").body()).contains("format must be json or text");
     }
 }

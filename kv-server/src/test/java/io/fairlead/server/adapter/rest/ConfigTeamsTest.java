@@ -35,7 +35,7 @@ class ConfigTeamsTest {
     private static AuthFixture teams;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void startMemberWithTeams() throws IOException {
         member = new TestMember("--bcrypt-cost=4");
         http = new HttpTester(member.port());
         teams = AuthFixture.enableAuth(http);
@@ -43,14 +43,14 @@ class ConfigTeamsTest {
         addUser("billing", "write document billing*");
         addUser("reader", "read document orders.yml");
         addUser("stranger");
-        publish("application.yml", "shared: 1");
-        publish("orders.yml", "pool: 1");
-        publish("billing.yml", "secret: 1");
-        publish("billing.yml?namespace=hidden", "secret: 2");
+        publishAsRoot("application.yml", "shared: 1");
+        publishAsRoot("orders.yml", "pool: 1");
+        publishAsRoot("billing.yml", "secret: 1");
+        publishAsRoot("billing.yml?namespace=hidden", "secret: 2");
     }
 
     @AfterAll
-    static void stop() throws IOException {
+    static void stopMember() throws IOException {
         member.close();
     }
 
@@ -59,18 +59,18 @@ class ConfigTeamsTest {
     }
 
     private static String[] authorizationHeader(String user) {
-        return AuthFixture.bearer(requireNonNull(TOKENS.get(user)));
+        return AuthFixture.bearerHeader(requireNonNull(TOKENS.get(user)));
     }
 
     private static HttpResult sendAs(String user, String method, String path, String body) {
         return http.send(method, path, body, authorizationHeader(user));
     }
 
-    private static HttpResult get(String user, String path) {
+    private static HttpResult getAsUser(String user, String path) {
         return sendAs(user, "GET", path, "");
     }
 
-    private static JsonNode publish(String document, String content) {
+    private static JsonNode publishAsRoot(String document, String content) {
         return teams.sendAsRoot("PUT", DOCUMENTS + document, content).json();
     }
 
@@ -83,7 +83,7 @@ class ConfigTeamsTest {
         return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
     }
 
-    private static String keyValue(String key, String value) {
+    private static String putRequestJson(String key, String value) {
         return "{\"key\":\"%s\",\"value\":\"%s\"}".formatted(base64(key), base64(value));
     }
 
@@ -95,17 +95,18 @@ class ConfigTeamsTest {
 
     @Test
     void lists_contain_only_readable_documents_and_namespaces() {
-        long revision = publish("orders-listed.yml", "a: 1").get("revision").asLong();
+        long revision =
+                publishAsRoot("orders-listed.yml", "a: 1").get("revision").asLong();
 
-        assertThat(documentNames(get("billing", "/config/v1/documents"))).containsExactly("billing.yml");
-        assertThat(documentNames(get("reader", "/config/v1/documents"))).containsExactly("orders.yml");
-        assertThat(documentNames(get("stranger", "/config/v1/documents"))).isEmpty();
-        assertThat(documentNames(get("orders", "/config/v1/documents?revision=" + (revision - 1))))
+        assertThat(documentNames(getAsUser("billing", "/config/v1/documents"))).containsExactly("billing.yml");
+        assertThat(documentNames(getAsUser("reader", "/config/v1/documents"))).containsExactly("orders.yml");
+        assertThat(documentNames(getAsUser("stranger", "/config/v1/documents"))).isEmpty();
+        assertThat(documentNames(getAsUser("orders", "/config/v1/documents?revision=" + (revision - 1))))
                 .contains("orders.yml")
                 .doesNotContain("orders-listed.yml", "billing.yml");
-        assertThat(get("billing", "/config/v1/namespaces").json().get("namespaces"))
+        assertThat(getAsUser("billing", "/config/v1/namespaces").json().get("namespaces"))
                 .hasToString("[\"public\"]");
-        assertThat(get("stranger", "/config/v1/namespaces").json().get("namespaces"))
+        assertThat(getAsUser("stranger", "/config/v1/namespaces").json().get("namespaces"))
                 .isEmpty();
     }
 
@@ -113,10 +114,10 @@ class ConfigTeamsTest {
     void list_of_several_pages_covers_every_grant() {
         addUser("paged", "read document a* pages", "read document c pages", "read document e* pages");
         for (String name : List.of("a1", "a2", "a3", "b", "c", "c2", "e1", "e2", "f")) {
-            publish(name + "?namespace=pages", "x".repeat(100_000));
+            publishAsRoot(name + "?namespace=pages", "x".repeat(100_000));
         }
 
-        assertThat(documentNames(get("paged", "/config/v1/documents?namespace=pages")))
+        assertThat(documentNames(getAsUser("paged", "/config/v1/documents?namespace=pages")))
                 .containsExactly("a1", "a2", "a3", "c", "e1", "e2");
     }
 
@@ -128,7 +129,7 @@ class ConfigTeamsTest {
         assertThat(List.of(
                         sendAs("single", "PUT", path, "1"),
                         sendAs("single", "PUT", path, "2"),
-                        get("single", path + "/diff"),
+                        getAsUser("single", path + "/diff"),
                         sendAs("single", "POST", path + "/rollback?to=1", ""),
                         sendAs("single", "PUT", path + "/gray?percent=5", "3"),
                         sendAs("single", "DELETE", path + "/gray", ""),
@@ -142,7 +143,7 @@ class ConfigTeamsTest {
                         sendAs("single", "DELETE", path + "?client=root", "")))
                 .allSatisfy(response ->
                         assertThat(response.status()).as(response.body()).isEqualTo(200));
-        assertThat(get("single", path + "/history").json().findValuesAsText("user"))
+        assertThat(getAsUser("single", path + "/history").json().findValuesAsText("user"))
                 .hasSize(9)
                 .containsOnly("single");
     }
@@ -150,14 +151,15 @@ class ConfigTeamsTest {
     @Test
     void permission_error_does_not_reveal_whether_the_document_exists() {
         for (String read : List.of("", "/history", "/history/1", "/readers")) {
-            assertThat(get("reader", DOCUMENTS + "orders.yml" + read).status())
+            assertThat(getAsUser("reader", DOCUMENTS + "orders.yml" + read).status())
                     .as(read)
                     .isEqualTo(200);
         }
         for (String read : List.of("", "?known=1&wait=1m", "/events", "/history", "/history/1", "/diff", "/readers")) {
-            HttpResult existing = get("orders", DOCUMENTS + "billing.yml" + read);
+            HttpResult existing = getAsUser("orders", DOCUMENTS + "billing.yml" + read);
             assertThat(existing.status()).as(read).isEqualTo(403);
-            assertThat(get("orders", DOCUMENTS + "billing-missing.yml" + read).body())
+            assertThat(getAsUser("orders", DOCUMENTS + "billing-missing.yml" + read)
+                            .body())
                     .isEqualTo(existing.body());
         }
         for (String user : List.of("reader", "billing")) {
@@ -179,8 +181,8 @@ class ConfigTeamsTest {
         try (EventStream events =
                 http.openEventStream("/config/v1/events?namespace=live", authorizationHeader("watcher"))) {
             assertThat(events.next().kind()).isEqualTo("ready");
-            publish("b?namespace=live", "1");
-            publish("a?namespace=live", "1");
+            publishAsRoot("b?namespace=live", "1");
+            publishAsRoot("a?namespace=live", "1");
             assertThat(events.next().json().get("document").asText()).isEqualTo("a");
             assertThat(teams.sendAsRoot("GET", DOCUMENTS + "a/readers?namespace=live", "")
                             .body())
@@ -191,8 +193,8 @@ class ConfigTeamsTest {
 
             teams.sendAsRoot("POST", "/v3/auth/user/grant", "{\"user\":\"watcher\",\"role\":\"second\"}");
             teams.sendAsRoot("POST", "/v3/auth/user/revoke", membership.formatted("watcher"));
-            publish("a?namespace=live", "2");
-            publish("b?namespace=live", "2");
+            publishAsRoot("a?namespace=live", "2");
+            publishAsRoot("b?namespace=live", "2");
             assertThat(events.next().json().get("document").asText()).isEqualTo("b");
 
             teams.sendAsRoot("POST", "/v3/auth/user/revoke", membership.formatted("second"));
@@ -203,15 +205,15 @@ class ConfigTeamsTest {
     @Test
     void long_poll_counts_as_a_watch_and_ends_with_its_token() throws Exception {
         addUser("poller", "read document polled");
-        teams.sendAsRoot("POST", "/v3/kv/put", keyValue("@sys/limits/user/poller", "watches=1"));
-        publish("polled", "1");
+        teams.sendAsRoot("POST", "/v3/kv/put", putRequestJson("@sys/limits/user/poller", "watches=1"));
+        publishAsRoot("polled", "1");
         String poll = DOCUMENTS + "polled?known=1&wait=1m";
-        CompletableFuture<HttpResult> waiting = CompletableFuture.supplyAsync(() -> get("poller", poll));
+        CompletableFuture<HttpResult> waiting = CompletableFuture.supplyAsync(() -> getAsUser("poller", poll));
         eventually(() -> assertThat(teams.sendAsRoot("GET", DOCUMENTS + "polled/readers", "")
                         .body())
                 .contains("\"poller\""));
 
-        assertThat(get("poller", poll).status()).isEqualTo(429);
+        assertThat(getAsUser("poller", poll).status()).isEqualTo(429);
 
         teams.sendAsRoot("DELETE", "/auth/v1/tokens/poller", "");
         assertThat(waiting.get(1, TimeUnit.MINUTES).status()).isEqualTo(401);
@@ -220,7 +222,7 @@ class ConfigTeamsTest {
     @Test
     void event_streams_over_the_watch_limit_get_429_until_a_revoked_token_frees_its_slot() throws Exception {
         addUser("limited", "read document idle", "read service idle");
-        teams.sendAsRoot("POST", "/v3/kv/put", keyValue("@sys/limits/user/limited", "watches=1"));
+        teams.sendAsRoot("POST", "/v3/kv/put", putRequestJson("@sys/limits/user/limited", "watches=1"));
         String token = teams.createToken("limited-second", "limited");
         String[] headers = {"Authorization", "Bearer " + token, "Accept", "text/event-stream"};
         try (EventStream events = http.openEventStream(DOCUMENTS + "idle/events", authorizationHeader("limited"))) {
@@ -234,7 +236,7 @@ class ConfigTeamsTest {
             assertThat(events.next().kind()).isEqualTo("ready");
             assertThat(events.next().kind()).isEqualTo("end");
         }
-        try (EventStream events = http.openEventStream("/config/v1/events", AuthFixture.bearer(token))) {
+        try (EventStream events = http.openEventStream("/config/v1/events", AuthFixture.bearerHeader(token))) {
             assertThat(events.next().kind()).isEqualTo("ready");
         }
     }
@@ -257,16 +259,17 @@ class ConfigTeamsTest {
                         .body())
                 .contains("shared", "pool", "secret");
 
-        assertThat(get("orders", "/spring/orders,billing-default.properties").body())
+        assertThat(getAsUser("orders", "/spring/orders,billing-default.properties")
+                        .body())
                 .contains("pool")
                 .doesNotContain("shared", "secret");
-        assertThat(get("reader", "/spring/orders/prod").json().get("propertySources"))
+        assertThat(getAsUser("reader", "/spring/orders/prod").json().get("propertySources"))
                 .hasSize(1);
-        assertThat(get("shared", "/spring/application/default").body()).contains("shared");
+        assertThat(getAsUser("shared", "/spring/application/default").body()).contains("shared");
         for (String path :
                 List.of("billing/default", "missing/default", "billing,application/default", "billing-default.yml")) {
-            assertThat(get("orders", "/spring/" + path).status()).as(path).isEqualTo(403);
-            assertThat(get("shared", "/spring/" + path).status()).as(path).isEqualTo(403);
+            assertThat(getAsUser("orders", "/spring/" + path).status()).as(path).isEqualTo(403);
+            assertThat(getAsUser("shared", "/spring/" + path).status()).as(path).isEqualTo(403);
         }
     }
 
@@ -274,32 +277,38 @@ class ConfigTeamsTest {
     void spring_refuses_a_caller_whose_grant_covers_only_profiles_without_documents() {
         addUser("profiles", "read document orders-*", "read document absent-*", "read document application*");
 
-        HttpResult rejected = get("profiles", "/spring/orders/default");
+        HttpResult rejected = getAsUser("profiles", "/spring/orders/default");
         assertThat(rejected.status()).isEqualTo(403);
-        assertThat(get("profiles", "/spring/absent/default").body()).isEqualTo(rejected.body());
-        assertThat(get("profiles", "/spring/orders-new/default").status()).isEqualTo(200);
+        assertThat(getAsUser("profiles", "/spring/absent/default").body()).isEqualTo(rejected.body());
+        assertThat(getAsUser("profiles", "/spring/orders-new/default").status()).isEqualTo(200);
 
-        publish("orders-eu.yml?namespace=profiles", "region: eu");
-        teams.grant("profiles", "read document orders-* profiles");
-        assertThat(get("profiles", "/spring/orders/eu/profiles").body()).contains("region");
+        publishAsRoot("orders-eu.yml?namespace=profiles", "region: eu");
+        teams.addGrant("profiles", "read document orders-* profiles");
+        assertThat(getAsUser("profiles", "/spring/orders/eu/profiles").body()).contains("region");
         teams.sendAsRoot("DELETE", DOCUMENTS + "orders-eu.yml?namespace=profiles", "");
     }
 
     @Test
     void spring_labels_fall_back_but_imports_and_plain_files_need_permission() {
-        publish("orders.yml?namespace=imports", "spring.config.import: optional:other.yml");
-        publish("orders-eu.yml?namespace=imports", "spring.config.import: other.yml");
-        publish("other.yml?namespace=imports", "hidden: true");
+        publishAsRoot("orders.yml?namespace=imports", "spring.config.import: optional:other.yml");
+        publishAsRoot("orders-eu.yml?namespace=imports", "spring.config.import: other.yml");
+        publishAsRoot("other.yml?namespace=imports", "hidden: true");
         addUser("importer", "read document orders* imports");
 
-        assertThat(get("orders", "/spring/orders/default/main").body()).contains("pool");
-        assertThat(get("orders", "/spring/orders/default/feature").status()).isEqualTo(404);
-        assertThat(get("orders", "/spring/orders/default/imports").status()).isEqualTo(403);
-        assertThat(get("importer", "/spring/orders/default/imports").json().get("propertySources"))
+        assertThat(getAsUser("orders", "/spring/orders/default/main").body()).contains("pool");
+        assertThat(getAsUser("orders", "/spring/orders/default/feature").status())
+                .isEqualTo(404);
+        assertThat(getAsUser("orders", "/spring/orders/default/imports").status())
+                .isEqualTo(403);
+        assertThat(getAsUser("importer", "/spring/orders/default/imports")
+                        .json()
+                        .get("propertySources"))
                 .hasSize(1);
-        assertThat(get("importer", "/spring/orders/eu/imports").body()).contains("no read permission on other.yml");
+        assertThat(getAsUser("importer", "/spring/orders/eu/imports").body())
+                .contains("no read permission on other.yml");
         for (String file : List.of("other.yml", "missing.yml")) {
-            assertThat(get("importer", "/spring/orders/default/imports/" + file).status())
+            assertThat(getAsUser("importer", "/spring/orders/default/imports/" + file)
+                            .status())
                     .isEqualTo(403);
         }
         List.of("orders.yml", "orders-eu.yml", "other.yml")
@@ -340,18 +349,18 @@ class ConfigTeamsTest {
     void etcd_api_cannot_forge_an_author_or_a_version() {
         String document = "@sys/config/public/doc/DEFAULT_GROUP/orders-direct";
         String history = "@sys/config/public/history/DEFAULT_GROUP/orders-direct/";
-        publish("orders-direct", "by root");
+        publishAsRoot("orders-direct", "by root");
         String byRoot = readStoredValue(document);
         String own = byRoot.replace("\"user\":\"root\"", "\"user\":\"orders\"");
         String version = readStoredValue(history + "0000000001");
 
-        assertThat(sendAs("orders", "POST", "/v3/kv/put", keyValue(history + "0000000001", version))
+        assertThat(sendAs("orders", "POST", "/v3/kv/put", putRequestJson(history + "0000000001", version))
                         .body())
                 .contains("only the root role may write the history");
-        assertThat(sendAs("orders", "POST", "/v3/kv/put", keyValue(document, byRoot.replace("by root", "forged")))
+        assertThat(sendAs("orders", "POST", "/v3/kv/put", putRequestJson(document, byRoot.replace("by root", "forged")))
                         .body())
                 .contains("must name its writer");
-        assertThat(sendAs("orders", "POST", "/v3/kv/put", keyValue(document, own))
+        assertThat(sendAs("orders", "POST", "/v3/kv/put", putRequestJson(document, own))
                         .body())
                 .contains("has a different version 1");
         teams.sendAsRoot("POST", "/v3/lease/grant", "{\"ID\":\"%d\",\"TTL\":600}".formatted(0x1000000000L));
@@ -375,10 +384,12 @@ class ConfigTeamsTest {
                 .isEqualTo(200);
 
         String next = own.replace("\"number\":1", "\"number\":2");
-        assertThat(sendAs("orders", "POST", "/v3/kv/put", keyValue(document, next))
+        assertThat(sendAs("orders", "POST", "/v3/kv/put", putRequestJson(document, next))
                         .status())
                 .isEqualTo(200);
-        assertThat(publish("orders-direct", "by root again").get("version").asLong())
+        assertThat(publishAsRoot("orders-direct", "by root again")
+                        .get("version")
+                        .asLong())
                 .isEqualTo(3);
     }
 }

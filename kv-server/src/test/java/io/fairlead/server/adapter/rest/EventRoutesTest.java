@@ -20,17 +20,17 @@ class EventRoutesTest {
     private static HttpTester http;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void startMember() throws IOException {
         member = new TestMember();
         http = new HttpTester(member.port());
     }
 
     @AfterAll
-    static void stop() throws IOException {
+    static void stopMember() throws IOException {
         member.close();
     }
 
-    private static long register(String service, String id, String extraFields) {
+    private static long registerInstance(String service, String id, String extraFields) {
         String ttl = extraFields.contains("ttlSeconds") ? "" : ",\"ttlSeconds\":3600";
         JsonNode response = http.send(
                         "PUT",
@@ -40,7 +40,7 @@ class EventRoutesTest {
         return response.get("revision").asLong();
     }
 
-    private static void deregister(String service, String id, String reason) {
+    private static void deregisterInstance(String service, String id, String reason) {
         assertThat(http.send("DELETE", SERVICES + service + "/instances/" + id + "?why=" + reason)
                         .status())
                 .isEqualTo(204);
@@ -48,7 +48,7 @@ class EventRoutesTest {
 
     @Test
     void patch_event_describes_the_changed_fields() {
-        long first = register("patched", "a", "");
+        long first = registerInstance("patched", "a", "");
         for (String patch : new String[] {
             "{'weight':0.25}", "{'weight':null}", "{'zone':'east'}", "{'weight':3,'metadata':{'a':'b'}}"
         }) {
@@ -68,9 +68,9 @@ class EventRoutesTest {
 
     @Test
     void event_history_records_why_instances_were_removed() {
-        long first = register("asked", "a", "");
-        deregister("asked", "a", "upgraded");
-        register("asked", "b", ",\"ttlSeconds\":2");
+        long first = registerInstance("asked", "a", "");
+        deregisterInstance("asked", "a", "upgraded");
+        registerInstance("asked", "b", ",\"ttlSeconds\":2");
         member.awaitKeyDeleted("@sys/registry/instances/public/DEFAULT_GROUP/asked/b");
 
         JsonNode events = http.send("GET", "/registry/v1/events?service=asked&from=" + first)
@@ -94,15 +94,15 @@ class EventRoutesTest {
         String path = "/registry/v1/events?service=heard";
         Event first;
         try (EventStream events = http.openEventStream(path)) {
-            register("heard", "a", "");
-            register("other", "a", "");
+            registerInstance("heard", "a", "");
+            registerInstance("other", "a", "");
             first = events.next();
         }
         assertThat(first.kind()).isEqualTo("registered");
         assertThat(first.json().get("instance").get("id").asText()).isEqualTo("a");
 
-        register("heard", "b", "");
-        deregister("heard", "a", "done");
+        registerInstance("heard", "b", "");
+        deregisterInstance("heard", "a", "done");
         try (EventStream events = http.openEventStream(path, "Last-Event-ID", first.id())) {
             assertThat(events.next().json().get("instance").get("id").asText()).isEqualTo("b");
             assertThat(events.next().kind()).isEqualTo("changed");
@@ -116,12 +116,12 @@ class EventRoutesTest {
 
     @Test
     void diff_lists_added_removed_and_changed_instances_between_revisions() {
-        long before = register("compared", "stays", "");
-        register("compared", "leaves", "");
-        long from = register("compared", "changes", "");
+        long before = registerInstance("compared", "stays", "");
+        registerInstance("compared", "leaves", "");
+        long from = registerInstance("compared", "changes", "");
         http.send("PATCH", SERVICES + "compared/instances/changes", "{\"weight\":5}");
-        register("compared", "comes", "");
-        deregister("compared", "leaves", "done");
+        registerInstance("compared", "comes", "");
+        deregisterInstance("compared", "leaves", "done");
 
         JsonNode diff = http.send("GET", "/registry/v1/diff?service=compared&from=" + from)
                 .json();
@@ -141,7 +141,7 @@ class EventRoutesTest {
 
     @Test
     void events_and_diffs_can_be_filtered_by_group() {
-        long from = register("grouped", "usual", "");
+        long from = registerInstance("grouped", "usual", "");
         String path = SERVICES + "grouped/instances/blue?group=blue";
         assertThat(http.send("PUT", path, "{\"host\":\"10.1.0.7\"}").status()).isEqualTo(200);
 

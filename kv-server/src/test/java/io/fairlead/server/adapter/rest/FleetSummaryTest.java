@@ -21,17 +21,22 @@ class FleetSummaryTest {
     private static final String SMS =
             "service_available_instances{service_group=\"DEFAULT_GROUP\",service_name=\"sms\",service_namespace=\"prod\"}";
 
-    private static String instancePath(String namespace, String service, int id) {
+    private static String instanceUrlPath(String namespace, String service, int id) {
         return "/registry/v1/services/" + service + "/instances/" + id + "?namespace=" + namespace;
     }
 
     private static void createSampleData(HttpTester http) {
-        http.send("PUT", instancePath("prod", "cart", 1), "{\"host\":\"10.0.0.1\",\"zone\":\"east\",\"ttlSeconds\":0}");
         http.send(
-                "PUT", instancePath("prod", "cart", 2), "{\"host\":\"10.0.0.2\",\"status\":\"DOWN\",\"ttlSeconds\":0}");
-        http.send("PUT", instancePath("test", "cart", 1), "{\"host\":\"10.0.0.3\",\"ttlSeconds\":0}");
-        http.send("PUT", instancePath("prod", "sms", 1), "{\"host\":\"10.0.0.4\",\"ttlSeconds\":0}");
-        http.send("DELETE", instancePath("prod", "sms", 1));
+                "PUT",
+                instanceUrlPath("prod", "cart", 1),
+                "{\"host\":\"10.0.0.1\",\"zone\":\"east\",\"ttlSeconds\":0}");
+        http.send(
+                "PUT",
+                instanceUrlPath("prod", "cart", 2),
+                "{\"host\":\"10.0.0.2\",\"status\":\"DOWN\",\"ttlSeconds\":0}");
+        http.send("PUT", instanceUrlPath("test", "cart", 1), "{\"host\":\"10.0.0.3\",\"ttlSeconds\":0}");
+        http.send("PUT", instanceUrlPath("prod", "sms", 1), "{\"host\":\"10.0.0.4\",\"ttlSeconds\":0}");
+        http.send("DELETE", instanceUrlPath("prod", "sms", 1));
         http.send("PUT", "/config/v1/documents/a.yml?namespace=prod", "a: 1");
         http.send("PUT", "/config/v1/documents/b.yml?namespace=test", "a: 1");
     }
@@ -58,7 +63,7 @@ class FleetSummaryTest {
             assertThat(http.send("GET", "/metrics").body())
                     .contains(SMS + " 0.0", "fairlead_registry_services{state=\"lost\"} 1.0");
 
-            http.send("PUT", instancePath("prod", "sms", 2), "{\"host\":\"10.0.0.4\"}");
+            http.send("PUT", instanceUrlPath("prod", "sms", 2), "{\"host\":\"10.0.0.4\"}");
             assertThat(http.send("GET", "/registry/v1/summary?allNamespaces")
                             .json()
                             .path("lost"))
@@ -84,7 +89,7 @@ class FleetSummaryTest {
                 assertThat(http.send("GET", path, "", teams.rootHeader()).body())
                         .as(path)
                         .contains("\"prod\"", "\"test\"");
-                assertThat(http.send("GET", path, "", AuthFixture.basicAuth("alice"))
+                assertThat(http.send("GET", path, "", AuthFixture.basicAuthHeader("alice"))
                                 .body())
                         .as(path)
                         .contains("\"test\"")

@@ -44,8 +44,8 @@ class HttpApiPageTest {
 
     @Test
     void reference_page_matches_the_openapi_description() throws IOException {
-        appendParagraph(description(api.get("info")));
-        api.get("tags").forEach(this::appendGroup);
+        appendParagraph(requireDescription(api.get("info")));
+        api.get("tags").forEach(this::appendEndpointGroup);
         appendErrors(api.at("/components/responses/Problem"));
         appendParagraph("## Schemas");
         api.at("/components/schemas").properties().forEach(entry -> appendSchema(entry.getKey(), entry.getValue()));
@@ -58,13 +58,13 @@ class HttpApiPageTest {
     void every_endpoint_belongs_to_one_declared_group() {
         List<String> groups = api.get("tags").findValuesAsText("name");
 
-        assertThat(endpoints()).allSatisfy(endpoint -> {
+        assertThat(listEndpoints()).allSatisfy(endpoint -> {
             assertThat(endpoint.operation().path("tags").size()).isEqualTo(1);
             assertThat(endpoint.operation().at("/tags/0").asText()).isIn(groups);
         });
     }
 
-    private List<Endpoint> endpoints() {
+    private List<Endpoint> listEndpoints() {
         List<Endpoint> endpoints = new ArrayList<>();
         for (Map.Entry<String, JsonNode> path : api.get("paths").properties()) {
             for (Map.Entry<String, JsonNode> method : path.getValue().properties()) {
@@ -77,10 +77,10 @@ class HttpApiPageTest {
         return endpoints;
     }
 
-    private void appendGroup(JsonNode tag) {
+    private void appendEndpointGroup(JsonNode tag) {
         appendParagraph("## " + tag.get("name").asText());
-        appendParagraph(description(tag));
-        endpoints().stream()
+        appendParagraph(requireDescription(tag));
+        listEndpoints().stream()
                 .filter(endpoint -> endpoint.operation().at("/tags/0").equals(tag.get("name")))
                 .forEach(this::appendEndpoint);
     }
@@ -90,18 +90,20 @@ class HttpApiPageTest {
         appendParagraph("### " + operation.get("summary").asText());
         appendParagraph(formatAsCode(endpoint.request()));
         if (operation.has("description")) {
-            appendParagraph(description(operation));
+            appendParagraph(requireDescription(operation));
         }
         appendParameters(endpoint);
         if (operation.has("requestBody")) {
             JsonNode body = operation.get("requestBody");
-            appendParagraph("**Request body** (" + describeContent(body) + "): " + description(body));
+            appendParagraph("**Request body** (" + describeMediaTypes(body) + "): " + requireDescription(body));
         }
         appendTableHeader("Status", "Body", "Description");
         operation.get("responses").properties().stream()
                 .filter(response -> !response.getKey().equals("default"))
                 .forEach(response -> appendTableRow(
-                        response.getKey(), describeContent(response.getValue()), description(response.getValue())));
+                        response.getKey(),
+                        describeMediaTypes(response.getValue()),
+                        requireDescription(response.getValue())));
     }
 
     private void appendParameters(Endpoint endpoint) {
@@ -119,23 +121,23 @@ class HttpApiPageTest {
                             parameter.path("required").asBoolean()),
                     parameter.get("in").asText(),
                     describeType(parameter.get("schema")),
-                    description(parameter));
+                    requireDescription(parameter));
         }
     }
 
     private void appendErrors(JsonNode problem) {
         appendParagraph("## Errors");
         appendParagraph("Every endpoint can return an error response. See also [Errors and retries](errors.md).");
-        appendParagraph(description(problem));
+        appendParagraph(requireDescription(problem));
         appendTableHeader("Header", "Description");
         problem.get("headers")
                 .properties()
-                .forEach(item -> appendTableRow(formatAsCode(item.getKey()), description(item.getValue())));
+                .forEach(item -> appendTableRow(formatAsCode(item.getKey()), requireDescription(item.getValue())));
     }
 
     private void appendSchema(String name, JsonNode schema) {
         appendParagraph("### " + name);
-        appendParagraph(description(schema));
+        appendParagraph(requireDescription(schema));
         if (schema.has("properties")) {
             appendTableHeader("Field", "Type", "Description");
             appendFields("", schema);
@@ -150,13 +152,15 @@ class HttpApiPageTest {
             boolean isRequired =
                     schema.path("required").valueStream().map(JsonNode::asText).anyMatch(field.getKey()::equals);
             appendTableRow(
-                    formatLabel(name, isRequired), describeType(field.getValue()), description(field.getValue()));
+                    formatLabel(name, isRequired),
+                    describeType(field.getValue()),
+                    requireDescription(field.getValue()));
             appendFields(name + "[].", field.getValue().path("items"));
         }
     }
 
     /** Lists the media types of a body, and names the schema instead where there is one. */
-    private static String describeContent(JsonNode body) {
+    private static String describeMediaTypes(JsonNode body) {
         return body.path("content").properties().stream()
                 .map(media -> media.getValue().get("schema").has("$ref")
                         ? describeType(media.getValue().get("schema"))
@@ -183,7 +187,7 @@ class HttpApiPageTest {
                 : schema.get("type").asText();
     }
 
-    private static String description(JsonNode item) {
+    private static String requireDescription(JsonNode item) {
         String text = item.path("description").asText();
         assertThat(text).as("the description of %s", item).endsWith(".");
         return text;

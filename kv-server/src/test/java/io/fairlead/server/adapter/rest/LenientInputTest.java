@@ -23,10 +23,10 @@ class LenientInputTest {
     private final HttpTester http;
 
     LenientInputTest(EmbeddedKv kv) {
-        http = AdapterSupport.http(kv.members().get(0));
+        http = AdapterSupport.httpClientFor(kv.members().get(0));
     }
 
-    private static String warningOf(HttpResult response) {
+    private static String assertOkAndGetWarning(HttpResult response) {
         assertThat(response.status()).as(response.body()).isEqualTo(200);
         return response.headers().firstValue("warning").orElse("");
     }
@@ -36,10 +36,10 @@ class LenientInputTest {
         String names = "_ t ts time timestamp foo extra unknown author user source app appName env name id requestId"
                 + " trace_id ticket build pipeline commit reason why message pretty meta nonce cb version wait coment";
         for (String name : names.split(" ", -1)) {
-            assertThat(warningOf(http.send("PUT", DOCUMENTS + "a.txt?" + name + "=1", name)))
+            assertThat(assertOkAndGetWarning(http.send("PUT", DOCUMENTS + "a.txt?" + name + "=1", name)))
                     .isEqualTo("299 - \"unknown parameter '" + name + "' is ignored\"");
         }
-        assertThat(warningOf(http.send("DELETE", DOCUMENTS + "a.txt?type=text&comment=a&comment=b")))
+        assertThat(assertOkAndGetWarning(http.send("DELETE", DOCUMENTS + "a.txt?type=text&comment=a&comment=b")))
                 .contains("'type'", "second value");
     }
 
@@ -57,7 +57,8 @@ class LenientInputTest {
 
     @Test
     void unknown_parameter_whose_value_matches_the_behavior_gets_a_warning() {
-        assertThat(warningOf(http.send("PUT", DOCUMENTS + "f.txt?dryRun=false&apply=true&namespace=a&tenant=a", "f")))
+        assertThat(assertOkAndGetWarning(
+                        http.send("PUT", DOCUMENTS + "f.txt?dryRun=false&apply=true&namespace=a&tenant=a", "f")))
                 .contains("'dryRun'", "'apply'", "'tenant'");
         for (String query : List.of("dryRun", "apply=false", "namespace=a&tenant=b", "namespace=a&label=a")) {
             assertThat(http.send("PUT", DOCUMENTS + "f.txt?" + query, "g").status())
@@ -73,7 +74,7 @@ class LenientInputTest {
                         .replace('\'', '"');
         String path = "/registry/v1/releases";
 
-        assertThat(warningOf(http.send("POST", path, release))).contains("'ticket'", "'owner'");
+        assertThat(assertOkAndGetWarning(http.send("POST", path, release))).contains("'ticket'", "'owner'");
         assertThat(http.send("POST", path, release.replace("ticket", "instance"))
                         .status())
                 .isEqualTo(400);
@@ -87,14 +88,14 @@ class LenientInputTest {
         String many =
                 IntStream.range(0, 20).mapToObj(i -> i + "%C3%A4".repeat(90)).collect(Collectors.joining("&"));
 
-        assertThat(warningOf(http.send("PUT", DOCUMENTS + "b.txt?x%0D%0A%22%5C&" + many, "b")))
+        assertThat(assertOkAndGetWarning(http.send("PUT", DOCUMENTS + "b.txt?x%0D%0A%22%5C&" + many, "b")))
                 .contains("'x%0D%0A%22%5C'", "more warnings are omitted")
                 .hasSizeLessThan(1_500);
     }
 
     @Test
     void case_of_a_parameter_does_not_matter() {
-        assertThat(warningOf(http.send("PUT", DOCUMENTS + "c.txt?Namespace=upper", "c")))
+        assertThat(assertOkAndGetWarning(http.send("PUT", DOCUMENTS + "c.txt?Namespace=upper", "c")))
                 .isEmpty();
         assertThat(http.send("GET", DOCUMENTS + "c.txt?namespace=upper;").body())
                 .isEqualTo("c");
@@ -116,7 +117,7 @@ class LenientInputTest {
 
     @Test
     void invalid_bytes_are_refused_only_where_a_write_uses_them() {
-        assertThat(warningOf(http.send("PUT", DOCUMENTS + "e.txt?author=%E9", "e")))
+        assertThat(assertOkAndGetWarning(http.send("PUT", DOCUMENTS + "e.txt?author=%E9", "e")))
                 .contains("'author'");
         assertThat(http.send("PUT", DOCUMENTS + "e.txt?comment=%E9", "f").status())
                 .isEqualTo(400);

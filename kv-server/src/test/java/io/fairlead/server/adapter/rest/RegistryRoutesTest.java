@@ -33,17 +33,17 @@ class RegistryRoutesTest {
     private static HttpTester http;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void startMember() throws IOException {
         member = new TestMember();
         http = new HttpTester(member.port());
     }
 
     @AfterAll
-    static void stop() throws IOException {
+    static void stopMember() throws IOException {
         member.close();
     }
 
-    private static JsonNode register(String service, String id, String extraFields) {
+    private static JsonNode registerInstance(String service, String id, String extraFields) {
         String ttl = extraFields.contains("ttlSeconds") ? "" : ",\"ttlSeconds\":3600";
         HttpResult response = http.send(
                 "PUT",
@@ -53,21 +53,21 @@ class RegistryRoutesTest {
         return response.json();
     }
 
-    private static void put(String path, String value) {
-        member.kv()
+    private static void putRawInstanceRecord(String path, String value) {
+        member.kvStub()
                 .put(PutRequest.newBuilder()
                         .setKey(TestMember.utf8("@sys/registry/instances/public/DEFAULT_GROUP/" + path))
                         .setValue(TestMember.utf8(value))
                         .build());
     }
 
-    private static List<String> instanceIds(String service, String query) {
+    private static List<String> fetchInstanceIds(String service, String query) {
         return http.send("GET", SERVICES + service + query).json().findValuesAsText("id");
     }
 
     @Test
     void misspelled_namespace_is_refused_and_other_unknown_parameters_get_a_warning() {
-        register("typos", "a", "");
+        registerInstance("typos", "a", "");
         String instance = SERVICES + "typos/instances/a";
 
         assertThat(http.send("DELETE", instance + "?namspace=prod").status()).isEqualTo(400);
@@ -114,7 +114,7 @@ class RegistryRoutesTest {
 
     @Test
     void instance_is_found_as_soon_as_it_is_registered() {
-        register("orders", "a", ",\"metadata\":{\"version\":\"v1\"}");
+        registerInstance("orders", "a", ",\"metadata\":{\"version\":\"v1\"}");
 
         JsonNode found = http.send("GET", SERVICES + "ORDERS").json().get("instances");
         assertThat(found).hasSize(1);
@@ -126,13 +126,13 @@ class RegistryRoutesTest {
 
     @Test
     void instance_without_heartbeats_expires_after_its_ttl() {
-        register("mortal", "lives", ",\"ttlSeconds\":600");
-        InstanceLease lease = InstanceLease.find(http, "mortal", "lives");
-        assertThat(lease.grantedSeconds()).isEqualTo(600);
+        registerInstance("mortal", "lives", ",\"ttlSeconds\":600");
+        InstanceLease lease = InstanceLease.findForInstance(http, "mortal", "lives");
+        assertThat(lease.fetchGrantedTtlSeconds()).isEqualTo(600);
 
         long startNanos = System.nanoTime();
-        register("mortal", "dies", ",\"ttlSeconds\":3");
-        eventually(() -> assertThat(instanceIds("mortal", "")).containsExactly("lives"));
+        registerInstance("mortal", "dies", ",\"ttlSeconds\":3");
+        eventually(() -> assertThat(fetchInstanceIds("mortal", "")).containsExactly("lives"));
 
         assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(Duration.ofMillis(2_900));
         lease.assertRenewedBy(() -> assertThat(http.send("POST", SERVICES + "mortal/instances/lives/heartbeat")
@@ -145,27 +145,28 @@ class RegistryRoutesTest {
 
     @Test
     void draining_instance_is_listed_but_not_available() {
-        register("drained", "a", "");
-        register("drained", "b", "");
+        registerInstance("drained", "a", "");
+        registerInstance("drained", "b", "");
 
         http.send("POST", SERVICES + "drained/instances/a/drain");
 
-        assertThat(instanceIds("drained", "")).containsExactly("a", "b");
-        assertThat(instanceIds("drained", "?available")).containsExactly("b");
+        assertThat(fetchInstanceIds("drained", "")).containsExactly("a", "b");
+        assertThat(fetchInstanceIds("drained", "?available")).containsExactly("b");
     }
 
     @Test
     void resolve_selects_available_instances_by_load_balancing_policy() {
-        register("resolved", "busy", "");
-        register("resolved", "idle", "");
-        register("resolved", "leaving", "");
+        registerInstance("resolved", "busy", "");
+        registerInstance("resolved", "idle", "");
+        registerInstance("resolved", "leaving", "");
         http.send("POST", SERVICES + "resolved/instances/leaving/drain");
         http.send("POST", SERVICES + "resolved/instances/busy/heartbeat", "{\"connections\":9}");
 
         Awaitility.await()
-                .untilAsserted(() -> assertThat(instanceIds("resolved", "/resolve?policy=least-connections&count=3"))
-                        .containsExactly("idle", "busy"));
-        assertThat(instanceIds("resolved", "/resolve")).hasSize(1);
+                .untilAsserted(
+                        () -> assertThat(fetchInstanceIds("resolved", "/resolve?policy=least-connections&count=3"))
+                                .containsExactly("idle", "busy"));
+        assertThat(fetchInstanceIds("resolved", "/resolve")).hasSize(1);
         assertThat(http.send("GET", SERVICES + "resolved/resolve?policy=best").body())
                 .contains("weighted-round-robin");
         assertThat(http.send("GET", SERVICES + "nobody/resolve").status()).isEqualTo(404);
@@ -173,20 +174,20 @@ class RegistryRoutesTest {
 
     @Test
     void status_override_survives_reregistration_but_not_deregistration() {
-        register("taken", "a", "");
+        registerInstance("taken", "a", "");
         http.send("PUT", SERVICES + "taken/instances/a/status?value=out-of-service");
-        register("taken", "a", "");
-        assertThat(instanceIds("taken", "?available")).isEmpty();
+        registerInstance("taken", "a", "");
+        assertThat(fetchInstanceIds("taken", "?available")).isEmpty();
 
         assertThat(http.send("DELETE", SERVICES + "taken/instances/a").status()).isEqualTo(204);
-        assertThat(instanceIds("taken", "")).isEmpty();
-        register("taken", "a", "");
-        assertThat(instanceIds("taken", "?available")).containsExactly("a");
+        assertThat(fetchInstanceIds("taken", "")).isEmpty();
+        registerInstance("taken", "a", "");
+        assertThat(fetchInstanceIds("taken", "?available")).containsExactly("a");
     }
 
     @Test
     void registry_can_be_read_at_an_earlier_revision() {
-        JsonNode first = register("history", "a", ",\"weight\":2");
+        JsonNode first = registerInstance("history", "a", ",\"weight\":2");
         http.send("PATCH", SERVICES + "history/instances/a", "{\"weight\":5,\"metadata\":{\"x\":\"1\"}}");
         http.send("DELETE", SERVICES + "history/instances/a");
 
@@ -195,7 +196,7 @@ class RegistryRoutesTest {
                 .get("instances");
         assertThat(historical).hasSize(1);
         assertThat(historical.get(0).get("weight").asInt()).isEqualTo(2);
-        assertThat(instanceIds("history", "")).isEmpty();
+        assertThat(fetchInstanceIds("history", "")).isEmpty();
         assertThat(http.send("GET", SERVICES + "history?ago=1s").status()).isEqualTo(200);
         assertThat(http.send("GET", SERVICES + "history?ago=yesterday").body()).contains("90s, 10m, 2h30m or 1d");
     }
@@ -203,12 +204,12 @@ class RegistryRoutesTest {
     @Test
     void special_characters_in_names_are_preserved() {
         String name = "a%2Fb%22%3Cscript%3E%25";
-        register(name, "10.0.0.1:x%2Fy:80", "");
+        registerInstance(name, "10.0.0.1:x%2Fy:80", "");
 
         JsonNode found = http.send("GET", SERVICES + name).json();
         assertThat(found.get("service").asText()).isEqualTo("a/b\"<script>%");
         assertThat(found.get("instances").get(0).get("id").asText()).isEqualTo("10.0.0.1:x/y:80");
-        assertThat(member.getPrefix("@sys/registry/instances/public/DEFAULT_GROUP/a%2Fb\"<script>%25/")
+        assertThat(member.readKeysWithPrefix("@sys/registry/instances/public/DEFAULT_GROUP/a%2Fb\"<script>%25/")
                         .getKvsCount())
                 .isEqualTo(1);
     }
@@ -217,12 +218,12 @@ class RegistryRoutesTest {
     @ParameterizedTest
     @ValueSource(strings = {"null", "{\"host\":", "[[[", "{\"host\":\"h\"}"})
     void malformed_instance_record_does_not_hide_other_instances(String value) {
-        register("foreign", "a", "");
-        put("foreign/b", value);
-        put("foreign/c", "[".repeat(2_000));
-        register("foreign", "d", "");
+        registerInstance("foreign", "a", "");
+        putRawInstanceRecord("foreign/b", value);
+        putRawInstanceRecord("foreign/c", "[".repeat(2_000));
+        registerInstance("foreign", "d", "");
 
-        assertThat(instanceIds("foreign", "?consistent")).containsExactly("a", "d");
+        assertThat(fetchInstanceIds("foreign", "?consistent")).containsExactly("a", "d");
     }
 
     @ParameterizedTest
@@ -253,7 +254,7 @@ class RegistryRoutesTest {
 
     @Test
     void null_fields_get_their_default_values() {
-        JsonNode registered = register(
+        JsonNode registered = registerInstance(
                 "nulls", "a", ",\"status\":null,\"zone\":null,\"metadata\":null,\"check\":null,\"ttlSeconds\":null");
 
         assertThat(registered.get("effectiveStatus").asText()).isEqualTo("UP");
@@ -262,7 +263,7 @@ class RegistryRoutesTest {
 
     @Test
     void registration_response_is_accepted_as_a_request() {
-        JsonNode registered = register("returned", "a", ",\"weight\":2");
+        JsonNode registered = registerInstance("returned", "a", ",\"weight\":2");
 
         HttpResult response = http.send("PUT", SERVICES + "returned/instances/a", registered.toString());
 
@@ -272,7 +273,7 @@ class RegistryRoutesTest {
     @Test
     void patch_removes_metadata_with_null_and_rejects_invalid_types() {
         String path = SERVICES + "patched/instances/a";
-        register("patched", "a", ",\"metadata\":{\"x\":\"1\",\"y\":\"2\"}");
+        registerInstance("patched", "a", ",\"metadata\":{\"x\":\"1\",\"y\":\"2\"}");
 
         assertThat(http.send("PATCH", path, "{\"metadata\":{\"x\":null}}")
                         .json()
@@ -288,7 +289,7 @@ class RegistryRoutesTest {
     @Test
     void connection_count_is_validated_and_deleted_with_the_instance() {
         String path = SERVICES + "reporting/instances/a";
-        register("reporting", "a", ",\"ttlSeconds\":0");
+        registerInstance("reporting", "a", ",\"ttlSeconds\":0");
         assertThat(http.send("POST", path + "/heartbeat", "{\"connections\":\"many\"}")
                         .status())
                 .isEqualTo(400);
@@ -299,28 +300,28 @@ class RegistryRoutesTest {
                 .isEqualTo(204);
         String reports = "@sys/registry/loads/public/DEFAULT_GROUP/reporting/";
         Awaitility.await()
-                .until(() -> instanceIds("reporting", "/resolve?policy=least-connections")
+                .until(() -> fetchInstanceIds("reporting", "/resolve?policy=least-connections")
                                         .size()
                                 == 1
-                        && member.getPrefix(reports).getKvsCount() == 1);
+                        && member.readKeysWithPrefix(reports).getKvsCount() == 1);
 
         http.send("DELETE", path);
 
-        assertThat(member.getPrefix(reports).getKvsCount()).isZero();
+        assertThat(member.readKeysWithPrefix(reports).getKvsCount()).isZero();
     }
 
     @Test
     void cached_list_of_a_large_service_reflects_changes() {
         String service = "crowded";
-        IntStream.range(100, 200).forEach(i -> register(service, "i" + i, ""));
-        assertThat(instanceIds(service, "")).hasSize(100);
-        assertThat(instanceIds(service, "")).hasSize(100);
+        IntStream.range(100, 200).forEach(i -> registerInstance(service, "i" + i, ""));
+        assertThat(fetchInstanceIds(service, "")).hasSize(100);
+        assertThat(fetchInstanceIds(service, "")).hasSize(100);
 
         http.send("POST", SERVICES + service + "/instances/i100/drain");
         http.send("DELETE", SERVICES + service + "/instances/i101");
 
-        assertThat(instanceIds(service, "")).hasSize(99).contains("i100").doesNotContain("i101");
-        assertThat(instanceIds(service, "?available")).hasSize(98).doesNotContain("i100");
+        assertThat(fetchInstanceIds(service, "")).hasSize(99).contains("i100").doesNotContain("i101");
+        assertThat(fetchInstanceIds(service, "?available")).hasSize(98).doesNotContain("i100");
         assertThat(http.send("GET", SERVICES + "CROWDED").json().get("service").asText())
                 .isEqualTo("CROWDED");
     }
@@ -339,6 +340,6 @@ class RegistryRoutesTest {
         assertThat(http.send("POST", path + "/heartbeat").status()).isEqualTo(404);
         assertThat(http.send("GET", path).body()).contains("'bad' has no instance 'a'");
         assertThat(http.send("POST", path).status()).isEqualTo(405);
-        assertThat(instanceIds("bad", "")).isEmpty();
+        assertThat(fetchInstanceIds("bad", "")).isEmpty();
     }
 }

@@ -19,17 +19,17 @@ class ReleaseRoutesTest {
     private static HttpTester http;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void startMember() throws IOException {
         member = new TestMember();
         http = new HttpTester(member.port());
     }
 
     @AfterAll
-    static void stop() throws IOException {
+    static void stopMember() throws IOException {
         member.close();
     }
 
-    private static void register(String service, String id) {
+    private static void registerInstance(String service, String id) {
         assertThat(http.send(
                                 "PUT",
                                 SERVICES + service + "/instances/" + id,
@@ -38,7 +38,7 @@ class ReleaseRoutesTest {
                 .isEqualTo(200);
     }
 
-    private static JsonNode getInstance(String service, String id) {
+    private static JsonNode fetchInstance(String service, String id) {
         return http.send("GET", SERVICES + service + "/instances/" + id).json();
     }
 
@@ -48,8 +48,8 @@ class ReleaseRoutesTest {
 
     @Test
     void release_changes_instances_and_documents_at_one_revision() {
-        register("shop", "old");
-        register("shop", "new");
+        registerInstance("shop", "old");
+        registerInstance("shop", "new");
 
         HttpResult response =
                 postRelease("{'why':'shop 2.1','instances':[{'service':'shop','id':'old','status':'OUT_OF_SERVICE'},"
@@ -58,11 +58,12 @@ class ReleaseRoutesTest {
 
         assertThat(response.status()).as(response.body()).isEqualTo(200);
         long revision = response.json().get("revision").asLong();
-        assertThat(getInstance("shop", "old").get("available").asBoolean()).isFalse();
-        assertThat(getInstance("shop", "new").get("weight").asInt()).isEqualTo(10);
-        assertThat(getInstance("shop", "new").get("change").get("why").asText()).isEqualTo("shop 2.1");
+        assertThat(fetchInstance("shop", "old").get("available").asBoolean()).isFalse();
+        assertThat(fetchInstance("shop", "new").get("weight").asInt()).isEqualTo(10);
+        assertThat(fetchInstance("shop", "new").get("change").get("why").asText())
+                .isEqualTo("shop 2.1");
         assertThat(http.send("GET", "/config/v1/documents/shop.yaml").body()).isEqualTo("color: green\n");
-        assertThat(member.getPrefix("@sys/").getKvsList())
+        assertThat(member.readKeysWithPrefix("@sys/").getKvsList())
                 .filteredOn(found -> found.getModRevision() == revision)
                 .extracting(found -> found.getKey().toStringUtf8())
                 .anyMatch(key -> key.endsWith("/shop/old"))
@@ -88,7 +89,7 @@ class ReleaseRoutesTest {
 
     @Test
     void release_with_a_failing_part_changes_nothing() {
-        register("half", "there");
+        registerInstance("half", "there");
         http.send("PUT", "/config/v1/documents/half.yaml", "a: 1\n");
 
         HttpResult gone = postRelease("{'instances':[{'service':'half','id':'gone','weight':2}],"
@@ -103,7 +104,7 @@ class ReleaseRoutesTest {
         assertThat(wrong.status()).isEqualTo(400);
         assertThat(wrong.body()).contains("line 1");
         assertThat(http.send("GET", "/config/v1/documents/half.yaml").body()).isEqualTo("a: 1\n");
-        assertThat(getInstance("half", "there").get("weight").asInt()).isEqualTo(1);
+        assertThat(fetchInstance("half", "there").get("weight").asInt()).isEqualTo(1);
     }
 
     @Test

@@ -37,7 +37,7 @@ class SelfPreservationRoutesTest {
             List<String> remaining = http.send("GET", SERVICE).json().findValuesAsText("id");
             // Up to three instances may expire before self-preservation starts.
             assertThat(remaining).hasSizeGreaterThanOrEqualTo(7);
-            eventually(() -> assertThat(member.metric("fairlead_registry_held_instances"))
+            eventually(() -> assertThat(member.fetchMetric("fairlead_registry_held_instances"))
                     .isGreaterThan(0));
             assertThat(http.send("POST", SERVICE + "/instances/" + remaining.get(0) + "/heartbeat")
                             .status())

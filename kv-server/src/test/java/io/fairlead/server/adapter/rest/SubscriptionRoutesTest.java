@@ -25,11 +25,11 @@ class SubscriptionRoutesTest {
     SubscriptionRoutesTest() throws IOException {}
 
     @AfterEach
-    void stop() throws IOException {
+    void stopMember() throws IOException {
         member.close();
     }
 
-    private long register(String service, String id) {
+    private long registerInstance(String service, String id) {
         return http.send(
                         "PUT",
                         "/registry/v1/services/" + service + "/instances/" + id,
@@ -43,7 +43,7 @@ class SubscriptionRoutesTest {
         return http.postForEvents(PATH, body.replace('\'', '"'), headers);
     }
 
-    private static List<String> readUntilCommit(HttpTester.EventStream events) throws InterruptedException {
+    private static List<String> readUntilCommitEvent(HttpTester.EventStream events) throws InterruptedException {
         List<String> all = new ArrayList<>();
         for (HttpTester.Event event = events.next(); !event.kind().equals("commit"); event = events.next()) {
             all.add(event.kind() + " " + event.data().replace('"', '\''));
@@ -53,21 +53,21 @@ class SubscriptionRoutesTest {
 
     @Test
     void client_that_resumes_gets_only_the_difference_also_after_a_compaction() throws Exception {
-        long kept = register("a", "kept");
-        long after = register("a", "gone");
+        long kept = registerInstance("a", "kept");
+        long after = registerInstance("a", "gone");
         String md5 = http.send("PUT", "/config/v1/documents/d", "text")
                 .json()
                 .get("md5")
                 .asText();
         http.send("DELETE", "/registry/v1/services/a/instances/gone");
-        long last = register("a", "new");
+        long last = registerInstance("a", "new");
         assertThat(http.send("POST", "/v3/kv/compaction", "{\"revision\":" + last + "}")
                         .status())
                 .isEqualTo(200);
 
         try (HttpTester.EventStream events = subscribe("{'services':[{'service':'A','after':" + after
                 + "}],'documents':[{'name':'d','md5':'" + md5 + "'}]}")) {
-            assertThat(readUntilCommit(events))
+            assertThat(readUntilCommitEvent(events))
                     .satisfiesExactly(
                             event -> assertThat(event)
                                     .isEqualTo(
@@ -78,21 +78,22 @@ class SubscriptionRoutesTest {
                                     .doesNotContain("'content'"));
 
             http.send("DELETE", "/registry/v1/services/a/instances/new");
-            assertThat(readUntilCommit(events)).endsWith("instance {'service':0,'id':'new','instance':null}");
+            assertThat(readUntilCommitEvent(events)).endsWith("instance {'service':0,'id':'new','instance':null}");
         }
     }
 
     @Test
     void subscription_delivers_readable_items_and_does_not_reveal_whether_others_exist() throws Exception {
-        register("bank", "1");
+        registerInstance("bank", "1");
         http.send("PUT", "/config/v1/documents/bank", "pin");
         AuthFixture teams = AuthFixture.enableAuth(http).addUser("shop", "read document shop");
         String body =
                 "{'services':[{'service':'bank'},{'service':'none'}],'documents':[{'name':'bank'},{'name':'shop'}]}";
         String denied = ",'status':403,'error':'permission denied: the user lacks the required permission'}";
 
-        try (HttpTester.EventStream events = subscribe(body, AuthFixture.bearer(teams.createToken("t", "shop")))) {
-            assertThat(readUntilCommit(events))
+        try (HttpTester.EventStream events =
+                subscribe(body, AuthFixture.bearerHeader(teams.createToken("t", "shop")))) {
+            assertThat(readUntilCommitEvent(events))
                     .containsExactly(
                             "refused {'service':0" + denied,
                             "refused {'service':1" + denied,
@@ -101,7 +102,7 @@ class SubscriptionRoutesTest {
 
             teams.sendAsRoot("PUT", "/config/v1/documents/bank", "new pin");
             teams.sendAsRoot("PUT", "/config/v1/documents/shop", "open");
-            assertThat(readUntilCommit(events)).singleElement().asString().contains("'content':'open'");
+            assertThat(readUntilCommitEvent(events)).singleElement().asString().contains("'content':'open'");
 
             teams.sendAsRoot("DELETE", "/auth/v1/tokens/t", "");
             assertThat(events.next().kind()).isEqualTo("error");

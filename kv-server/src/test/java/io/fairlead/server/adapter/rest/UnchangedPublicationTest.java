@@ -24,7 +24,7 @@ class UnchangedPublicationTest {
     private static HttpTester http;
 
     @BeforeAll
-    static void start() {
+    static void startCluster() {
         kv = EmbeddedKv.start();
         replica = kv.members().get(0).server().replica();
         http = new HttpTester(kv.endpoints().get(0).getPort());
@@ -32,24 +32,24 @@ class UnchangedPublicationTest {
     }
 
     @AfterAll
-    static void stop() {
+    static void stopCluster() {
         kv.close();
     }
 
-    private static long put(String path, String text) {
+    private static long publishAndGetVersion(String path, String text) {
         HttpResult response = http.send("PUT", DOCUMENTS + path, text);
         assertThat(response.status()).as(response.body()).isEqualTo(200);
         return response.json().path("version").asLong();
     }
 
     @Test
-    void same_text_makes_no_log_entry_through_any_api() {
-        put("same.yml", "a: 1");
-        put("same.yml/gray?label=a,b", "a: 2");
+    void publishing_unchanged_content_writes_no_log_entry_through_any_api() {
+        publishAndGetVersion("same.yml", "a: 1");
+        publishAndGetVersion("same.yml/gray?label=a,b", "a: 2");
         long logIndex = replica.standing().commitIndex();
 
-        assertThat(put("same.yml", "a: 1")).isEqualTo(1);
-        assertThat(put("same.yml/gray?label=b,a", "a: 2")).isEqualTo(2);
+        assertThat(publishAndGetVersion("same.yml", "a: 1")).isEqualTo(1);
+        assertThat(publishAndGetVersion("same.yml/gray?label=b,a", "a: 2")).isEqualTo(2);
         assertThat(http.send("POST", DOCUMENTS + "same.yml/rollback?to=1").status())
                 .isEqualTo(200);
         assertThat(http.send("POST", "/nacos/v1/cs/configs?dataId=same.yml&group=DEFAULT_GROUP&content=a:+1")
@@ -67,25 +67,25 @@ class UnchangedPublicationTest {
 
     @Test
     void changed_content_type_or_canary_rule_creates_a_new_version() {
-        put("other.yml", "a: 1");
-        assertThat(put("other.yml?type=text", "a: 1")).isEqualTo(2);
-        put("other.yml/gray?percent=10", "a: 2");
-        assertThat(put("other.yml/gray?percent=20", "a: 2")).isEqualTo(4);
+        publishAndGetVersion("other.yml", "a: 1");
+        assertThat(publishAndGetVersion("other.yml?type=text", "a: 1")).isEqualTo(2);
+        publishAndGetVersion("other.yml/gray?percent=10", "a: 2");
+        assertThat(publishAndGetVersion("other.yml/gray?percent=20", "a: 2")).isEqualTo(4);
     }
 
     @Test
     void precondition_is_checked_for_an_unchanged_text() {
-        put("known.yml", "a: 1");
+        publishAndGetVersion("known.yml", "a: 1");
         assertThat(http.send("PUT", DOCUMENTS + "known.yml?known=7", "a: 1").status())
                 .isEqualTo(409);
-        assertThat(put("known.yml?known=1", "a: 1")).isEqualTo(1);
+        assertThat(publishAndGetVersion("known.yml?known=1", "a: 1")).isEqualTo(1);
     }
 
     @Test
     void concurrent_publications_without_a_precondition_all_succeed() {
         List<CompletableFuture<Long>> versions = IntStream.range(0, 8)
                 .mapToObj(i -> CompletableFuture.supplyAsync(
-                        () -> put("busy.yml", "a: " + i), task -> new Thread(task).start()))
+                        () -> publishAndGetVersion("busy.yml", "a: " + i), task -> new Thread(task).start()))
                 .toList();
         assertThat(versions.stream().map(CompletableFuture::join))
                 .containsExactlyInAnyOrder(1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L);

@@ -51,30 +51,30 @@ class ConfigServerComparisonTest {
     @Test
     void every_endpoint_responds_like_config_server() throws Exception {
         assumeTrue(Files.exists(SERVER), SERVER + " is missing: run .ci/fixtures");
-        readInput();
+        loadComparisonCases();
         Path repository = Files.createDirectory(home.resolve("repository"));
-        git(repository, "init", "-q");
+        runGit(repository, "init", "-q");
         Path keyFile = Files.writeString(home.resolve("key"), KEY);
-        try (ClientProgram server = startServer(repository);
+        try (ClientProgram server = startSpringConfigServer(repository);
                 TestMember member = new TestMember("--encrypt-key-file=" + keyFile)) {
-            eventually(() -> assertThat(server.lines()).anyMatch(line -> line.startsWith("port ")));
+            eventually(() -> assertThat(server.outputLines()).anyMatch(line -> line.startsWith("port ")));
             HttpTester real = new HttpTester(Integer.parseInt(
-                    server.lines().get(server.lines().size() - 1).substring("port ".length())));
+                    server.outputLines().get(server.outputLines().size() - 1).substring("port ".length())));
             HttpTester ours = new HttpTester(member.port());
-            storeFiles(
+            storeFilesInGitAndMember(
                     repository,
                     ours,
                     real.send("POST", "/encrypt", "s3cret", "Content-Type", "text/plain")
                             .body());
 
             assertThat(real.send("GET", "/holders/default").body()).contains("s3cret");
-            paths.forEach(path -> compare(real, ours, path, "*/*"));
-            compare(real, ours, "/order/prod/main/nginx.conf", "application/octet-stream");
+            paths.forEach(path -> assertSameResponse(real, ours, path, "*/*"));
+            assertSameResponse(real, ours, "/order/prod/main/nginx.conf", "application/octet-stream");
             softly.assertAll();
         }
     }
 
-    private void readInput() throws IOException {
+    private void loadComparisonCases() throws IOException {
         try (InputStream input = getClass().getResourceAsStream("/springconfig/comparison.txt")) {
             String text = new String(Objects.requireNonNull(input).readAllBytes(), UTF_8);
             for (String section : text.split("(?m)^(?====|>>>|GET )", -1)) {
@@ -96,7 +96,7 @@ class ConfigServerComparisonTest {
         }
     }
 
-    private ClientProgram startServer(Path repository) throws IOException {
+    private ClientProgram startSpringConfigServer(Path repository) throws IOException {
         return new ClientProgram(
                 Map.of("XDG_CONFIG_HOME", home.toString()),
                 List.of(
@@ -117,10 +117,10 @@ class ConfigServerComparisonTest {
                         "--spring.cloud.config.server.git.uri=file://" + repository));
     }
 
-    private void storeFiles(Path repository, HttpTester member, String encrypted) throws Exception {
+    private void storeFilesInGitAndMember(Path repository, HttpTester member, String encrypted) throws Exception {
         for (Map.Entry<String, Map<String, String>> branch : branches.entrySet()) {
-            git(repository, "checkout", "-q", "--orphan", branch.getKey());
-            git(repository, "rm", "-qrf", "--ignore-unmatch", ".");
+            runGit(repository, "checkout", "-q", "--orphan", branch.getKey());
+            runGit(repository, "rm", "-qrf", "--ignore-unmatch", ".");
             String namespace = branch.getKey().equals("main") ? "public" : branch.getKey();
             for (Map.Entry<String, String> file : branch.getValue().entrySet()) {
                 String text = file.getValue().replace("@ENCRYPTED@", encrypted);
@@ -131,12 +131,12 @@ class ConfigServerComparisonTest {
                 HttpResult published = member.send("PUT", "/config/v1/documents/" + document, text);
                 assertThat(published.status()).as(document + published.body()).isEqualTo(200);
             }
-            git(repository, "add", ".");
-            git(repository, "-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "-qm", "files");
+            runGit(repository, "add", ".");
+            runGit(repository, "-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "-qm", "files");
         }
     }
 
-    private static void git(Path repository, String... arguments) throws Exception {
+    private static void runGit(Path repository, String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of("git", "-C", repository.toString()));
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
@@ -147,7 +147,7 @@ class ConfigServerComparisonTest {
         assertThat(process.waitFor()).as(command + output).isZero();
     }
 
-    private void compare(HttpTester real, HttpTester ours, String path, String accept) {
+    private void assertSameResponse(HttpTester real, HttpTester ours, String path, String accept) {
         HttpResult expected = real.send("GET", path, "", "Accept", accept);
         HttpResult actual = ours.send("GET", "/spring" + path, "", "Accept", accept);
         if (expected.status() == 200 || actual.headers().firstValue("warning").isEmpty()) {

@@ -28,7 +28,7 @@ class SecretRoutesTest {
     private Path audit;
 
     @BeforeAll
-    void start(@TempDir Path directory) throws IOException {
+    void startMemberWithAuth(@TempDir Path directory) throws IOException {
         Path keys = Files.writeString(directory.resolve("keys"), "shared\n[public/*/vault*]\nown\n");
         audit = directory.resolve("audit.log");
         member = new TestMember("--encrypt-key-file=" + keys, "--bcrypt-cost=4", "--audit-log-path=" + audit);
@@ -39,7 +39,7 @@ class SecretRoutesTest {
     }
 
     @AfterAll
-    void stop() throws IOException {
+    void stopMember() throws IOException {
         member.close();
     }
 
@@ -61,8 +61,8 @@ class SecretRoutesTest {
         FORM + ", a%2Bb+c%3D, a+b c="
     })
     void encrypted_value_round_trips_for_plain_text_and_form_bodies(String type, String sent, String expected) {
-        String encrypted =
-                post("encrypt", type, sent, AuthFixture.basicAuth("orders")).body();
+        String encrypted = post("encrypt", type, sent, AuthFixture.basicAuthHeader("orders"))
+                .body();
 
         assertThat(encrypted).matches("(\\{key:one})?[0-9a-f]{64}");
         assertThat(post("decrypt", FORM, encrypted + "\n", teams.rootHeader()).body())
@@ -88,7 +88,7 @@ class SecretRoutesTest {
 
     @Test
     void only_readers_of_the_document_can_decrypt_and_the_clear_text_is_not_kept() {
-        String[] orders = AuthFixture.basicAuth("orders");
+        String[] orders = AuthFixture.basicAuthHeader("orders");
         String value = post("encrypt", "clear-text", orders).body();
         assertThat(post("decrypt", value, orders).status()).isEqualTo(403);
 
@@ -97,9 +97,9 @@ class SecretRoutesTest {
         assertThat(post("decrypt", "{cipher}" + value, orders).body()).isEqualTo("clear-text");
         assertThat(http.send("GET", "/spring/orders/default", "", orders).body())
                 .contains("clear-text");
-        HttpResult rejected = post("decrypt/orders/default", value, AuthFixture.basicAuth("billing"));
+        HttpResult rejected = post("decrypt/orders/default", value, AuthFixture.basicAuthHeader("billing"));
         assertThat(rejected.status()).isEqualTo(403);
-        assertThat(post("decrypt", "0".repeat(64), AuthFixture.basicAuth("billing"))
+        assertThat(post("decrypt", "0".repeat(64), AuthFixture.basicAuthHeader("billing"))
                         .body())
                 .isEqualTo(rejected.body());
         assertThat(post("decrypt", "0".repeat(32) + value, orders).status()).isEqualTo(403);
@@ -117,9 +117,10 @@ class SecretRoutesTest {
 
         teams.sendAsRoot("PUT", "/config/v1/documents/billing.yml", "copy: '{cipher}" + value + "'");
 
-        assertThat(post("decrypt", value, AuthFixture.basicAuth("billing")).status())
+        assertThat(post("decrypt", value, AuthFixture.basicAuthHeader("billing"))
+                        .status())
                 .isEqualTo(403);
-        assertThat(http.send("GET", "/spring/billing/default", "", AuthFixture.basicAuth("billing"))
+        assertThat(http.send("GET", "/spring/billing/default", "", AuthFixture.basicAuthHeader("billing"))
                         .body())
                 .contains("copy")
                 .doesNotContain("clear-text");

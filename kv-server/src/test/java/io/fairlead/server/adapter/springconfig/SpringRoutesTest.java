@@ -27,22 +27,22 @@ class SpringRoutesTest {
     private static HttpTester http;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void startMember() throws IOException {
         member = new TestMember();
         http = new HttpTester(member.port());
     }
 
     @AfterAll
-    static void stop() throws IOException {
+    static void stopMember() throws IOException {
         member.close();
     }
 
-    private static void publish(String namespace, String document, String text) {
+    private static void publishDocument(String namespace, String document, String text) {
         HttpResult response = http.send("PUT", "/config/v1/documents/" + document + "?namespace=" + namespace, text);
         assertThat(response.status()).as(response.body()).isEqualTo(200);
     }
 
-    private static List<String> propertySources(String path) {
+    private static List<String> fetchPropertySources(String path) {
         return StreamSupport.stream(
                         http.send("GET", path).json().get("propertySources").spliterator(), false)
                 .map(source -> source.get("name").asText() + " " + source.get("source"))
@@ -51,31 +51,34 @@ class SpringRoutesTest {
 
     @Test
     void repeated_names_count_once_and_too_many_are_rejected() {
-        publish("names", "orders-eu.yml", "a: 1");
+        publishDocument("names", "orders-eu.yml", "a: 1");
         String many = IntStream.range(0, 501).mapToObj(String::valueOf).collect(Collectors.joining(","));
 
-        assertThat(propertySources("/spring/orders/" + "eu,".repeat(100) + "eu/names"))
+        assertThat(fetchPropertySources("/spring/orders/" + "eu,".repeat(100) + "eu/names"))
                 .hasSize(1);
         assertThat(http.send("GET", "/spring/" + many + "/eu").body()).contains("spring_applications");
         assertThat(http.send("GET", "/spring/orders/" + many).body()).contains("spring_profiles");
         String hundred = many.substring(0, many.indexOf(",100,"));
-        assertThat(propertySources("/spring/" + hundred + ",orders/eu/names")).hasSize(1);
-        assertThat(propertySources("/spring/orders/" + hundred + ",eu/names")).hasSize(1);
-        assertThat(get(hundred + "/" + hundred).body()).contains("spring_documents");
+        assertThat(fetchPropertySources("/spring/" + hundred + ",orders/eu/names"))
+                .hasSize(1);
+        assertThat(fetchPropertySources("/spring/orders/" + hundred + ",eu/names"))
+                .hasSize(1);
+        assertThat(getSpringConfig(hundred + "/" + hundred).body()).contains("spring_documents");
     }
 
     @Test
     void aliases_and_merge_keys_are_expanded() {
-        publish("merge", "orders.yml", "a: &a {x: 1, y: on}\nb: {x: 2, <<: [*a, {y: 3, 404: ~}]}\nc: !!set {k}\n");
+        publishDocument(
+                "merge", "orders.yml", "a: &a {x: 1, y: on}\nb: {x: 2, <<: [*a, {y: 3, 404: ~}]}\nc: !!set {k}\n");
 
-        assertThat(propertySources("/spring/orders/default/merge"))
+        assertThat(fetchPropertySources("/spring/orders/default/merge"))
                 .containsExactly(
                         "merge/orders.yml {\"a.x\":1,\"a.y\":true,\"b.x\":2,\"b.y\":true,\"b[404]\":\"\",\"c[0]\":\"k\"}");
     }
 
     @Test
     void stored_document_that_expands_too_far_is_rejected_when_read() {
-        publish(
+        publishDocument(
                 "bomb&type=text",
                 "orders.yml",
                 "t: &t " + "x".repeat(10_000) + "\nlist: [" + "*t,".repeat(1_000) + "]");
@@ -89,12 +92,12 @@ class SpringRoutesTest {
     @Test
     void profile_documents_take_precedence_and_later_profiles_override_earlier_ones() {
         for (String name : List.of("application", "orders", "application-prod", "orders-prod", "orders-eu")) {
-            publish("order", name + ".yml", "from: " + name + "\n");
+            publishDocument("order", name + ".yml", "from: " + name + "\n");
         }
-        publish("order", "orders.properties", "from=properties\n");
-        publish("order", "other.yml", "from: nowhere\n");
+        publishDocument("order", "orders.properties", "from=properties\n");
+        publishDocument("order", "other.yml", "from: nowhere\n");
 
-        assertThat(propertySources("/spring/orders/prod,eu/order"))
+        assertThat(fetchPropertySources("/spring/orders/prod,eu/order"))
                 .containsExactly(
                         "order/orders-eu.yml {\"from\":\"orders-eu\"}",
                         "order/orders-prod.yml {\"from\":\"orders-prod\"}",
@@ -106,7 +109,7 @@ class SpringRoutesTest {
 
     @Test
     void response_echoes_the_requested_application_profiles_and_label() {
-        publish("public", "billing.yml", "a: 1\n");
+        publishDocument("public", "billing.yml", "a: 1\n");
 
         JsonNode response = http.send("GET", "/spring/billing/default").json();
 
@@ -119,17 +122,17 @@ class SpringRoutesTest {
 
     @Test
     void unknown_application_gets_no_property_sources() {
-        assertThat(propertySources("/spring/unknown/default/main")).isEmpty();
+        assertThat(fetchPropertySources("/spring/unknown/default/main")).isEmpty();
     }
 
     @Test
     void yaml_is_flattened_as_in_spring_boot() {
-        publish(
+        publishDocument(
                 "yaml",
                 "orders.yml",
                 "server: {port: 80, ssl: true}\nhosts:\n- a\n- name: b\nempty: []\nnothing:\nday: 2026-01-31\ncodes: {404: x}\n");
 
-        assertThat(propertySources("/spring/orders/default/yaml"))
+        assertThat(fetchPropertySources("/spring/orders/default/yaml"))
                 .containsExactly(
                         "yaml/orders.yml {\"server.port\":80,\"server.ssl\":true,\"hosts[0]\":\"a\","
                                 + "\"hosts[1].name\":\"b\",\"empty\":\"\",\"nothing\":\"\",\"day\":\"2026-01-31\",\"codes[404]\":\"x\"}");
@@ -138,26 +141,27 @@ class SpringRoutesTest {
     @Test
     void document_section_applies_only_to_its_activation_profiles() {
         String activation = "spring.config.activate.on-profile";
-        publish(
+        publishDocument(
                 "parts",
                 "orders.yml",
                 "a: 1\n---\n" + activation + ": prod & !eu\na: 2\n---\n" + activation + ": [dev, test]\na: 3\n");
-        publish("parts", "orders.properties", "b=1\n#---\n" + activation + "=prod\nb=2\n");
+        publishDocument("parts", "orders.properties", "b=1\n#---\n" + activation + "=prod\nb=2\n");
 
-        assertThat(propertySources("/spring/orders/prod/parts"))
+        assertThat(fetchPropertySources("/spring/orders/prod/parts"))
                 .containsExactly(
                         "parts/orders.properties (document #1) {\"" + activation + "\":\"prod\",\"b\":\"2\"}",
                         "parts/orders.properties (document #0) {\"b\":\"1\"}",
                         "parts/orders.yml (document #1) {\"" + activation + "\":\"prod & !eu\",\"a\":2}",
                         "parts/orders.yml (document #0) {\"a\":1}");
-        assertThat(propertySources("/spring/orders/prod,eu/parts")).noneMatch(source -> source.contains("\"a\":2}"));
-        assertThat(propertySources("/spring/orders/test/parts")).anyMatch(source -> source.contains("\"a\":3}"));
+        assertThat(fetchPropertySources("/spring/orders/prod,eu/parts"))
+                .noneMatch(source -> source.contains("\"a\":2}"));
+        assertThat(fetchPropertySources("/spring/orders/test/parts")).anyMatch(source -> source.contains("\"a\":3}"));
     }
 
     @Test
     void merged_configuration_is_served_as_yaml_json_or_properties() {
-        publish("file", "application.yml", "server:\n  port: 80\n  host: h\nlist: [1, 2, 3]\n");
-        publish("file", "my-app-prod.yml", "server:\n  port: 443\nlist: [4]\n");
+        publishDocument("file", "application.yml", "server:\n  port: 80\n  host: h\nlist: [1, 2, 3]\n");
+        publishDocument("file", "my-app-prod.yml", "server:\n  port: 443\nlist: [4]\n");
 
         assertThat(http.send("GET", "/spring/file/my-app-prod.yml").body())
                 .isEqualTo("server:\n  port: 443\n  host: h\nlist:\n- 4\n");
@@ -171,7 +175,7 @@ class SpringRoutesTest {
 
     @Test
     void canary_releases_apply_to_spring_clients() {
-        publish("gray", "orders.yml", "a: all\n");
+        publishDocument("gray", "orders.yml", "a: all\n");
         assertThat(http.send("PUT", "/config/v1/documents/orders.yml/gray?namespace=gray&label=canary", "a: some\n")
                         .status())
                 .isEqualTo(200);
@@ -179,26 +183,28 @@ class SpringRoutesTest {
         assertThat(http.send("GET", "/spring/orders/default/gray", "", "x-config-labels", "canary")
                         .body())
                 .contains("{\"a\":\"some\"}");
-        assertThat(propertySources("/spring/orders/default/gray")).containsExactly("gray/orders.yml {\"a\":\"all\"}");
+        assertThat(fetchPropertySources("/spring/orders/default/gray"))
+                .containsExactly("gray/orders.yml {\"a\":\"all\"}");
     }
 
-    private static HttpResult get(String path) {
+    private static HttpResult getSpringConfig(String path) {
         return http.send("GET", "/spring/" + path);
     }
 
     @Test
     void main_and_master_labels_fall_back_to_the_default_namespace_when_empty() {
-        publish("public", "labels.yml", "from: public");
-        publish("master&group=OTHER", "labels.yml", "from: another group");
-        assertThat(get("master/labels-default.properties").body()).isEqualTo("from: public");
+        publishDocument("public", "labels.yml", "from: public");
+        publishDocument("master&group=OTHER", "labels.yml", "from: another group");
+        assertThat(getSpringConfig("master/labels-default.properties").body()).isEqualTo("from: public");
 
-        publish("master", "labels.yml", "from: master");
-        publish("a,b", "labels.yml", "from: comma");
+        publishDocument("master", "labels.yml", "from: master");
+        publishDocument("a,b", "labels.yml", "from: comma");
 
-        assertThat(get("master/labels-default.properties").body()).isEqualTo("from: master");
-        assertThat(get("master,main/labels-default.properties").body()).isEqualTo("from: public");
-        assertThat(get("a,b/labels-default.properties").body()).isEqualTo("from: comma");
-        assertThat(get("labels/default/feature").status()).isEqualTo(404);
+        assertThat(getSpringConfig("master/labels-default.properties").body()).isEqualTo("from: master");
+        assertThat(getSpringConfig("master,main/labels-default.properties").body())
+                .isEqualTo("from: public");
+        assertThat(getSpringConfig("a,b/labels-default.properties").body()).isEqualTo("from: comma");
+        assertThat(getSpringConfig("labels/default/feature").status()).isEqualTo(404);
     }
 
     @Test
@@ -207,14 +213,15 @@ class SpringRoutesTest {
                         .status())
                 .isEqualTo(200);
 
-        assertThat(propertySources("/spring/orders/default/new")).isEmpty();
+        assertThat(fetchPropertySources("/spring/orders/default/new")).isEmpty();
     }
 
     @Test
     void legacy_spring_profiles_condition_applies_with_a_warning() {
-        publish("legacy", "orders.yml", "spring.profiles: dev\ndb: dev\n---\nspring.profiles: prod\ndb: prod\n");
+        publishDocument(
+                "legacy", "orders.yml", "spring.profiles: dev\ndb: dev\n---\nspring.profiles: prod\ndb: prod\n");
 
-        HttpResult response = get("orders/dev/legacy");
+        HttpResult response = getSpringConfig("orders/dev/legacy");
 
         assertThat(response.status()).isEqualTo(200);
         assertThat(response.json().findValuesAsText("db")).containsExactly("dev");
@@ -224,14 +231,14 @@ class SpringRoutesTest {
 
     @Test
     void change_of_an_imported_document_is_served_at_once() {
-        publish("imports", "orders.yml", "spring.config.import: db.yml\ndb: own");
-        assertThat(get("imports/orders-default.properties").body()).endsWith("db: own");
+        publishDocument("imports", "orders.yml", "spring.config.import: db.yml\ndb: own");
+        assertThat(getSpringConfig("imports/orders-default.properties").body()).endsWith("db: own");
 
-        publish("imports", "db.yml", "db: first\nspring.profiles.include: eu");
-        assertThat(get("imports/orders-default.properties").body()).contains("db: first");
+        publishDocument("imports", "db.yml", "db: first\nspring.profiles.include: eu");
+        assertThat(getSpringConfig("imports/orders-default.properties").body()).contains("db: first");
 
-        publish("imports", "db-eu.yml", "db: second");
-        assertThat(get("imports/orders-default.properties").body()).contains("db: second");
+        publishDocument("imports", "db-eu.yml", "db: second");
+        assertThat(getSpringConfig("imports/orders-default.properties").body()).contains("db: second");
     }
 
     @ParameterizedTest
@@ -248,11 +255,11 @@ class SpringRoutesTest {
             """)
     void document_that_config_server_refuses_is_served_with_a_warning(String name, String line, String warning) {
         String application = name.replace("-prod", "");
-        publish("lenient&validate=false", name + ".yml", line + "\ndb: own");
-        publish("lenient", application + "-more.yml", "db: included");
+        publishDocument("lenient&validate=false", name + ".yml", line + "\ndb: own");
+        publishDocument("lenient", application + "-more.yml", "db: included");
 
         for (String origin : List.of("rendered", "cached")) {
-            HttpResult response = get("lenient/" + application + "-prod.json");
+            HttpResult response = getSpringConfig("lenient/" + application + "-prod.json");
             assertThat(response.json().path("db").asText()).as(response.body()).isEqualTo("own");
             assertThat(response.headers().firstValue("warning").orElse(""))
                     .as(origin)
@@ -262,52 +269,58 @@ class SpringRoutesTest {
 
     @Test
     void plain_file_gets_the_values_of_its_placeholders() {
-        publish("plain", "orders.yml", "host: db");
-        publish("plain", "conf%2Fnginx-prod.conf", "server ${host}:${port:80} ${other};");
+        publishDocument("plain", "orders.yml", "host: db");
+        publishDocument("plain", "conf%2Fnginx-prod.conf", "server ${host}:${port:80} ${other};");
 
-        assertThat(get("orders/prod/plain/conf/nginx.conf").body()).isEqualTo("server db:80 ${other};");
-        assertThat(get("orders/dev/plain/conf/nginx.conf").status()).isEqualTo(404);
+        assertThat(getSpringConfig("orders/prod/plain/conf/nginx.conf").body()).isEqualTo("server db:80 ${other};");
+        assertThat(getSpringConfig("orders/dev/plain/conf/nginx.conf").status()).isEqualTo(404);
     }
 
     @Test
     void special_characters_in_values_are_escaped_in_merged_files() throws IOException {
-        publish("quoting", "orders.properties", "a=\\ \"x\": #y\\nz=C:\\\\dir\nb=${a}\npin=${none:0123}");
+        publishDocument("quoting", "orders.properties", "a=\\ \"x\": #y\\nz=C:\\\\dir\nb=${a}\npin=${none:0123}");
         String value = " \"x\": #y\nz=C:\\dir";
         Map<String, String> expected = Map.of("a", value, "b", value, "pin", "0123");
         Properties properties = new Properties();
 
-        properties.load(
-                new StringReader(get("quoting/orders-default.properties").body()));
+        properties.load(new StringReader(
+                getSpringConfig("quoting/orders-default.properties").body()));
 
         assertThat(properties).isEqualTo(expected);
-        assertThat(new Yaml().<Object>load(get("quoting/orders-default.yml").body()))
+        assertThat(new Yaml()
+                        .<Object>load(
+                                getSpringConfig("quoting/orders-default.yml").body()))
                 .isEqualTo(expected);
-        assertThat(get("quoting/orders-default.json").json().get("b").asText()).isEqualTo(value);
+        assertThat(getSpringConfig("quoting/orders-default.json")
+                        .json()
+                        .get("b")
+                        .asText())
+                .isEqualTo(value);
     }
 
     @Test
     void placeholders_that_expand_too_far_are_rejected() {
-        publish(
+        publishDocument(
                 "doubling",
                 "orders.properties",
                 IntStream.range(0, 40)
                         .mapToObj(i -> "a%d=${a%d}${a%d}\n".formatted(i, i + 1, i + 1))
                         .collect(Collectors.joining("", "", "a40=" + "x".repeat(1_000))));
 
-        assertThat(get("doubling/orders-default.json").body()).contains("spring_characters");
+        assertThat(getSpringConfig("doubling/orders-default.json").body()).contains("spring_characters");
     }
 
     @Test
     void properties_without_a_type_are_read_by_their_extension() {
-        publish("untyped&type=text", "orders.properties", "a=b");
+        publishDocument("untyped&type=text", "orders.properties", "a=b");
 
-        assertThat(propertySources("/spring/orders/default/untyped"))
+        assertThat(fetchPropertySources("/spring/orders/default/untyped"))
                 .containsExactly("untyped/orders.properties {\"a\":\"b\"}");
     }
 
     @Test
     void unparsable_document_is_named_in_the_error() {
-        publish("broken", "orders.yml", "a: !secret x\n");
+        publishDocument("broken", "orders.yml", "a: !secret x\n");
 
         HttpResult response = http.send("GET", "/spring/orders/default/broken");
 

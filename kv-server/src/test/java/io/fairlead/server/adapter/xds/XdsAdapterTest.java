@@ -50,8 +50,8 @@ class XdsAdapterTest {
             EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
             List<EmbeddedMember> others =
                     kv.members().stream().filter(member -> member != leader).toList();
-            HttpTester http = AdapterSupport.http(others.get(0));
-            others.forEach(member -> eventually(() -> registerMember(http, member, "UP", 1)));
+            HttpTester http = AdapterSupport.httpClientFor(others.get(0));
+            others.forEach(member -> eventually(() -> registerMemberAsInstance(http, member, "UP", 1)));
             XdsNameResolverProvider resolver = XdsNameResolverProvider.createForTest(
                     "fleet",
                     Map.of(
@@ -67,16 +67,18 @@ class XdsAdapterTest {
             ManagedChannel channel = Grpc.newChannelBuilder("fleet:///store", InsecureChannelCredentials.create())
                     .build();
             try {
-                eventually(() -> assertThat(respondingMemberIds(channel)).hasSize(2));
-                eventually(() -> registerMember(http, others.get(0), "UP", 9));
+                eventually(() -> assertThat(sampleRespondingMemberIds(channel)).hasSize(2));
+                eventually(() -> registerMemberAsInstance(http, others.get(0), "UP", 9));
                 long light = others.get(1).server().replica().memberId();
                 // The instance with the lower weight should get about 20 of 200 requests, or 100 if weights were
                 // ignored.
-                eventually(() -> assertThat(responders(channel).limit(200).filter(id -> id == light))
+                eventually(() -> assertThat(sendRequestsAndStreamMemberIds(channel)
+                                .limit(200)
+                                .filter(id -> id == light))
                         .hasSizeBetween(5, 45));
                 leader.kill();
-                eventually(() -> registerMember(http, others.get(0), "DRAINING", 9));
-                eventually(() -> assertThat(respondingMemberIds(channel))
+                eventually(() -> registerMemberAsInstance(http, others.get(0), "DRAINING", 9));
+                eventually(() -> assertThat(sampleRespondingMemberIds(channel))
                         .containsExactly(others.get(1).server().replica().memberId()));
             } finally {
                 channel.shutdownNow();
@@ -85,8 +87,8 @@ class XdsAdapterTest {
         }
     }
 
-    private static void registerMember(HttpTester http, EmbeddedMember member, String status, int weight) {
-        AdapterSupport.register(
+    private static void registerMemberAsInstance(HttpTester http, EmbeddedMember member, String status, int weight) {
+        AdapterSupport.registerInstance(
                 http,
                 "store",
                 member.name(),
@@ -94,11 +96,11 @@ class XdsAdapterTest {
                         + status + "'");
     }
 
-    private static Set<Long> respondingMemberIds(ManagedChannel channel) {
-        return responders(channel).limit(20).collect(Collectors.toSet());
+    private static Set<Long> sampleRespondingMemberIds(ManagedChannel channel) {
+        return sendRequestsAndStreamMemberIds(channel).limit(20).collect(Collectors.toSet());
     }
 
-    private static Stream<Long> responders(ManagedChannel channel) {
+    private static Stream<Long> sendRequestsAndStreamMemberIds(ManagedChannel channel) {
         RangeRequest any = RangeRequest.newBuilder()
                 .setKey(TestMember.utf8("x"))
                 .setSerializable(true)
@@ -113,10 +115,11 @@ class XdsAdapterTest {
     @Test
     void endpoints_have_zones_weights_and_health_and_an_acknowledgement_is_not_answered() throws Exception {
         try (TestMember member = new TestMember();
-                var stream = member.stream(AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod())) {
+                var stream = member.openStream(AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod())) {
             HttpTester http = new HttpTester(member.port());
-            AdapterSupport.register(http, "orders", "a", "'host':'192.0.2.1','port':80,'weight':3,'zone':'east'");
-            AdapterSupport.register(http, "orders", "named", "'host':'example.org','port':80");
+            AdapterSupport.registerInstance(
+                    http, "orders", "a", "'host':'192.0.2.1','port':80,'weight':3,'zone':'east'");
+            AdapterSupport.registerInstance(http, "orders", "named", "'host':'example.org','port':80");
             DiscoveryRequest request = DiscoveryRequest.newBuilder()
                     .setTypeUrl(ENDPOINTS)
                     .addResourceNames("orders.public.fairlead")
@@ -129,8 +132,8 @@ class XdsAdapterTest {
                     .setVersionInfo(first.getVersionInfo())
                     .setResponseNonce(first.getNonce())
                     .build());
-            AdapterSupport.register(http, "others", "a", "'host':'192.0.2.9'");
-            AdapterSupport.register(
+            AdapterSupport.registerInstance(http, "others", "a", "'host':'192.0.2.9'");
+            AdapterSupport.registerInstance(
                     http, "orders", "b", "'host':'192.0.2.2','port':80,'zone':'west','status':'DRAINING'");
 
             assertThat(describeEndpoints(stream.next().getResources(0)))
@@ -140,7 +143,7 @@ class XdsAdapterTest {
             assertThat(stream.next().getResourcesList()).hasSize(1);
 
             stream.send(request.toBuilder().addResourceNames("x".repeat(5_000)).build());
-            assertThat(stream.status().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+            assertThat(stream.awaitStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         }
     }
 
@@ -148,18 +151,19 @@ class XdsAdapterTest {
     void envoy_gets_one_locality_per_zone_and_grpc_one_per_zone_and_weight() throws Exception {
         try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());
-            AdapterSupport.register(http, "orders", "a", "'host':'192.0.2.1','weight':3,'zone':'east'");
-            AdapterSupport.register(http, "orders", "b", "'host':'192.0.2.2','weight':3,'zone':'east'");
-            AdapterSupport.register(http, "orders", "c", "'host':'192.0.2.3','zone':'east'");
-            AdapterSupport.register(http, "orders", "d", "'host':'192.0.2.4','weight':3,'zone':'east','status':'DOWN'");
+            AdapterSupport.registerInstance(http, "orders", "a", "'host':'192.0.2.1','weight':3,'zone':'east'");
+            AdapterSupport.registerInstance(http, "orders", "b", "'host':'192.0.2.2','weight':3,'zone':'east'");
+            AdapterSupport.registerInstance(http, "orders", "c", "'host':'192.0.2.3','zone':'east'");
+            AdapterSupport.registerInstance(
+                    http, "orders", "d", "'host':'192.0.2.4','weight':3,'zone':'east','status':'DOWN'");
 
-            assertThat(localities(member, "envoy")).containsExactly("east/ 7");
-            assertThat(localities(member, "gRPC Go")).containsExactly("east/ 1", "east/weight-3.0 6");
+            assertThat(fetchLocalities(member, "envoy")).containsExactly("east/ 7");
+            assertThat(fetchLocalities(member, "gRPC Go")).containsExactly("east/ 1", "east/weight-3.0 6");
         }
     }
 
-    private static List<String> localities(TestMember member, String userAgent) throws Exception {
-        try (var stream = member.stream(AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod())) {
+    private static List<String> fetchLocalities(TestMember member, String userAgent) throws Exception {
+        try (var stream = member.openStream(AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod())) {
             stream.send(DiscoveryRequest.newBuilder()
                     .setNode(Node.newBuilder().setUserAgentName(userAgent))
                     .setTypeUrl(CLUSTERS)
@@ -193,18 +197,18 @@ class XdsAdapterTest {
     void delta_stream_reports_added_and_removed_clusters_and_can_be_resumed() throws Exception {
         var method = AggregatedDiscoveryServiceGrpc.getDeltaAggregatedResourcesMethod();
         try (TestMember member = new TestMember();
-                var first = member.stream(method);
-                var second = member.stream(method)) {
+                var first = member.openStream(method);
+                var second = member.openStream(method)) {
             HttpTester http = new HttpTester(member.port());
-            AdapterSupport.register(http, "stays", "a", "'host':'192.0.2.1'");
-            AdapterSupport.register(http, "goes", "a", "'host':'192.0.2.1'");
+            AdapterSupport.registerInstance(http, "stays", "a", "'host':'192.0.2.1'");
+            AdapterSupport.registerInstance(http, "goes", "a", "'host':'192.0.2.1'");
             DeltaDiscoveryRequest.Builder all =
                     DeltaDiscoveryRequest.newBuilder().setTypeUrl(CLUSTERS);
             first.send(all.build());
             first.next()
                     .getResourcesList()
                     .forEach(item -> all.putInitialResourceVersions(item.getName(), item.getVersion()));
-            AdapterSupport.register(http, "comes", "a", "'host':'192.0.2.1'");
+            AdapterSupport.registerInstance(http, "comes", "a", "'host':'192.0.2.1'");
             assertThat(first.next().getResourcesList())
                     .extracting(Resource::getName)
                     .containsExactly("comes");
@@ -226,7 +230,7 @@ class XdsAdapterTest {
                     .setTypeUrl(SECRETS)
                     .setResponseNonce(rejection.getNonce())
                     .build());
-            AdapterSupport.register(http, "later", "a", "'host':'192.0.2.1'");
+            AdapterSupport.registerInstance(http, "later", "a", "'host':'192.0.2.1'");
             assertThat(second.next().getTypeUrl())
                     .as("an acknowledgement gets no response")
                     .isEqualTo(CLUSTERS);
@@ -236,7 +240,7 @@ class XdsAdapterTest {
     @Test
     void request_for_an_unsupported_type_gets_a_resource_error() throws Exception {
         try (TestMember member = new TestMember();
-                var stream = member.stream(AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod())) {
+                var stream = member.openStream(AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod())) {
             stream.send(DiscoveryRequest.newBuilder()
                     .setTypeUrl(SECRETS)
                     .addResourceNames("cert")

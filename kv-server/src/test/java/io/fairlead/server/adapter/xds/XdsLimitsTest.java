@@ -15,7 +15,7 @@ class XdsLimitsTest {
     private final XdsSubscription subscription = new XdsSubscription(
             XdsResources.ENDPOINTS, XdsResources.Localities.BY_ZONE, budget, budget.open(Use.SUBSCRIPTIONS));
 
-    private static List<String> names(int count, int length) {
+    private static List<String> generateResourceNames(int count, int length) {
         return IntStream.range(0, count).mapToObj(i -> i + "x".repeat(length)).toList();
     }
 
@@ -27,19 +27,21 @@ class XdsLimitsTest {
 
     @Test
     void long_name_is_refused() {
-        assertThatThrownBy(() -> subscribe(names(1, 5_000))).hasMessageContaining("xds_name_characters");
+        assertThatThrownBy(() -> subscribe(generateResourceNames(1, 5_000)))
+                .hasMessageContaining("xds_name_characters");
     }
 
     @Test
     void subscribed_names_count_toward_the_memory_limit_across_requests() {
-        subscribe(names(100, 4_000));
-        assertThatThrownBy(() -> subscribe(names(100, 4_001))).hasMessageContaining("subscription_memory_bytes");
+        subscribe(generateResourceNames(100, 4_000));
+        assertThatThrownBy(() -> subscribe(generateResourceNames(100, 4_001)))
+                .hasMessageContaining("subscription_memory_bytes");
     }
 
     @Test
     void initial_resource_versions_count_toward_the_memory_limit() {
         Xds.DeltaDiscoveryRequest.Builder request = Xds.DeltaDiscoveryRequest.newBuilder();
-        names(200, 4_000).forEach(name -> request.putInitialResourceVersions(name, "1"));
+        generateResourceNames(200, 4_000).forEach(name -> request.putInitialResourceVersions(name, "1"));
         assertThatThrownBy(() -> subscription.update(request.build()))
                 .hasMessageContaining("subscription_memory_bytes");
     }
@@ -47,7 +49,7 @@ class XdsLimitsTest {
     @Test
     void acknowledgement_uses_no_additional_memory() {
         Xds.DiscoveryRequest request = Xds.DiscoveryRequest.newBuilder()
-                .addAllResourceNames(names(100, 10))
+                .addAllResourceNames(generateResourceNames(100, 10))
                 .build();
         subscription.update(request);
         long charged = budget.bytes(Use.SUBSCRIPTIONS);

@@ -88,7 +88,7 @@ class CuratorTest {
     @Test
     void curator_discovery_and_the_registry_share_instances(EmbeddedKv kv) throws Exception {
         EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
-        HttpTester http = AdapterSupport.http(AdapterSupport.otherRunningMember(kv, leader));
+        HttpTester http = AdapterSupport.httpClientFor(AdapterSupport.otherRunningMember(kv, leader));
         try (CuratorFramework client = connect(kv, 30_000);
                 ServiceDiscovery<Object> discovery = ServiceDiscoveryBuilder.builder(Object.class)
                         .client(client)
@@ -103,22 +103,23 @@ class CuratorTest {
                     .address("192.0.2.1")
                     .port(80)
                     .build());
-            AdapterSupport.register(http, "orders", "b", "'host':'192.0.2.2','port':80");
+            AdapterSupport.registerInstance(http, "orders", "b", "'host':'192.0.2.2','port':80");
             eventually(() -> assertThat(cache.getInstances())
                     .extracting(ServiceInstance::getAddress)
                     .containsExactlyInAnyOrder("192.0.2.1", "192.0.2.2"));
-            eventually(() -> assertThat(AdapterSupport.hosts(http, "orders"))
+            eventually(() -> assertThat(AdapterSupport.fetchInstanceHosts(http, "orders"))
                     .containsExactlyInAnyOrder("192.0.2.1", "192.0.2.2"));
 
             leader.kill();
-            eventually(() ->
-                    AdapterSupport.register(http, "orders", "b", "'host':'192.0.2.2','port':80,'status':'DRAINING'"));
+            eventually(() -> AdapterSupport.registerInstance(
+                    http, "orders", "b", "'host':'192.0.2.2','port':80,'status':'DRAINING'"));
 
             eventually(() -> assertThat(cache.getInstances())
                     .extracting(ServiceInstance::getAddress)
                     .containsExactly("192.0.2.1"));
             cache.close();
         }
-        eventually(() -> assertThat(AdapterSupport.hosts(http, "orders")).containsExactly("192.0.2.2"));
+        eventually(() ->
+                assertThat(AdapterSupport.fetchInstanceHosts(http, "orders")).containsExactly("192.0.2.2"));
     }
 }

@@ -16,7 +16,7 @@ class DataTreeTest {
 
     private final DataTree tree = new DataTree();
 
-    private static KeyValue entry(String key, ByteString value) {
+    private static KeyValue newKeyValue(String key, ByteString value) {
         return KeyValue.newBuilder()
                 .setKey(ByteString.copyFromUtf8(key))
                 .setValue(value)
@@ -28,11 +28,11 @@ class DataTreeTest {
         long empty = tree.heapBytes();
 
         for (KeyValue entry : List.of(
-                entry(TreePaths.NODES + "//", NODE.toByteString()),
-                entry(TreePaths.NODES + "/a/", NODE.toByteString()),
-                entry(TreePaths.NODES + "/a", ByteString.copyFromUtf8("garbage")),
-                entry(TreePaths.CHILDREN + "a", ByteString.EMPTY),
-                entry(TreePaths.SESSIONS + "not-an-id", ByteString.EMPTY))) {
+                newKeyValue(TreePaths.NODES + "//", NODE.toByteString()),
+                newKeyValue(TreePaths.NODES + "/a/", NODE.toByteString()),
+                newKeyValue(TreePaths.NODES + "/a", ByteString.copyFromUtf8("garbage")),
+                newKeyValue(TreePaths.CHILDREN + "a", ByteString.EMPTY),
+                newKeyValue(TreePaths.SESSIONS + "not-an-id", ByteString.EMPTY))) {
             tree.apply(entry, false, DataTree.Observer.NONE);
             assertThat(DataTree.sizeOf(entry)).isZero();
         }
@@ -41,9 +41,9 @@ class DataTreeTest {
         assertThat(tree.heapBytes()).isEqualTo(empty);
     }
 
-    private void put(String path, long owner) {
+    private void putZnode(String path, long owner) {
         tree.apply(
-                entry(
+                newKeyValue(
                         TreePaths.NODES + path,
                         Znode.newBuilder().setOwner(owner).build().toByteString()),
                 false,
@@ -52,9 +52,9 @@ class DataTreeTest {
 
     @Test
     void ephemerals_are_found_by_their_current_owner_and_a_prefix() {
-        List.of("/a", "/b1", "/b2", "/b3", "/c").forEach(path -> put(path, 1));
-        put("/b2", 2);
-        put("/b3", 0);
+        List.of("/a", "/b1", "/b2", "/b3", "/c").forEach(path -> putZnode(path, 1));
+        putZnode("/b2", 2);
+        putZnode("/b3", 0);
 
         assertThat(tree.ephemerals(1, "/b")).containsExactly("/b1");
         assertThat(tree.ephemerals(1, "/")).containsExactly("/a", "/b1", "/c");
@@ -63,7 +63,7 @@ class DataTreeTest {
 
     @Test
     void counting_descendants_stops_at_its_bound() {
-        List.of("/a", "/a/b", "/a/b/c", "/a/d").forEach(path -> put(path, 0));
+        List.of("/a", "/a/b", "/a/b/c", "/a/d").forEach(path -> putZnode(path, 0));
 
         assertThat(tree.hasFewDescendants("/a", 3)).isTrue();
         assertThat(tree.hasFewDescendants("/a", 2)).isFalse();
@@ -72,7 +72,7 @@ class DataTreeTest {
     @Test
     void heap_size_matches_the_estimate_after_writes_and_deletes() {
         long empty = tree.heapBytes();
-        KeyValue entry = entry(TreePaths.NODES + "/a", NODE.toByteString());
+        KeyValue entry = newKeyValue(TreePaths.NODES + "/a", NODE.toByteString());
         TreeOp.Builder op =
                 TreeOp.newBuilder().setType(TreeOp.Type.CREATE).setPath("/a").setNode(NODE);
         long predicted = tree.growth(op.build());

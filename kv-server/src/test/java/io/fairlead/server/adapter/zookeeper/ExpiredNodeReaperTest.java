@@ -24,7 +24,7 @@ class ExpiredNodeReaperTest {
         return reaper.collectDeletions(tree).stream().map(TreeOp::getPath).toList();
     }
 
-    private void put(String key, MessageLite.Builder value) {
+    private void putTreeEntry(String key, MessageLite.Builder value) {
         tree.apply(
                 KeyValue.newBuilder()
                         .setKey(ByteString.copyFromUtf8(key))
@@ -37,21 +37,23 @@ class ExpiredNodeReaperTest {
     @Test
     void container_node_expires_only_after_its_last_child_is_deleted() {
         for (String path : List.of("/new", "/used", "/left")) {
-            put(TreePaths.NODES + path, Znode.newBuilder().setContainer(true));
+            putTreeEntry(TreePaths.NODES + path, Znode.newBuilder().setContainer(true));
         }
-        put(
+        putTreeEntry(
                 TreePaths.CHILDREN + "/used",
                 ZnodeChildren.newBuilder().setCreated(2).setPresent(1));
-        put(TreePaths.CHILDREN + "/left", ZnodeChildren.newBuilder().setCreated(2));
+        putTreeEntry(TreePaths.CHILDREN + "/left", ZnodeChildren.newBuilder().setCreated(2));
 
         assertThat(advanceAndListExpired(1)).isEmpty();
         assertThat(advanceAndListExpired(60)).containsExactly("/left");
     }
 
     @Test
-    void step_of_the_wall_clock_neither_shortens_nor_extends_a_ttl() {
+    void wall_clock_jump_neither_shortens_nor_extends_a_ttl() {
         advanceAndListExpired(0);
-        put(TreePaths.NODES + "/job", Znode.newBuilder().setTtlMillis(100_000).setMzxid(5));
+        putTreeEntry(
+                TreePaths.NODES + "/job",
+                Znode.newBuilder().setTtlMillis(100_000).setMzxid(5));
         wallMillis = TimeUnit.DAYS.toMillis(1);
 
         assertThat(advanceAndListExpired(0)).isEmpty();
@@ -62,7 +64,7 @@ class ExpiredNodeReaperTest {
 
     @Test
     void restart_does_not_start_a_long_ttl_again() {
-        put(TreePaths.NODES + "/job", Znode.newBuilder().setTtlMillis(TimeUnit.DAYS.toMillis(30)));
+        putTreeEntry(TreePaths.NODES + "/job", Znode.newBuilder().setTtlMillis(TimeUnit.DAYS.toMillis(30)));
         wallMillis = TimeUnit.DAYS.toMillis(31);
 
         assertThat(advanceAndListExpired(0)).isEmpty();

@@ -53,10 +53,10 @@ class SameAsZooKeeperTest {
     private static final List<List<ACL>> ACLS = List.of(
             Ids.OPEN_ACL_UNSAFE,
             Ids.CREATOR_ALL_ACL,
-            acl(27, "world", "anyone"),
-            acl(29, "ip", "127.0.0.0/8"),
-            acl(16, "ip", "127.0.0.1"),
-            acl(31, "nothing", "x"));
+            singleEntryAcl(27, "world", "anyone"),
+            singleEntryAcl(29, "ip", "127.0.0.0/8"),
+            singleEntryAcl(16, "ip", "127.0.0.1"),
+            singleEntryAcl(31, "nothing", "x"));
     private static final List<CreateMode> MODES = List.of(
             CreateMode.PERSISTENT,
             CreateMode.PERSISTENT,
@@ -65,7 +65,7 @@ class SameAsZooKeeperTest {
             CreateMode.EPHEMERAL_SEQUENTIAL,
             CreateMode.CONTAINER);
 
-    private static List<ACL> acl(int permissions, String scheme, String id) {
+    private static List<ACL> singleEntryAcl(int permissions, String scheme, String id) {
         return new ArrayList<>(List.of(new ACL(permissions, new Id(scheme, id))));
     }
 
@@ -94,12 +94,12 @@ class SameAsZooKeeperTest {
         ProviderRegistry.addOrUpdateProvider(PROVIDER);
         System.clearProperty(PROVIDER);
         try (TestingServer real = new TestingServer(FreePort.next())) {
-            assertThat(exerciseAclRules(kv.members().get(0).zooKeeper()))
-                    .containsExactlyElementsOf(exerciseAclRules(real.getConnectString()));
+            assertThat(collectAclRequestResults(kv.members().get(0).zooKeeper()))
+                    .containsExactlyElementsOf(collectAclRequestResults(real.getConnectString()));
         }
     }
 
-    private static List<String> exerciseAclRules(String server) throws Exception {
+    private static List<String> collectAclRequestResults(String server) throws Exception {
         ZooKeeper zk = new ZooKeeper(server, 40_000, event -> {});
         List<String> results = new ArrayList<>();
         try {
@@ -128,7 +128,11 @@ class SameAsZooKeeperTest {
                 String[] parts = id.split(":", 2);
                 results.add(id + " "
                         + resultOrError(() -> zk.getACL(
-                                zk.create("/acl", null, acl(31, parts[0], parts[1]), CreateMode.EPHEMERAL_SEQUENTIAL),
+                                zk.create(
+                                        "/acl",
+                                        null,
+                                        singleEntryAcl(31, parts[0], parts[1]),
+                                        CreateMode.EPHEMERAL_SEQUENTIAL),
                                 null)));
             }
         } finally {
@@ -179,7 +183,7 @@ class SameAsZooKeeperTest {
             String path = randomPath();
             String result;
             try {
-                result = String.valueOf(call(sessionIndex, kind, path));
+                result = String.valueOf(executeRequestOfKind(sessionIndex, kind, path));
             } catch (KeeperException e) {
                 result = e.code() + " " + (e.getResults() == null ? "" : describe(e.getResults()));
             }
@@ -194,11 +198,11 @@ class SameAsZooKeeperTest {
             return "session " + sessionIndex + ", call " + kind + " " + path + ": " + result + " " + received;
         }
 
-        private Object call(int sessionIndex, int kind, String path) throws Exception {
+        private Object executeRequestOfKind(int sessionIndex, int kind, String path) throws Exception {
             ZooKeeper zk = sessions[sessionIndex];
             Stat stat = new Stat();
             return switch (kind) {
-                case 0, 1, 2, 3 -> create(zk, path, stat) + describe(stat);
+                case 0, 1, 2, 3 -> createRandomNode(zk, path, stat) + describe(stat);
                 case 4, 5, 6 -> {
                     zk.delete(path, randomVersion());
                     yield "deleted";
@@ -236,7 +240,7 @@ class SameAsZooKeeperTest {
          * Creates a node of a random type. Containers never get children, because the two servers would delete an
          * emptied container at different times.
          */
-        private String create(ZooKeeper zk, String path, Stat stat) throws Exception {
+        private String createRandomNode(ZooKeeper zk, String path, Stat stat) throws Exception {
             CreateMode mode = MODES.get(random.nextInt(MODES.size()));
             return zk.create(mode.isContainer() ? "/container" : path, randomData(), Ids.OPEN_ACL_UNSAFE, mode, stat);
         }

@@ -58,13 +58,13 @@ class ZooKeeperAdapterTest {
     }
 
     @AfterEach
-    void close() throws InterruptedException {
+    void closeClients() throws InterruptedException {
         for (ZooKeeper zk : opened) {
             zk.close();
         }
     }
 
-    private static String create(ZooKeeper zk, String path, CreateMode mode) throws Exception {
+    private static String createZnode(ZooKeeper zk, String path, CreateMode mode) throws Exception {
         return zk.create(path, new byte[0], Ids.OPEN_ACL_UNSAFE, mode);
     }
 
@@ -87,10 +87,10 @@ class ZooKeeperAdapterTest {
                 .orElseThrow();
         ZooKeeper writer = connect(40_000, leader);
         ZooKeeper owner = connect(40_000, leader);
-        create(writer, "/w", CreateMode.PERSISTENT);
-        create(owner, "/w/owned", CreateMode.EPHEMERAL);
+        createZnode(writer, "/w", CreateMode.PERSISTENT);
+        createZnode(owner, "/w/owned", CreateMode.EPHEMERAL);
         ZooKeeper watcher = connect(40_000, first);
-        create(watcher, "/mine", CreateMode.EPHEMERAL);
+        createZnode(watcher, "/mine", CreateMode.EPHEMERAL);
         watcher.getData("/w", true, null);
         watcher.getChildren("/w", true);
         watcher.exists("/new", true);
@@ -98,7 +98,7 @@ class ZooKeeperAdapterTest {
         first.kill();
         owner.close();
         writer.setData("/w", new byte[1], -1);
-        create(writer, "/new", CreateMode.PERSISTENT);
+        createZnode(writer, "/new", CreateMode.PERSISTENT);
         next.kill(); // The restart forces the member to find the missed changes on disk.
         next.start();
         watcher.updateServerList(next.zooKeeper());
@@ -115,7 +115,7 @@ class ZooKeeperAdapterTest {
         EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
         ZooKeeper holder = connect(6_000, leader);
         ZooKeeper rival = connect(40_000, AdapterSupport.otherRunningMember(kv, leader));
-        create(holder, "/held", CreateMode.EPHEMERAL);
+        createZnode(holder, "/held", CreateMode.EPHEMERAL);
         rival.sync("/");
         rival.getData("/held", true, null);
         holder.register(event -> events.add(event.getState().name()));
@@ -139,13 +139,13 @@ class ZooKeeperAdapterTest {
                 owner.getSessionId(),
                 new byte[16]));
         assertThat(events.take()).isEqualTo("Expired");
-        assertThat(create(owner, "/still", CreateMode.EPHEMERAL)).isEqualTo("/still");
+        assertThat(createZnode(owner, "/still", CreateMode.EPHEMERAL)).isEqualTo("/still");
     }
 
     @Test
     void pipelined_requests_run_in_order_and_watch_events_precede_responses(EmbeddedKv kv) throws Exception {
         ZooKeeper zk = connect(40_000, AdapterSupport.otherRunningMember(kv, AdapterSupport.awaitLeader(kv)));
-        create(zk, "/order", CreateMode.PERSISTENT);
+        createZnode(zk, "/order", CreateMode.PERSISTENT);
         List<String> expected = new ArrayList<>();
         for (int version = 0; version < 5000; version++) {
             if (version % 100 == 0) {
@@ -191,7 +191,7 @@ class ZooKeeperAdapterTest {
     void cons_command_lists_connections_in_zookeeper_format(EmbeddedKv kv) throws Exception {
         EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
         ZooKeeper zk = connect(40_000, leader);
-        create(zk, "/listed", CreateMode.EPHEMERAL);
+        createZnode(zk, "/listed", CreateMode.EPHEMERAL);
 
         assertThat(sendRawRequest(leader, "cons".getBytes(UTF_8)))
                 .containsPattern(" /127.0.0.1:\\d+\\[1]\\(queued=0,recved=\\d+,sent=\\d+,sid=0x"
@@ -204,10 +204,10 @@ class ZooKeeperAdapterTest {
     void digest_authentication_applies_the_users_roles() throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.start()) {
             EmbeddedMember member = kv.members().get(0);
-            AdapterSupport.enableAuthentication(AdapterSupport.http(member), "@sys/zookeeper/tree/app");
+            AdapterSupport.enableAuthentication(AdapterSupport.httpClientFor(member), "@sys/zookeeper/tree/app");
             ZooKeeper zk = connect(40_000, member);
             zk.addAuthInfo("digest", "app:wrong".getBytes(UTF_8));
-            assertThatThrownBy(() -> create(zk, "/app", CreateMode.PERSISTENT))
+            assertThatThrownBy(() -> createZnode(zk, "/app", CreateMode.PERSISTENT))
                     .isInstanceOf(KeeperException.NoAuthException.class);
             assertThatThrownBy(() -> zk.exists("/app", true)).isInstanceOf(KeeperException.NoAuthException.class);
 
@@ -225,7 +225,7 @@ class ZooKeeperAdapterTest {
             assertThat(List.of(events.take(), events.take(), events.take()))
                     .containsExactly("/app 0", "/other -102", "/app/a 0");
             assertThat(zk.getChildren("/", false)).containsExactly("app");
-            assertThat(AdapterSupport.http(member)
+            assertThat(AdapterSupport.httpClientFor(member)
                             .send(
                                     "GET",
                                     "/znodes/v1/app?view=children",
@@ -268,6 +268,6 @@ class ZooKeeperAdapterTest {
                 .join();
         assertThat(TreeResponse.parseFrom(result.body()).getWrites(0).getError())
                 .isEqualTo(KeeperException.Code.SESSIONMOVED.intValue());
-        assertThat(create(zk, "/late", CreateMode.EPHEMERAL)).isEqualTo("/late");
+        assertThat(createZnode(zk, "/late", CreateMode.EPHEMERAL)).isEqualTo("/late");
     }
 }

@@ -42,7 +42,7 @@ class ZooKeeperOptionsTest {
     private static AuthFixture teams;
 
     @BeforeAll
-    static void start() {
+    static void startClusterWithSasl() {
         kv = EmbeddedKv.builder()
                 .options(
                         "--bcrypt-cost=4",
@@ -50,7 +50,7 @@ class ZooKeeperOptionsTest {
                         "--zookeeper-max-session-timeout=2m",
                         "--zookeeper-max-buffer-bytes=16777216")
                 .start();
-        http = AdapterSupport.http(kv.members().get(0));
+        http = AdapterSupport.httpClientFor(kv.members().get(0));
         teams = AuthFixture.enableAuth(http).addUser("ann", "write znode /ann").addUser("bob", "write znode /bob");
         // Only JAAS sections named like "user:password" exist, so other clients in this JVM do not use SASL.
         Configuration.setConfiguration(new Configuration() {
@@ -70,7 +70,7 @@ class ZooKeeperOptionsTest {
     }
 
     @AfterAll
-    static void stop() throws InterruptedException {
+    static void stopClientsAndCluster() throws InterruptedException {
         for (ZooKeeper zk : OPENED) {
             zk.close();
         }
@@ -78,7 +78,7 @@ class ZooKeeperOptionsTest {
         kv.close();
     }
 
-    private static ZooKeeper connect(String credentials, int timeoutMillis) throws IOException {
+    private static ZooKeeper connectWithSasl(String credentials, int timeoutMillis) throws IOException {
         ZKClientConfig config = new ZKClientConfig();
         config.setProperty(ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, credentials);
         config.setProperty("zookeeper.fips-mode", "false");
@@ -87,8 +87,8 @@ class ZooKeeperOptionsTest {
         return zk;
     }
 
-    private static void assertRejected(String credentials) throws IOException {
-        ZooKeeper zk = connect(credentials, 40_000);
+    private static void assertAuthenticationFails(String credentials) throws IOException {
+        ZooKeeper zk = connectWithSasl(credentials, 40_000);
         eventually(() -> assertThat(zk.getState()).isEqualTo(ZooKeeper.States.AUTH_FAILED));
     }
 
@@ -103,29 +103,29 @@ class ZooKeeperOptionsTest {
 
     @Test
     void sasl_user_has_its_roles_and_its_identity_in_acls() throws Exception {
-        ZooKeeper zk = connect("ann:ann", 40_000);
+        ZooKeeper zk = connectWithSasl("ann:ann", 40_000);
         zk.create("/ann", null, Ids.CREATOR_ALL_ACL, CreateMode.EPHEMERAL);
 
         assertThat(zk.getACL("/ann", null))
                 .map(entry -> entry.getId().getScheme() + ":" + entry.getId().getId())
                 .containsExactly("sasl:ann", "user:ann");
         assertThatThrownBy(() -> zk.exists("/bob", false)).isInstanceOf(KeeperException.NoAuthException.class);
-        assertRejected("ann:wrong");
-        assertRejected("nobody:nobody");
+        assertAuthenticationFails("ann:wrong");
+        assertAuthenticationFails("nobody:nobody");
     }
 
     @Test
     void password_change_ends_the_session_and_the_old_secret() throws Exception {
-        ZooKeeper root = connect("root:root", 40_000);
-        connect("bob:bob", 40_000).create("/bob", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+        ZooKeeper root = connectWithSasl("root:root", 40_000);
+        connectWithSasl("bob:bob", 40_000).create("/bob", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
 
         teams.sendAsRoot("POST", "/v3/auth/user/changepw", "{\"name\":\"bob\",\"password\":\"né\"}");
         eventually(() -> assertThat(root.exists("/bob", false)).isNull());
-        assertRejected("bob:bob");
-        assertThat(connect("bob:né", 40_000).exists("/bob", false)).isNull();
+        assertAuthenticationFails("bob:bob");
+        assertThat(connectWithSasl("bob:né", 40_000).exists("/bob", false)).isNull();
 
         teams.sendAsRoot("POST", "/v3/auth/user/changepw", "{\"name\":\"bob\",\"hashedPassword\":\"aGFzaA==\"}");
-        assertRejected("bob:né");
+        assertAuthenticationFails("bob:né");
     }
 
     @Test
@@ -140,8 +140,8 @@ class ZooKeeperOptionsTest {
     }
 
     @Test
-    void options_bound_session_timeouts_and_znodes() throws Exception {
-        ZooKeeper zk = connect("root:root", 600_000);
+    void configured_session_timeout_and_znode_size_limits_apply() throws Exception {
+        ZooKeeper zk = connectWithSasl("root:root", 600_000);
         zk.create("/large", new byte[16_777_100], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
 
         assertThat(zk.getSessionTimeout()).isEqualTo(120_000);
@@ -156,8 +156,8 @@ class ZooKeeperOptionsTest {
     }
 
     @Test
-    void instance_of_nacos_has_the_uri_that_spring_cloud_reads() throws Exception {
-        ZooKeeper zk = connect("root:root", 40_000);
+    void nacos_instance_is_mirrored_with_the_uri_that_spring_cloud_reads() throws Exception {
+        ZooKeeper zk = connectWithSasl("root:root", 40_000);
         http.send(
                 "POST",
                 "/nacos/v1/ns/instance?serviceName=pay&ip=192.0.2.1&port=8080"

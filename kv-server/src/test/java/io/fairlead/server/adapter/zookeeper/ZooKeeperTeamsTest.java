@@ -64,10 +64,10 @@ class ZooKeeperTeamsTest {
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
     @BeforeAll
-    static void start() {
+    static void startClusterWithTeams() {
         kv = EmbeddedKv.start();
         member = kv.members().get(0);
-        http = AdapterSupport.http(member);
+        http = AdapterSupport.httpClientFor(member);
         http.send("POST", "/znodes/v1/services/old/1", new String(INSTANCE, UTF_8));
         teams = AuthFixture.enableAuth(http)
                 .addUser("a", "write znode /apps/a")
@@ -80,7 +80,7 @@ class ZooKeeperTeamsTest {
     }
 
     @AfterAll
-    static void stop() {
+    static void stopCluster() {
         kv.close();
     }
 
@@ -127,7 +127,7 @@ class ZooKeeperTeamsTest {
         return zk;
     }
 
-    private static void create(ZooKeeper zk, String path, CreateMode mode) throws Exception {
+    private static void createZnode(ZooKeeper zk, String path, CreateMode mode) throws Exception {
         zk.create(path, new byte[0], Ids.OPEN_ACL_UNSAFE, mode);
     }
 
@@ -144,20 +144,20 @@ class ZooKeeperTeamsTest {
         return discovery;
     }
 
-    private static List<String> instanceIds(String service) {
+    private static List<String> fetchInstanceIds(String service) {
         return http.send("GET", "/registry/v1/services/" + service, "", teams.rootHeader())
                 .json()
                 .findValuesAsText("id");
     }
 
-    private static void register(String service, String id) {
+    private static void registerInstance(String service, String id) {
         teams.sendAsRoot(
                 "PUT",
                 "/registry/v1/services/" + service + "/instances/" + id,
                 "{\"ttlSeconds\":0,\"host\":\"192.0.2.2\",\"port\":80}");
     }
 
-    private static int put(String key, ByteString value, String... headers) {
+    private static int putEtcdKeyAndGetStatus(String key, ByteString value, String... headers) {
         Base64.Encoder base64 = Base64.getEncoder();
         String body = "{\"key\":\"%s\",\"value\":\"%s\"}"
                 .formatted(base64.encodeToString(key.getBytes(UTF_8)), base64.encodeToString(value.toByteArray()));
@@ -165,7 +165,7 @@ class ZooKeeperTeamsTest {
     }
 
     /** Resumes a session on a new connection, without credentials. Returns whether the session is still there. */
-    private static boolean resumeSession(long id, byte[] password) throws IOException {
+    private static boolean tryResumeSession(long id, byte[] password) throws IOException {
         try (Socket socket = new Socket(
                 InetAddress.getLoopbackAddress(),
                 URI.create("//" + member.zooKeeper()).getPort())) {
@@ -183,7 +183,7 @@ class ZooKeeperTeamsTest {
     }
 
     @Test
-    void one_znode_grant_is_enough_for_the_recipes() throws Exception {
+    void one_znode_grant_is_enough_for_curator_recipes() throws Exception {
         teams.addUser("deep", "write znode /org/unit/deep");
         CuratorFramework client = connectCurator("any:" + teams.createToken("deep", "deep"), "org/unit/deep");
         try (CuratorCache cache = CuratorCache.build(client, "/settings");
@@ -208,17 +208,17 @@ class ZooKeeperTeamsTest {
         ZooKeeper zk = connectZooKeeper("first:first");
         assertDenied(() -> zk.create("/shared", new byte[1], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
         assertDenied(() -> zk.create("/shared", null, Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT));
-        assertDenied(() -> create(zk, "/shared", CreateMode.EPHEMERAL));
-        assertDenied(() -> create(zk, "/shared", CreateMode.PERSISTENT_SEQUENTIAL));
-        assertDenied(() -> create(zk, "/elsewhere", CreateMode.PERSISTENT));
-        create(zk, "/shared", CreateMode.PERSISTENT);
+        assertDenied(() -> createZnode(zk, "/shared", CreateMode.EPHEMERAL));
+        assertDenied(() -> createZnode(zk, "/shared", CreateMode.PERSISTENT_SEQUENTIAL));
+        assertDenied(() -> createZnode(zk, "/elsewhere", CreateMode.PERSISTENT));
+        createZnode(zk, "/shared", CreateMode.PERSISTENT);
         assertDenied(() -> zk.setACL("/shared", Ids.CREATOR_ALL_ACL, -1));
         assertDenied(() -> zk.delete("/shared", -1));
     }
 
     @Test
     void team_sees_only_its_own_nodes() throws Exception {
-        assertThat(http.send("POST", "/znodes/v1/apps/b/db", "secret", AuthFixture.basicAuth("b"))
+        assertThat(http.send("POST", "/znodes/v1/apps/b/db", "secret", AuthFixture.basicAuthHeader("b"))
                         .status())
                 .isEqualTo(201);
         teams.sendAsRoot("PUT", "/znodes/v1/apps", "secret");
@@ -228,9 +228,9 @@ class ZooKeeperTeamsTest {
         a.addWatch("/", AddWatchMode.PERSISTENT_RECURSIVE);
         b.delete("/apps/b/db", -1);
         b.delete("/apps/b", -1);
-        create(b, "/apps/b", CreateMode.PERSISTENT);
+        createZnode(b, "/apps/b", CreateMode.PERSISTENT);
         teams.sendAsRoot("PUT", "/znodes/v1/apps", "another secret");
-        create(a, "/apps/a", CreateMode.PERSISTENT);
+        createZnode(a, "/apps/a", CreateMode.PERSISTENT);
 
         assertThat(List.of(events.take(), events.take()))
                 .containsExactly("NodeCreated /apps/a", "NodeChildrenChanged /apps");
@@ -242,16 +242,16 @@ class ZooKeeperTeamsTest {
         for (String path : List.of("/apps/b", "/apps/missing")) {
             assertDenied(() -> a.exists(path, false));
             assertDenied(() -> a.getChildren(path, false));
-            assertDenied(() -> create(a, path, CreateMode.PERSISTENT));
+            assertDenied(() -> createZnode(a, path, CreateMode.PERSISTENT));
             assertDenied(() -> a.multi(List.of(Op.check("/apps/a", -1), Op.check(path, -1))));
-            assertThat(http.send("GET", "/znodes/v1" + path, "", AuthFixture.basicAuth("a"))
+            assertThat(http.send("GET", "/znodes/v1" + path, "", AuthFixture.basicAuthHeader("a"))
                             .status())
                     .isEqualTo(403);
         }
-        assertThat(http.send("GET", "/znodes/v1/apps?view=children", "", AuthFixture.basicAuth("a"))
+        assertThat(http.send("GET", "/znodes/v1/apps?view=children", "", AuthFixture.basicAuthHeader("a"))
                         .body())
                 .contains("[\"a\"]");
-        assertThat(http.send("GET", "/znodes/v1/apps", "", AuthFixture.basicAuth("a"))
+        assertThat(http.send("GET", "/znodes/v1/apps", "", AuthFixture.basicAuthHeader("a"))
                         .status())
                 .isEqualTo(403);
     }
@@ -266,19 +266,19 @@ class ZooKeeperTeamsTest {
                 CuratorCache all = CuratorCache.build(client, "/services")) {
             cache.start();
             all.start();
-            register("b-billing", "b1");
+            registerInstance("b-billing", "b1");
             team.registerService(ServiceInstance.builder()
                     .name("a-orders")
                     .id("curator")
                     .address("192.0.2.1")
                     .port(80)
                     .build());
-            register("a-orders", "rest");
+            registerInstance("a-orders", "rest");
 
             eventually(() -> assertThat(cache.getInstances())
                     .extracting(ServiceInstance::getId)
                     .containsExactlyInAnyOrder("curator", "rest"));
-            eventually(() -> assertThat(instanceIds("a-orders")).containsExactlyInAnyOrder("curator", "rest"));
+            eventually(() -> assertThat(fetchInstanceIds("a-orders")).containsExactlyInAnyOrder("curator", "rest"));
             eventually(() -> assertThat(all.get("/services/a-orders/rest")).isPresent());
         }
         assertThat(allServices.queryForNames()).contains("a-orders", "b-billing");
@@ -288,7 +288,7 @@ class ZooKeeperTeamsTest {
         assertDenied(() -> client.setData().forPath("/services", INSTANCE));
         assertDenied(() -> allServices.registerService(
                 ServiceInstance.builder().name("a-orders").address("192.0.2.3").build()));
-        assertThat(instanceIds("old")).as("written without authentication").containsExactly("1");
+        assertThat(fetchInstanceIds("old")).as("written without authentication").containsExactly("1");
         assertThat(events).isEmpty();
     }
 
@@ -298,7 +298,8 @@ class ZooKeeperTeamsTest {
         CuratorFramework client = connectCurator("dubbo:dubbo", "");
         String url = URLEncoder.encode("dubbo://192.0.2.1:20880/com.a.Orders?version=1", UTF_8);
         client.create().creatingParentsIfNeeded().forPath("/dubbo/com.a.Orders/providers/" + url);
-        eventually(() -> assertThat(instanceIds("providers:com.a.Orders:1:")).hasSize(1));
+        eventually(
+                () -> assertThat(fetchInstanceIds("providers:com.a.Orders:1:")).hasSize(1));
         assertDenied(() -> client.create().creatingParentsIfNeeded().forPath("/dubbo/com.b.Billing/providers/" + url));
         assertDenied(() -> client.getChildren().forPath("/dubbo/config/dubbo"));
     }
@@ -306,7 +307,7 @@ class ZooKeeperTeamsTest {
     @Test
     void znodes_are_shared_with_the_registry_only_with_a_grant_on_that_service() throws Exception {
         teams.addUser("exact", "write znode /services/c-stock");
-        register("c-stock", "rest");
+        registerInstance("c-stock", "rest");
         ZooKeeper exact = connectZooKeeper("exact:exact");
         ZooKeeper broad = connectZooKeeper("broad:broad");
         eventually(
@@ -320,24 +321,24 @@ class ZooKeeperTeamsTest {
         exact.create("/services/c-stock/closed", INSTANCE, Ids.CREATOR_ALL_ACL, CreateMode.EPHEMERAL);
         exact.create("/services/c-stock/open", INSTANCE, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
 
-        eventually(() -> assertThat(instanceIds("c-stock")).containsExactlyInAnyOrder("rest", "open"));
+        eventually(() -> assertThat(fetchInstanceIds("c-stock")).containsExactlyInAnyOrder("rest", "open"));
         assertThat(broad.getChildren("/services/c-stock", false))
                 .containsExactlyInAnyOrder("intruder", "closed", "open");
         teams.deleteUser("exact");
-        eventually(() -> assertThat(instanceIds("c-stock")).containsExactly("rest"));
+        eventually(() -> assertThat(fetchInstanceIds("c-stock")).containsExactly("rest"));
     }
 
     @Test
     void instance_is_not_published_while_an_acl_hides_the_list_of_its_service() throws Exception {
         teams.addUser("hidden", "write service hidden");
         ZooKeeper zk = connectZooKeeper("hidden:hidden");
-        create(zk, "/services/hidden", CreateMode.PERSISTENT);
+        createZnode(zk, "/services/hidden", CreateMode.PERSISTENT);
         zk.create("/services/hidden/1", INSTANCE, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
-        eventually(() -> assertThat(instanceIds("hidden")).containsExactly("1"));
+        eventually(() -> assertThat(fetchInstanceIds("hidden")).containsExactly("1"));
 
         zk.setACL("/services/hidden", Ids.CREATOR_ALL_ACL, -1);
 
-        eventually(() -> assertThat(instanceIds("hidden")).isEmpty());
+        eventually(() -> assertThat(fetchInstanceIds("hidden")).isEmpty());
     }
 
     @Test
@@ -360,15 +361,17 @@ class ZooKeeperTeamsTest {
 
     @Test
     void etcd_api_cannot_forge_an_owner() {
-        String[] broad = AuthFixture.bearer(teams.createToken("forger", "broad"));
+        String[] broad = AuthFixture.bearerHeader(teams.createToken("forger", "broad"));
         String key = TreePaths.NODES + "/services/forged/1";
         Znode.Builder node = Znode.newBuilder().setData(ByteString.copyFrom(INSTANCE));
-        assertThat(put(key, node.build().toByteString(), broad)).isEqualTo(403);
-        assertThat(put(key, node.setWriter("root").build().toByteString(), broad))
+        assertThat(putEtcdKeyAndGetStatus(key, node.build().toByteString(), broad))
                 .isEqualTo(403);
-        assertThat(put(key, node.setWriter("broad").build().toByteString(), broad))
+        assertThat(putEtcdKeyAndGetStatus(key, node.setWriter("root").build().toByteString(), broad))
+                .isEqualTo(403);
+        assertThat(putEtcdKeyAndGetStatus(key, node.setWriter("broad").build().toByteString(), broad))
                 .isEqualTo(200);
-        assertThat(put(key, node.setOwner(7).build().toByteString(), broad)).isEqualTo(403);
+        assertThat(putEtcdKeyAndGetStatus(key, node.setOwner(7).build().toByteString(), broad))
+                .isEqualTo(403);
     }
 
     @Test
@@ -383,7 +386,7 @@ class ZooKeeperTeamsTest {
                 connectZooKeeper("demoted:demoted"),
                 connectZooKeeper("revoked:revoked"));
         for (int i = 0; i < clients.size(); i++) {
-            create(clients.get(i), "/held/" + i, CreateMode.EPHEMERAL);
+            createZnode(clients.get(i), "/held/" + i, CreateMode.EPHEMERAL);
         }
 
         teams.deleteUser("deleted");
@@ -391,7 +394,8 @@ class ZooKeeperTeamsTest {
         teams.sendAsRoot("POST", "/v3/auth/user/revoke", "{\"name\":\"demoted\",\"role\":\"demoted\"}");
 
         eventually(() -> assertThat(clients.get(3).getChildren("/held", false)).containsExactly("3"));
-        assertThat(resumeSession(clients.get(0).getSessionId(), clients.get(0).getSessionPasswd()))
+        assertThat(tryResumeSession(
+                        clients.get(0).getSessionId(), clients.get(0).getSessionPasswd()))
                 .isFalse();
     }
 
@@ -399,15 +403,15 @@ class ZooKeeperTeamsTest {
     void disconnected_session_can_be_resumed_only_while_its_user_exists() throws Exception {
         teams.addUser("away", "write znode /away");
         ZooKeeper zk = connectZooKeeper("away:away");
-        create(zk, "/away", CreateMode.EPHEMERAL);
+        createZnode(zk, "/away", CreateMode.EPHEMERAL);
         zk.getTestable().injectSessionExpiration(); // Stops the client without closing its session on the server.
-        assertThat(resumeSession(zk.getSessionId(), zk.getSessionPasswd())).isTrue();
+        assertThat(tryResumeSession(zk.getSessionId(), zk.getSessionPasswd())).isTrue();
 
         teams.deleteUser("away");
         teams.sendAsRoot("POST", "/v3/auth/user/add", "{\"name\":\"away\",\"password\":\"away\"}");
         teams.sendAsRoot("POST", "/v3/auth/user/grant", "{\"user\":\"away\",\"role\":\"away\"}");
 
-        assertThat(resumeSession(zk.getSessionId(), zk.getSessionPasswd())).isFalse();
+        assertThat(tryResumeSession(zk.getSessionId(), zk.getSessionPasswd())).isFalse();
         assertThat(http.send("GET", "/znodes/v1/away", "", teams.rootHeader()).status())
                 .isEqualTo(404);
     }
@@ -416,7 +420,7 @@ class ZooKeeperTeamsTest {
     void authenticated_client_keeps_its_session_through_a_restart() throws Exception {
         teams.addUser("stays", "write znode /stays");
         ZooKeeper zk = connectZooKeeper("stays:stays");
-        create(zk, "/stays", CreateMode.EPHEMERAL);
+        createZnode(zk, "/stays", CreateMode.EPHEMERAL);
         zk.exists("/stays", true);
 
         member.kill();
@@ -430,7 +434,8 @@ class ZooKeeperTeamsTest {
     @Test
     void watches_count_toward_the_limit_and_end_with_the_permission() throws Exception {
         teams.addUser("watcher", "read znode /watched");
-        assertThat(put("@sys/limits/user/watcher", ByteString.copyFromUtf8("watches=1"), teams.rootHeader()))
+        assertThat(putEtcdKeyAndGetStatus(
+                        "@sys/limits/user/watcher", ByteString.copyFromUtf8("watches=1"), teams.rootHeader()))
                 .isEqualTo(200);
         ZooKeeper zk = connectZooKeeper("watcher:watcher");
         zk.exists("/watched", true);
@@ -452,7 +457,7 @@ class ZooKeeperTeamsTest {
     void anonymous_callers_have_their_role_but_no_user_in_acls() throws Exception {
         ZooKeeper anonymous = connectZooKeeper("");
         ZooKeeper withDigest = connectZooKeeper("legacy:secret");
-        create(anonymous, "/open", CreateMode.PERSISTENT);
+        createZnode(anonymous, "/open", CreateMode.PERSISTENT);
         withDigest.create("/open/mine", null, Ids.CREATOR_ALL_ACL, CreateMode.EPHEMERAL);
 
         assertThat(withDigest.getACL("/open/mine", null))

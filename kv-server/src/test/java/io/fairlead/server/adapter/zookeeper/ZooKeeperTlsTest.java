@@ -34,9 +34,9 @@ class ZooKeeperTlsTest {
     private Server server;
 
     @BeforeEach
-    void start() throws Exception {
+    void startTlsServer() throws Exception {
         certificates = new Certificates(directory, "authority");
-        certificates.sign("member");
+        certificates.issueCertificate("member");
         server = Server.start(Settings.parse(
                 "--data-dir=" + directory.resolve("data"),
                 "--listen-client-urls=https://127.0.0.1:" + FreePort.next(),
@@ -50,30 +50,30 @@ class ZooKeeperTlsTest {
     }
 
     @AfterEach
-    void stop() {
+    void stopServer() {
         server.close();
     }
 
     @Test
     void client_with_a_certificate_is_served_and_known_by_its_subject() throws Exception {
-        certificates.sign("alice");
+        certificates.issueCertificate("alice");
         Path keyStore = Files.writeString(
                 directory.resolve("alice.pem"),
                 Files.readString(certificates.keyFile("alice")) + "\n"
                         + Files.readString(certificates.certificateFile("alice")));
-        ZKClientConfig config = tlsConfig();
+        ZKClientConfig config = newTlsClientConfig();
         config.setProperty("zookeeper.ssl.keyStore.location", keyStore.toString());
 
-        assertThat(writeAndRead(config)).hasSize(500_000);
+        assertThat(writeAndReadZnode(config)).hasSize(500_000);
     }
 
     @Test
     void client_without_tls_or_a_certificate_is_rejected() {
-        assertThatThrownBy(() -> writeAndRead(tlsConfig())).isInstanceOf(ConnectionLossException.class);
-        assertThatThrownBy(() -> writeAndRead(new ZKClientConfig())).isInstanceOf(ConnectionLossException.class);
+        assertThatThrownBy(() -> writeAndReadZnode(newTlsClientConfig())).isInstanceOf(ConnectionLossException.class);
+        assertThatThrownBy(() -> writeAndReadZnode(new ZKClientConfig())).isInstanceOf(ConnectionLossException.class);
     }
 
-    private ZKClientConfig tlsConfig() {
+    private ZKClientConfig newTlsClientConfig() {
         ZKClientConfig config = new ZKClientConfig();
         config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
         config.setProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, ClientCnxnSocketNetty.class.getName());
@@ -84,7 +84,7 @@ class ZooKeeperTlsTest {
         return config;
     }
 
-    private byte[] writeAndRead(ZKClientConfig config) throws Exception {
+    private byte[] writeAndReadZnode(ZKClientConfig config) throws Exception {
         ZooKeeper zk = new ZooKeeper("127.0.0.1:" + port, 40_000, event -> {}, config);
         try {
             zk.addAuthInfo("x509", new byte[0]);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the error response headers that tell a client whether a request is safe to retry. */
 class OutcomeHeadersTest {
 
-    private static void assertOutcome(HttpResult response, int status, String outcome) {
+    private static void assertStatusAndOutcomeHeader(HttpResult response, int status, String outcome) {
         assertThat(response.status()).as(response.body()).isEqualTo(status);
         assertThat(response.headers().firstValue("fairlead-outcome")).contains(outcome);
         assertThat(response.headers().firstValue("retry-after").isPresent()).isEqualTo(outcome.equals("not-applied"));
@@ -37,7 +37,7 @@ class OutcomeHeadersTest {
 
             HttpResult rejected = new HttpTester(kv.endpoints().get(0).getPort()).send("GET", "/config/refuse");
 
-            assertOutcome(rejected, 503, "not-applied");
+            assertStatusAndOutcomeHeader(rejected, 503, "not-applied");
             assertThat(rejected.json().path("error").asText()).startsWith("this member has not caught up");
         }
     }
@@ -50,13 +50,13 @@ class OutcomeHeadersTest {
                     .add(
                             "PUT",
                             "/config/create-then-fail",
-                            request -> StoreOps.transact(replica, request.caller(), createKeyTxn())
+                            request -> StoreOps.transact(replica, request.caller(), putIfAbsentTxn())
                                     .thenCompose(done -> CompletableFuture.failedFuture(
                                             ReplicaException.readTimedOut("the registry"))));
             HttpTester http = new HttpTester(kv.endpoints().get(0).getPort());
 
-            assertOutcome(http.send("PUT", "/config/create-then-fail"), 500, "unknown");
-            assertOutcome(http.send("PUT", "/config/create-then-fail"), 503, "not-applied");
+            assertStatusAndOutcomeHeader(http.send("PUT", "/config/create-then-fail"), 500, "unknown");
+            assertStatusAndOutcomeHeader(http.send("PUT", "/config/create-then-fail"), 503, "not-applied");
         }
     }
 
@@ -73,7 +73,7 @@ class OutcomeHeadersTest {
                             .add(
                                     method,
                                     "/config/create",
-                                    request -> StoreOps.transact(replica, request.caller(), createKeyTxn())
+                                    request -> StoreOps.transact(replica, request.caller(), putIfAbsentTxn())
                                             .thenApply(done -> WebResponse.empty(200)));
                 }
             }
@@ -91,8 +91,8 @@ class OutcomeHeadersTest {
                     .map(line -> CompletableFuture.supplyAsync(
                             () -> http.send(line[0], line[1]), task -> new Thread(task).start()))
                     .toList();
-            others.forEach(response -> assertOutcome(response.join(), 503, "not-applied"));
-            assertOutcome(consul.join(), 500, "not-applied");
+            others.forEach(response -> assertStatusAndOutcomeHeader(response.join(), 503, "not-applied"));
+            assertStatusAndOutcomeHeader(consul.join(), 500, "not-applied");
         }
     }
 
@@ -100,23 +100,23 @@ class OutcomeHeadersTest {
     private static HttpTester partitionLeaderAndAssertUnknownWrite(EmbeddedKv kv) {
         for (int attempt = 1; ; attempt++) {
             EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
-            HttpTester http = AdapterSupport.http(leader);
+            HttpTester http = AdapterSupport.httpClientFor(leader);
             eventually(() ->
                     assertThat(http.send("PUT", "/v1/kv/warm", "up").status()).isEqualTo(200));
 
             kv.partition(leader);
             var read = CompletableFuture.supplyAsync(() -> http.send("GET", "/config/create"));
             HttpResult write = http.send("PUT", "/config/create");
-            assertOutcome(read.join(), 503, "not-applied");
+            assertStatusAndOutcomeHeader(read.join(), 503, "not-applied");
             if (write.status() != 503 || attempt == 5) {
-                assertOutcome(write, 500, "unknown");
+                assertStatusAndOutcomeHeader(write, 500, "unknown");
                 return http;
             }
             kv.heal();
         }
     }
 
-    private static TxnRequest.Builder createKeyTxn() {
+    private static TxnRequest.Builder putIfAbsentTxn() {
         return TxnRequest.newBuilder()
                 .addCompare(StoreOps.unchanged("key", 0))
                 .addSuccess(StoreOps.put("key", ByteString.EMPTY, 0));

@@ -31,12 +31,12 @@ class ClusterDiagnosticsTest {
 
     private static List<String> diagnose(List<MemberStatus> members, String state, String hour, String calls)
             throws JsonProcessingException {
-        return ClusterDiagnostics.diagnose(members, json(state), json(hour), json(calls)).stream()
+        return ClusterDiagnostics.diagnose(members, parseJson(state), parseJson(hour), parseJson(calls)).stream()
                 .map(ClusterDiagnostics.Finding::problem)
                 .toList();
     }
 
-    private static JsonNode json(String text) throws JsonProcessingException {
+    private static JsonNode parseJson(String text) throws JsonProcessingException {
         return new ObjectMapper().readTree(text);
     }
 

@@ -149,14 +149,14 @@ class MetricsReferenceTest {
         member.put("a", 0);
         member.put("a", 0);
         member.put("b", 0);
-        member.kv()
+        member.kvStub()
                 .deleteRange(DeleteRangeRequest.newBuilder()
                         .setKey(TestMember.utf8("b"))
                         .build());
 
         for (TestMember each : MEMBERS) {
-            each.getPrefix("a");
-            assertThat(scrape(each))
+            each.readKeysWithPrefix("a");
+            assertThat(scrapeMetrics(each))
                     .contains(
                             "\netcd_mvcc_put_total 3.0\n",
                             "\netcd_mvcc_delete_total 1.0\n",
@@ -165,7 +165,7 @@ class MetricsReferenceTest {
                             "\netcd_cluster_version{cluster_version=\"3.6\"} 1.0\n",
                             "\netcd_server_range_duration_seconds_count{success=\"true\"} 1\n");
         }
-        assertThat(member.metric("grpc_server_handling_seconds_count{grpc_method=\"Put\","
+        assertThat(member.fetchMetric("grpc_server_handling_seconds_count{grpc_method=\"Put\","
                         + "grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"}"))
                 .isEqualTo(3);
     }
@@ -181,15 +181,16 @@ class MetricsReferenceTest {
                 .orElseThrow();
         List<TestMember> followers =
                 MEMBERS.stream().filter(member -> member != leader).toList();
-        String to = "{To=\"" + idOf(followers.get(0)) + "\"}";
-        String link = "{Local=\"" + idOf(leader) + "\",Remote=\"" + idOf(followers.get(0)) + "\"}";
-        await().until(() -> leader.metric("etcd_network_peer_round_trip_time_seconds_count" + to) > 0);
-        assertThat(leader.metric("etcd_network_peer_sent_bytes_total" + to)).isPositive();
-        assertThat(leader.metric("etcd_network_peer_received_bytes_total" + to.replace("To", "From")))
+        String to = "{To=\"" + hexMemberId(followers.get(0)) + "\"}";
+        String link = "{Local=\"" + hexMemberId(leader) + "\",Remote=\"" + hexMemberId(followers.get(0)) + "\"}";
+        await().until(() -> leader.fetchMetric("etcd_network_peer_round_trip_time_seconds_count" + to) > 0);
+        assertThat(leader.fetchMetric("etcd_network_peer_sent_bytes_total" + to))
                 .isPositive();
-        assertThat(leader.metric("etcd_network_active_peers" + link)).isOne();
-        double dropped = leader.metric("etcd_network_peer_sent_failures_total" + to);
-        double failed = leader.metric("etcd_server_proposals_failed_total");
+        assertThat(leader.fetchMetric("etcd_network_peer_received_bytes_total" + to.replace("To", "From")))
+                .isPositive();
+        assertThat(leader.fetchMetric("etcd_network_active_peers" + link)).isOne();
+        double dropped = leader.fetchMetric("etcd_network_peer_sent_failures_total" + to);
+        double failed = leader.fetchMetric("etcd_server_proposals_failed_total");
 
         for (TestMember follower : followers) {
             MEMBERS.remove(follower);
@@ -197,18 +198,19 @@ class MetricsReferenceTest {
         }
 
         assertThatThrownBy(() -> leader.put("c", 0)).isInstanceOf(StatusRuntimeException.class);
-        assertThat(leader.metric("etcd_server_proposals_failed_total")).isGreaterThan(failed);
-        assertThat(leader.metric("etcd_network_active_peers" + link)).isZero();
-        assertThat(leader.metric("etcd_network_disconnected_peers_total" + link))
+        assertThat(leader.fetchMetric("etcd_server_proposals_failed_total")).isGreaterThan(failed);
+        assertThat(leader.fetchMetric("etcd_network_active_peers" + link)).isZero();
+        assertThat(leader.fetchMetric("etcd_network_disconnected_peers_total" + link))
                 .isPositive();
-        assertThat(leader.metric("etcd_network_peer_sent_failures_total" + to)).isGreaterThan(dropped);
+        assertThat(leader.fetchMetric("etcd_network_peer_sent_failures_total" + to))
+                .isGreaterThan(dropped);
     }
 
-    private static String idOf(TestMember member) {
+    private static String hexMemberId(TestMember member) {
         return Long.toHexString(member.replica().memberId());
     }
 
-    private static String scrape(TestMember member) {
+    private static String scrapeMetrics(TestMember member) {
         return new HttpTester(member.port()).send("GET", "/metrics").body();
     }
 
@@ -218,7 +220,7 @@ class MetricsReferenceTest {
         HttpTester http = new HttpTester(MEMBERS.get(0).port());
         List.of("/readyz", "/v2/keys/", "/v2/keys/missing").forEach(path -> http.send("GET", path));
         http.send("PUT", "/registry/v1/services/a/instances/1", "{\"host\":\"127.0.0.1\"}");
-        String expected = renderPage(renderRows(scrape(MEMBERS.get(0))));
+        String expected = renderPage(renderRows(scrapeMetrics(MEMBERS.get(0))));
         Files.writeString(EXPECTED, expected);
 
         assertThat(PAGE)
@@ -234,7 +236,7 @@ class MetricsReferenceTest {
             String name = metric.group(1);
             if (!name.startsWith("jvm_") && !name.startsWith("process_")) {
                 String help = metric.group(2).replace("|", "\\|");
-                String labels = labels(metric.group(4));
+                String labels = formatLabelNames(metric.group(4));
                 rows.put(name, "| `%s` | %s | %s | %s |".formatted(name, metric.group(3), labels, help));
             }
         }
@@ -244,7 +246,7 @@ class MetricsReferenceTest {
         return rows;
     }
 
-    private static String labels(String samples) {
+    private static String formatLabelNames(String samples) {
         Set<String> names = new TreeSet<>();
         LABEL.matcher(samples).results().forEach(label -> names.add(label.group(1)));
         names.remove("le"); // The bucket boundary of a histogram.

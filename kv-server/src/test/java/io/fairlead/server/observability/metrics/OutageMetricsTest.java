@@ -20,7 +20,7 @@ class OutageMetricsTest {
     private static final String NEXT_TOKEN = "fairlead_api_token_next_expiry_timestamp_seconds";
 
     private static double certificateExpiryMetric(TestMember member, String name, String usage) {
-        return member.metric(
+        return member.fetchMetric(
                 "fairlead_certificate_expiry_timestamp_seconds{port=\"client\",subject=\"CN=%s\",usage=\"%s\"}"
                         .formatted(name, usage));
     }
@@ -28,7 +28,7 @@ class OutageMetricsTest {
     @Test
     void certificate_expiry_follows_a_reload_without_a_handshake(@TempDir Path directory) throws Exception {
         Certificates certificates = new Certificates(directory, "authority");
-        certificates.sign("server");
+        certificates.issueCertificate("server");
         try (TestMember member = new TestMember(
                 "--listen-metrics-urls=https://127.0.0.1:" + FreePort.next(),
                 "--cert-file=" + certificates.certificateFile("server"),
@@ -38,7 +38,7 @@ class OutageMetricsTest {
                     .isGreaterThan((double) Instant.now().getEpochSecond());
 
             Instant end = Instant.now().plus(Duration.ofHours(3));
-            certificates.sign("server", builder -> builder.notAfter(end));
+            certificates.issueCertificate("server", builder -> builder.notAfter(end));
 
             assertThat(certificateExpiryMetric(member, "server", "server")).isEqualTo((double) end.getEpochSecond());
         }
@@ -48,7 +48,7 @@ class OutageMetricsTest {
     void expired_tokens_are_counted_and_do_not_hide_the_next_expiry() throws Exception {
         try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());
-            assertThat(member.metric(NEXT_TOKEN)).isInfinite();
+            assertThat(member.fetchMetric(NEXT_TOKEN)).isInfinite();
             http.send("POST", "/v3/auth/role/add", "{\"name\":\"r\"}");
             for (String ttl : List.of("1s", "2h")) {
                 http.send(
@@ -57,8 +57,8 @@ class OutageMetricsTest {
                         "{\"name\":\"t%s\",\"role\":\"r\",\"ttl\":\"%s\"}".formatted(ttl, ttl));
             }
 
-            await().until(() -> member.metric("fairlead_api_tokens_expired") == 1);
-            assertThat(member.metric(NEXT_TOKEN) - (double) Instant.now().getEpochSecond())
+            await().until(() -> member.fetchMetric("fairlead_api_tokens_expired") == 1);
+            assertThat(member.fetchMetric(NEXT_TOKEN) - (double) Instant.now().getEpochSecond())
                     .isBetween(3_600.0, 7_201.0);
         }
     }
@@ -69,9 +69,9 @@ class OutageMetricsTest {
             new HttpTester(member.port())
                     .send("POST", "/v3/maintenance/alarm", "{\"action\":\"ACTIVATE\",\"alarm\":\"CORRUPT\"}");
 
-            assertThat(member.metric("fairlead_alarm_active{alarm=\"CORRUPT\"}"))
+            assertThat(member.fetchMetric("fairlead_alarm_active{alarm=\"CORRUPT\"}"))
                     .isOne();
-            assertThat(member.metric("fairlead_alarm_active{alarm=\"NOSPACE\"}"))
+            assertThat(member.fetchMetric("fairlead_alarm_active{alarm=\"NOSPACE\"}"))
                     .isZero();
         }
     }

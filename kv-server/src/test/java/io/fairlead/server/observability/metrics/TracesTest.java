@@ -77,7 +77,7 @@ class TracesTest {
         }
     }
 
-    private static String bytesOf(String hex) {
+    private static String decodeHexToLatin1(String hex) {
         StringBuilder bytes = new StringBuilder();
         for (int i = 0; i < hex.length(); i += 2) {
             bytes.append((char) Integer.parseInt(hex.substring(i, i + 2), 16));
@@ -100,7 +100,11 @@ class TracesTest {
 
             await().atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertThat(collector.receivedText())
-                            .contains("etcdserverpb.KV/Put", "GET /registry/v1/services", "fairlead", bytesOf(TRACE)));
+                            .contains(
+                                    "etcdserverpb.KV/Put",
+                                    "GET /registry/v1/services",
+                                    "fairlead",
+                                    decodeHexToLatin1(TRACE)));
             assertThat(collector.receivedText()).doesNotContain("{service}");
         }
     }

@@ -39,13 +39,13 @@ class BackupFilesTest {
         store.close();
     }
 
-    private Path save(BackupFiles files, Instant now) throws IOException {
+    private Path saveBackup(BackupFiles files, Instant now) throws IOException {
         try (KvBackup backup = store.store().backup(List.of(), 4096)) {
             return files.save(backup, now);
         }
     }
 
-    private List<String> names() throws IOException {
+    private List<String> listBackupFileNames() throws IOException {
         try (Stream<Path> files = Files.list(backups)) {
             return files.map(file -> file.getFileName().toString()).sorted().toList();
         }
@@ -54,14 +54,14 @@ class BackupFilesTest {
     @Test
     void only_the_newest_backups_of_each_member_are_kept() throws IOException {
         BackupFiles files = new BackupFiles(backups, "n1", 2);
-        Path other = save(new BackupFiles(backups, "n1-old", 2), NOON);
+        Path other = saveBackup(new BackupFiles(backups, "n1-old", 2), NOON);
         Files.writeString(backups.resolve("n1-20261224T110000Z.db.part"), "left by one that died");
 
         for (int hour = 0; hour < 4; hour++) {
-            save(files, NOON.plusSeconds(hour * 3600L));
+            saveBackup(files, NOON.plusSeconds(hour * 3600L));
         }
 
-        assertThat(names())
+        assertThat(listBackupFileNames())
                 .containsExactly(
                         "n1-20261224T140000Z.db",
                         "n1-20261224T150000Z.db",
@@ -73,22 +73,22 @@ class BackupFilesTest {
     @Test
     void new_backup_is_kept_even_if_the_clock_went_back() throws IOException {
         BackupFiles files = new BackupFiles(backups, "n1", 1);
-        save(files, NOON);
+        saveBackup(files, NOON);
 
-        Path saved = save(files, NOON.minusSeconds(60));
+        Path saved = saveBackup(files, NOON.minusSeconds(60));
 
-        assertThat(names()).containsExactly(saved.getFileName().toString());
+        assertThat(listBackupFileNames()).containsExactly(saved.getFileName().toString());
     }
 
     @Test
     void failed_backup_leaves_no_file() throws IOException {
         BackupFiles files = new BackupFiles(backups, "n1", 1);
-        Path saved = save(files, NOON);
+        Path saved = saveBackup(files, NOON);
         KvBackup closed = store.store().backup(List.of(), 4096);
         closed.measureAll();
         closed.close();
 
         assertThatThrownBy(() -> files.save(closed, NOON.plusSeconds(60))).isInstanceOf(IOException.class);
-        assertThat(names()).containsExactly(saved.getFileName().toString());
+        assertThat(listBackupFileNames()).containsExactly(saved.getFileName().toString());
     }
 }

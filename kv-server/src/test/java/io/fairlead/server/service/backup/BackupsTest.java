@@ -19,7 +19,7 @@ class BackupsTest {
     @TempDir
     Path directory;
 
-    private static List<Path> files(Path backups) throws IOException {
+    private static List<Path> listBackupFiles(Path backups) throws IOException {
         try (Stream<Path> files = Files.list(backups)) {
             return files.filter(file -> file.toString().endsWith(".db")).toList();
         }
@@ -31,16 +31,18 @@ class BackupsTest {
         try (TestMember member =
                 new TestMember("--backup-dir=" + backups, "--backup-interval=10s", "--backup-keep=3")) {
             member.put("a", 0);
-            assertThat(member.metric("fairlead_backup_age_seconds")).isInfinite();
+            assertThat(member.fetchMetric("fairlead_backup_age_seconds")).isInfinite();
 
             Files.delete(backups);
 
             Awaitility.await("a backup")
                     .atMost(Duration.ofSeconds(60))
-                    .until(() -> Files.isDirectory(backups) && !files(backups).isEmpty());
-            assertThat(KvRestore.verify(files(backups).get(0)).newest()).isEqualTo(2);
+                    .until(() -> Files.isDirectory(backups)
+                            && !listBackupFiles(backups).isEmpty());
+            assertThat(KvRestore.verify(listBackupFiles(backups).get(0)).newest())
+                    .isEqualTo(2);
             Awaitility.await("the backup age is reported")
-                    .until(() -> member.metric("fairlead_backup_age_seconds") < 60);
+                    .until(() -> member.fetchMetric("fairlead_backup_age_seconds") < 60);
         }
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class ConfigChangeTest {
     private static final DocumentId ID = new DocumentId("public", "DEFAULT_GROUP", "release.yml");
 
-    private static ConfigChange publication(String text) {
+    private static ConfigChange newPublishChange(String text) {
         return new EditContext(ID, null, 0, new Author("ann", "", "release 7"), OptionalLong.empty())
                 .publish(ContentType.YAML, text);
     }
@@ -29,23 +29,23 @@ class ConfigChangeTest {
                 .addSuccess(RequestOp.newBuilder()
                         .setRequestPut(PutRequest.newBuilder().setKey(TestMember.utf8(key))));
         change.addTo(txn);
-        return member.kv()
+        return member.kvStub()
                 .txn(io.etcd.jetcd.api.TxnRequest.parseFrom(txn.build().toByteArray()));
     }
 
     @Test
     void publication_is_atomic_with_the_rest_of_its_transaction() throws IOException {
         try (TestMember member = new TestMember()) {
-            TxnResponse first = putAndPublish(member, "first", publication("a: 1\n"));
+            TxnResponse first = putAndPublish(member, "first", newPublishChange("a: 1\n"));
             assertThat(first.getSucceeded()).isTrue();
-            assertThat(member.getPrefix("first").getKvs(0).getModRevision())
-                    .isEqualTo(member.getPrefix("@sys/config/public/doc/")
+            assertThat(member.readKeysWithPrefix("first").getKvs(0).getModRevision())
+                    .isEqualTo(member.readKeysWithPrefix("@sys/config/public/doc/")
                             .getKvs(0)
                             .getModRevision());
 
-            TxnResponse second = putAndPublish(member, "second", publication("a: 2\n"));
+            TxnResponse second = putAndPublish(member, "second", newPublishChange("a: 2\n"));
             assertThat(second.getSucceeded()).isFalse();
-            assertThat(member.getPrefix("second").getKvsCount()).isZero();
+            assertThat(member.readKeysWithPrefix("second").getKvsCount()).isZero();
             assertThat(new HttpTester(member.port())
                             .send("GET", "/config/v1/documents/release.yml")
                             .body())

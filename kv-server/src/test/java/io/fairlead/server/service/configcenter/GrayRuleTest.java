@@ -14,15 +14,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GrayRuleTest {
     private static final DocumentId ID = new DocumentId("public", "DEFAULT_GROUP", "application.yml");
 
-    private static ConfigClient client(String name, String address, String... labels) {
+    private static ConfigClient newConfigClient(String name, String address, String... labels) {
         return new ConfigClient(name, address, Set.of(labels));
     }
 
     @Test
     void rule_matches_a_client_with_any_of_its_labels() {
         GrayRule rule = new GrayRule(List.of("canary", "blue"), List.of(), 0);
-        assertThat(rule.matches(client("a", "10.0.0.1", "blue", "zone-a"), ID)).isTrue();
-        assertThat(rule.matches(client("a", "10.0.0.1", "zone-a"), ID)).isFalse();
+        assertThat(rule.matches(newConfigClient("a", "10.0.0.1", "blue", "zone-a"), ID))
+                .isTrue();
+        assertThat(rule.matches(newConfigClient("a", "10.0.0.1", "zone-a"), ID)).isFalse();
     }
 
     @ParameterizedTest
@@ -39,7 +40,7 @@ class GrayRuleTest {
         "10.1.0.0/16,   somewhere,       false"
     })
     void rule_matches_addresses_in_its_cidr_range(String network, String address, boolean matches) {
-        assertThat(new GrayRule(List.of(), List.of(network), 0).matches(client("a", address), ID))
+        assertThat(new GrayRule(List.of(), List.of(network), 0).matches(newConfigClient("a", address), ID))
                 .isEqualTo(matches);
     }
 
@@ -56,7 +57,7 @@ class GrayRuleTest {
         GrayRule tenth = new GrayRule(List.of(), List.of(), 10);
         GrayRule half = new GrayRule(List.of(), List.of(), 50);
         List<ConfigClient> clients = IntStream.range(0, 10_000)
-                .mapToObj(i -> client("orders-" + i, "10.0.0.1"))
+                .mapToObj(i -> newConfigClient("orders-" + i, "10.0.0.1"))
                 .toList();
         assertThat(clients.stream().filter(client -> tenth.matches(client, ID)).count())
                 .isBetween(800L, 1200L);

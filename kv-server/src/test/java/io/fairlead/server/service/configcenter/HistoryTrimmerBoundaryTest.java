@@ -12,21 +12,21 @@ class HistoryTrimmerBoundaryTest {
 
     @Test
     void oldest_version_is_deleted_only_when_history_exceeds_its_share() {
-        assertThat(deletedVersions(3, 3 * VERSION_BYTES)).isEmpty();
-        assertThat(deletedVersions(3, 3 * VERSION_BYTES - 1)).containsExactly(1L);
+        assertThat(versionsSelectedForDeletion(3, 3 * VERSION_BYTES)).isEmpty();
+        assertThat(versionsSelectedForDeletion(3, 3 * VERSION_BYTES - 1)).containsExactly(1L);
     }
 
     @Test
     void newest_version_is_kept_even_if_it_exceeds_the_share() {
-        assertThat(deletedVersions(3, VERSION_BYTES - 1)).containsExactlyInAnyOrder(1L, 2L);
+        assertThat(versionsSelectedForDeletion(3, VERSION_BYTES - 1)).containsExactlyInAnyOrder(1L, 2L);
     }
 
     @Test
     void one_pass_deletes_at_most_128_versions() {
-        assertThat(deletedVersions(130, 0)).hasSize(128);
+        assertThat(versionsSelectedForDeletion(130, 0)).hasSize(128);
     }
 
-    private static List<Long> deletedVersions(int versionCount, long shareBytes) {
+    private static List<Long> versionsSelectedForDeletion(int versionCount, long shareBytes) {
         List<HistoryTrimmer.Entry> versions = new ArrayList<>();
         for (int number = 1; number <= versionCount; number++) {
             versions.add(new HistoryTrimmer.Entry(ConfigKeys.versionKey(DOCUMENT, number), VERSION_BYTES));

@@ -25,7 +25,7 @@ class SyntaxValidatorTest {
         assertValid(ContentType.YAML, "a: !secret x\nb: &b {c: 1}\nd:\n  <<: *b\n  c: 2\n");
     }
 
-    private static void assertExceeds(ContentType type, String text, String limit) {
+    private static void assertExceedsLimit(ContentType type, String text, String limit) {
         assertThatThrownBy(() -> SyntaxValidator.check(type, text))
                 .isInstanceOf(LimitExceededException.class)
                 .hasMessageContaining(limit);
@@ -36,8 +36,8 @@ class SyntaxValidatorTest {
         assertValid(ContentType.YAML, "base: &b {x: 1}\nall:\n" + "- {<<: *b, y: 2}\n".repeat(500));
         String part = "---\ntext: &t " + "x".repeat(10_000) + "\nlist: [" + "*t,".repeat(250) + "]\n";
         assertValid(ContentType.YAML, part);
-        assertExceeds(ContentType.YAML, part + part, "config_yaml_alias_characters");
-        assertExceeds(
+        assertExceedsLimit(ContentType.YAML, part + part, "config_yaml_alias_characters");
+        assertExceedsLimit(
                 ContentType.YAML,
                 "a: &a [" + "[],".repeat(500) + "]\nb: [" + "*a,".repeat(500) + "]",
                 "config_yaml_alias_values");
@@ -46,9 +46,9 @@ class SyntaxValidatorTest {
 
     @Test
     void deep_yaml_and_toml_are_rejected() {
-        assertExceeds(ContentType.YAML, "[".repeat(10_000), "config_nesting");
-        assertExceeds(ContentType.YAML, "{<<: ".repeat(10_000), "config_nesting");
-        assertExceeds(ContentType.TOML, "a.".repeat(200_000) + "a=1", "config_toml_separators");
+        assertExceedsLimit(ContentType.YAML, "[".repeat(10_000), "config_nesting");
+        assertExceedsLimit(ContentType.YAML, "{<<: ".repeat(10_000), "config_nesting");
+        assertExceedsLimit(ContentType.TOML, "a.".repeat(200_000) + "a=1", "config_toml_separators");
         assertInvalid(ContentType.TOML, "a=" + "[".repeat(50_000), "depth");
         assertInvalid(ContentType.TOML, "a=" + "{a=".repeat(50_000), "depth");
     }

@@ -10,12 +10,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class TextDiffTest {
-    private static DocumentVersion version(String content) {
+    private static DocumentVersion newDocumentVersion(String content) {
         return DocumentVersion.of(
                 1, DocumentVersion.Action.PUBLISHED, new Author("", "", ""), ContentType.TEXT, content, null);
     }
 
-    private static String document(String prefix) {
+    private static String generateLargeDocument(String prefix) {
         return IntStream.range(0, 20_000)
                 .mapToObj(i -> prefix + i)
                 .collect(Collectors.joining("\n", "1\n2\n3\n4\n", "\n5\n6\n7\n8\n"));
@@ -23,10 +23,11 @@ class TextDiffTest {
 
     @Test
     void expensive_diff_falls_back_to_a_single_hunk() throws PatchFailedException {
-        String before = document("a");
-        String after = document("b");
+        String before = generateLargeDocument("a");
+        String after = generateLargeDocument("b");
 
-        List<String> diff = TextDiff.of(new DocumentId("n", "g", "d"), version(before), version(after))
+        List<String> diff = TextDiff.of(
+                        new DocumentId("n", "g", "d"), newDocumentVersion(before), newDocumentVersion(after))
                 .lines()
                 .toList();
 

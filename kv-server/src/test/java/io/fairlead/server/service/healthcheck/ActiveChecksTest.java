@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ActiveChecksTest {
     private static final String SERVICE = "/registry/v1/services/asked";
 
-    private static void register(HttpTester http, String id, int port, String check) {
+    private static void registerInstanceWithCheck(HttpTester http, String id, int port, String check) {
         assertThat(http.send(
                                 "PUT",
                                 SERVICE + "/instances/" + id,
@@ -58,11 +58,12 @@ class ActiveChecksTest {
         try (TestMember member = new TestMember("--registry-check-allow=127.0.0.0/8");
                 ServerSocket socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             HttpTester http = new HttpTester(member.port());
-            register(http, "http", server.getAddress().getPort(), "\"kind\":\"http\",\"path\":\"/health\"");
-            register(http, "tcp", socket.getLocalPort(), "\"kind\":\"tcp\"");
-            register(http, "closed", FreePort.next(), "\"kind\":\"tcp\"");
-            register(http, "grpc", member.port(), "\"kind\":\"grpc\"");
-            register(http, "unknown", member.port(), "\"kind\":\"grpc\",\"path\":\"nobody.Knows\"");
+            registerInstanceWithCheck(
+                    http, "http", server.getAddress().getPort(), "\"kind\":\"http\",\"path\":\"/health\"");
+            registerInstanceWithCheck(http, "tcp", socket.getLocalPort(), "\"kind\":\"tcp\"");
+            registerInstanceWithCheck(http, "closed", FreePort.next(), "\"kind\":\"tcp\"");
+            registerInstanceWithCheck(http, "grpc", member.port(), "\"kind\":\"grpc\"");
+            registerInstanceWithCheck(http, "unknown", member.port(), "\"kind\":\"grpc\",\"path\":\"nobody.Knows\"");
 
             assertThat(awaitAvailability(http, "http", false)
                             .get("change")
@@ -108,12 +109,13 @@ class ActiveChecksTest {
                         "--dns-port=" + ports.get(4));
                 ServerSocket socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             HttpTester http = new HttpTester(member.port());
-            register(http, "near", socket.getLocalPort(), "\"kind\":\"tcp\"");
-            assertThat(awaitFirstResult(http, "near").get("output").asText()).endsWith("Success");
+            registerInstanceWithCheck(http, "near", socket.getLocalPort(), "\"kind\":\"tcp\"");
+            assertThat(awaitFirstCheckResult(http, "near").get("output").asText())
+                    .endsWith("Success");
 
             for (int port : ports) {
-                register(http, "own" + port, port, "\"kind\":\"tcp\",\"leaveAfterSeconds\":1");
-                JsonNode check = awaitFirstResult(http, "own" + port);
+                registerInstanceWithCheck(http, "own" + port, port, "\"kind\":\"tcp\",\"leaveAfterSeconds\":1");
+                JsonNode check = awaitFirstCheckResult(http, "own" + port);
                 assertThat(check.get("output").asText())
                         .startsWith("not probed: ")
                         .contains("a port of a member");
@@ -127,14 +129,14 @@ class ActiveChecksTest {
                     "{'Name':'%s','ID':'consul','Check':{'TCP':'localhost:%d','Interval':'1s'}}"
                             .formatted(name, member.port())
                             .replace('\'', '"'));
-            assertThat(awaitFirstResult(http, "consul").get("status").asText())
+            assertThat(awaitFirstCheckResult(http, "consul").get("status").asText())
                     .as("a Consul check starts as critical")
                     .isEqualTo("warning");
             awaitAvailability(http, "consul", true);
         }
     }
 
-    private static JsonNode awaitFirstResult(HttpTester http, String id) {
+    private static JsonNode awaitFirstCheckResult(HttpTester http, String id) {
         return Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
                 .until(
@@ -158,8 +160,8 @@ class ActiveChecksTest {
             HttpTester http = new HttpTester(cluster.clientPort(0));
             // The same member always probes this instance, so one of the two ports belongs to a different member.
             for (int port : ports) {
-                register(http, "other", port, "\"kind\":\"tcp\"");
-                assertThat(awaitFirstResult(http, "other").get("output").asText())
+                registerInstanceWithCheck(http, "other", port, "\"kind\":\"tcp\"");
+                assertThat(awaitFirstCheckResult(http, "other").get("output").asText())
                         .contains(port + " is a port of a member");
             }
         }

@@ -52,28 +52,28 @@ class ChecksInClusterTest {
     }
 
     @AfterAll
-    void stop() {
+    void stopClusterAndTarget() {
         cluster.close();
         target.stop(0);
     }
 
-    private HttpTester leader() {
-        return http(await().atMost(TIMEOUT)
+    private HttpTester leaderHttpClient() {
+        return httpClientFor(await().atMost(TIMEOUT)
                 .until(cluster::leader, Optional::isPresent)
                 .orElseThrow());
     }
 
-    private HttpTester http(EmbeddedMember member) {
+    private HttpTester httpClientFor(EmbeddedMember member) {
         return clients.computeIfAbsent(member.endpoint().getPort(), HttpTester::new);
     }
 
-    private static String path(String service, String id) {
+    private static String instanceUrlPath(String service, String id) {
         return "/registry/v1/services/" + service + "/instances/" + id;
     }
 
-    private JsonNode register(String service, String id, String... checks) {
+    private JsonNode registerInstanceWithChecks(String service, String id, String... checks) {
         String body = "{'host':'127.0.0.1','ttlSeconds':0,'checks':[" + String.join(",", checks) + "]}";
-        var response = leader().send("PUT", path(service, id), body.replace('\'', '"'));
+        var response = leaderHttpClient().send("PUT", instanceUrlPath(service, id), body.replace('\'', '"'));
         assertThat(response.status()).as(response.body()).isEqualTo(200);
         return response.json();
     }
@@ -83,8 +83,8 @@ class ChecksInClusterTest {
                 .formatted(name, target.getAddress().getPort(), name, extraFields);
     }
 
-    private JsonNode awaitOutput(String path, int check, String text) {
-        HttpTester http = leader();
+    private JsonNode awaitCheckOutput(String path, int check, String text) {
+        HttpTester http = leaderHttpClient();
         return await().atMost(TIMEOUT)
                 .until(
                         () -> http.send("GET", path).json(),
@@ -94,7 +94,8 @@ class ChecksInClusterTest {
     }
 
     private int reportCheckStatus(String path, String check, String status) {
-        return leader().send(
+        return leaderHttpClient()
+                .send(
                         "PUT",
                         path + "/checks/" + check + "/status",
                         "{\"status\":\"" + status + "\",\"output\":\"said\"}")
@@ -102,26 +103,29 @@ class ChecksInClusterTest {
     }
 
     @Test
-    void first_probe_decides_at_once_and_each_check_has_its_own_status() {
+    void first_probe_sets_the_status_immediately_and_each_check_has_its_own_status() {
         String rarely = "'intervalMillis':3600000,'failuresBeforeCritical':3";
         statuses.put("bad", 500);
         String[] checks = {httpCheckJson("good", rarely), httpCheckJson("bad", rarely)};
-        register("first", "a", checks);
+        registerInstanceWithChecks("first", "a", checks);
 
-        awaitOutput(path("first", "a"), 0, "200 OK");
-        JsonNode found = awaitOutput(path("first", "a"), 1, "500");
+        awaitCheckOutput(instanceUrlPath("first", "a"), 0, "200 OK");
+        JsonNode found = awaitCheckOutput(instanceUrlPath("first", "a"), 1, "500");
 
         assertThat(found.get("checks").findValuesAsText("status")).containsExactly("passing", "critical");
         assertThat(found.get("available").asBoolean()).isFalse();
-        assertThat(register("first", "a", checks))
+        assertThat(registerInstanceWithChecks("first", "a", checks))
                 .as("registering again changes nothing")
                 .isEqualTo(found);
-        assertThat(leader().send("PUT", path("first", "a"), found.toString()).json())
+        assertThat(leaderHttpClient()
+                        .send("PUT", instanceUrlPath("first", "a"), found.toString())
+                        .json())
                 .as("registering with the response changes nothing")
                 .isEqualTo(found);
         String key =
                 Base64.getEncoder().encodeToString(InstanceKey.of("first", "a").storeKeyBytes());
-        String stored = leader().send("POST", "/v3/kv/range", "{\"key\":\"" + key + "\"}")
+        String stored = leaderHttpClient()
+                .send("POST", "/v3/kv/range", "{\"key\":\"" + key + "\"}")
                 .json()
                 .at("/kvs/0/value")
                 .asText();
@@ -132,9 +136,9 @@ class ChecksInClusterTest {
 
     @Test
     void ttl_checks_expire_independently_and_a_repeated_report_writes_nothing() {
-        String path = path("ttl", "a");
+        String path = instanceUrlPath("ttl", "a");
         String check = "{'id':'%s','definition':{'kind':'ttl','ttlMillis':%s}}";
-        register(
+        registerInstanceWithChecks(
                 "ttl",
                 "a",
                 check.formatted("one", 600_000),
@@ -146,26 +150,27 @@ class ChecksInClusterTest {
                         reportCheckStatus(path, "no", "passing")))
                 .containsExactly(204, 204, 404);
 
-        JsonNode expired = awaitOutput(path, 2, "TTL expired");
+        JsonNode expired = awaitCheckOutput(path, 2, "TTL expired");
         reportCheckStatus(path, "one", "passing");
         reportCheckStatus(path, "two", "warning");
 
         assertThat(expired.get("checks").findValuesAsText("status")).containsExactly("passing", "warning", "critical");
-        assertThat(leader().send("GET", path).json()).isEqualTo(expired);
+        assertThat(leaderHttpClient().send("GET", path).json()).isEqualTo(expired);
         reportCheckStatus(path, "short", "passing");
-        assertThat(awaitOutput(path, 2, "follows): said").get("available").asBoolean())
+        assertThat(awaitCheckOutput(path, 2, "follows): said").get("available").asBoolean())
                 .isFalse();
     }
 
     @Test
     void check_that_stays_critical_deregisters_its_instance() {
         statuses.put("gone", 500);
-        register("leaving", "probed", httpCheckJson("gone", "'intervalMillis':1000,'deregisterAfterMillis':300"));
-        register(
+        registerInstanceWithChecks(
+                "leaving", "probed", httpCheckJson("gone", "'intervalMillis':1000,'deregisterAfterMillis':300"));
+        registerInstanceWithChecks(
                 "leaving",
                 "reported",
                 "{'id':'t','status':'critical','definition':{'kind':'ttl','ttlMillis':600000,'deregisterAfterMillis':300}}");
-        HttpTester http = leader();
+        HttpTester http = leaderHttpClient();
 
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(http.send("GET", "/registry/v1/services/leaving")
@@ -177,10 +182,10 @@ class ChecksInClusterTest {
     @Test
     void probes_are_distributed_and_taken_over_from_a_partitioned_member() {
         List<String> ids = IntStream.range(0, 32).mapToObj(i -> "i" + i).toList();
-        ids.forEach(id -> register("shared", id, httpCheckJson("shared", "'intervalMillis':1000")));
+        ids.forEach(id -> registerInstanceWithChecks("shared", id, httpCheckJson("shared", "'intervalMillis':1000")));
         await().atMost(TIMEOUT)
                 .until(() -> cluster.members().stream()
-                        .allMatch(member -> http(member)
+                        .allMatch(member -> httpClientFor(member)
                                 .send("GET", "/metrics")
                                 .body()
                                 .matches("(?s).*\nfairlead_registry_probed_checks [1-9].*")));
@@ -191,14 +196,14 @@ class ChecksInClusterTest {
                 .orElseThrow());
         try {
             statuses.put("shared", 503);
-            ids.forEach(id -> assertThat(awaitOutput(path("shared", id), 0, "503")
+            ids.forEach(id -> assertThat(awaitCheckOutput(instanceUrlPath("shared", id), 0, "503")
                             .get("healthy")
                             .asBoolean())
                     .isFalse());
         } finally {
             cluster.heal();
         }
-        ids.forEach(id -> leader().send("DELETE", path("shared", id)));
+        ids.forEach(id -> leaderHttpClient().send("DELETE", instanceUrlPath("shared", id)));
     }
 
     @Test
@@ -208,17 +213,19 @@ class ChecksInClusterTest {
         String checker =
                 "/nacos/v1/ns/cluster?serviceName=db&clusterName=DEFAULT&useInstancePort4Check=false&checkPort="
                         + target.getAddress().getPort() + "&healthChecker=";
-        leader().send("POST", instance + 1);
+        leaderHttpClient().send("POST", instance + 1);
 
-        assertThat(leader().send("PUT", checker + URLEncoder.encode("{\"type\":\"HTTP\",\"path\":\"/open\"}", UTF_8))
+        assertThat(leaderHttpClient()
+                        .send("PUT", checker + URLEncoder.encode("{\"type\":\"HTTP\",\"path\":\"/open\"}", UTF_8))
                         .body())
                 .isEqualTo("ok");
-        leader().send("POST", instance + 2);
+        leaderHttpClient().send("POST", instance + 2);
 
-        awaitOutput(path("db", "127.0.0.1%231%23DEFAULT"), 0, "500");
-        awaitOutput(path("db", "127.0.0.1%232%23DEFAULT"), 0, "500");
-        leader().send("PUT", checker + URLEncoder.encode("{\"type\":\"NONE\"}", UTF_8));
-        assertThat(leader().send("GET", "/registry/v1/services/db?available")
+        awaitCheckOutput(instanceUrlPath("db", "127.0.0.1%231%23DEFAULT"), 0, "500");
+        awaitCheckOutput(instanceUrlPath("db", "127.0.0.1%232%23DEFAULT"), 0, "500");
+        leaderHttpClient().send("PUT", checker + URLEncoder.encode("{\"type\":\"NONE\"}", UTF_8));
+        assertThat(leaderHttpClient()
+                        .send("GET", "/registry/v1/services/db?available")
                         .json()
                         .path("instances"))
                 .hasSize(2);

@@ -84,7 +84,7 @@ class NetworkProbeTest {
     }
 
     @AfterEach
-    void stop() {
+    void stopProbeAndServer() {
         probe.close();
         server.stop(0);
     }
@@ -93,13 +93,13 @@ class NetworkProbeTest {
         return probe.probe(INSTANCE, spec.build()).toCompletableFuture().join();
     }
 
-    private CheckSpecBuilder httpCheck(String path) {
+    private CheckSpecBuilder httpCheckBuilder(String path) {
         return CheckSpec.builder(CheckKind.HTTP).target("http://my_web.test:" + port + path);
     }
 
     @Test
     void request_has_the_method_headers_and_body_and_goes_to_a_host_with_an_underscore() {
-        ProbeResult result = runProbe(httpCheck("/200")
+        ProbeResult result = runProbe(httpCheckBuilder("/200")
                 .method("POST")
                 .headers(Map.of("authorization", List.of("one", "two")))
                 .body("ping"));
@@ -112,13 +112,13 @@ class NetworkProbeTest {
 
     @Test
     void status_429_is_a_warning_and_other_errors_are_critical() {
-        assertThat(runProbe(httpCheck("/429")).status()).isEqualTo(CheckStatus.WARNING);
-        assertThat(runProbe(httpCheck("/503")).status()).isEqualTo(CheckStatus.CRITICAL);
+        assertThat(runProbe(httpCheckBuilder("/429")).status()).isEqualTo(CheckStatus.WARNING);
+        assertThat(runProbe(httpCheckBuilder("/503")).status()).isEqualTo(CheckStatus.CRITICAL);
     }
 
     @Test
     void redirects_are_followed_and_credentials_stay_with_their_host() {
-        CheckSpecBuilder spec = httpCheck("/307?302?http://other.test:" + port + "/200")
+        CheckSpecBuilder spec = httpCheckBuilder("/307?302?http://other.test:" + port + "/200")
                 .method("PUT")
                 .body("x")
                 .headers(Map.of("Authorization", List.of("secret")));
@@ -129,16 +129,17 @@ class NetworkProbeTest {
                         "PUT my_web.test:" + port + " secret x",
                         "PUT my_web.test:" + port + " secret x",
                         "GET other.test:" + port + " null");
-        assertThat(runProbe(httpCheck("/302?/200").disableRedirects(true)).summary())
+        assertThat(runProbe(httpCheckBuilder("/302?/200").disableRedirects(true))
+                        .summary())
                 .endsWith("302 Found");
-        assertThat(runProbe(httpCheck("/302")).summary()).endsWith("stopped after 10 redirects");
+        assertThat(runProbe(httpCheckBuilder("/302")).summary()).endsWith("stopped after 10 redirects");
     }
 
     @Test
     void redirect_to_a_blocked_address_is_not_followed() throws IOException {
         HttpServer blocked = startServer(HttpServer.create(new InetSocketAddress("127.0.0.2", 0), 0));
         try {
-            assertThatThrownBy(() -> runProbe(httpCheck(
+            assertThatThrownBy(() -> runProbe(httpCheckBuilder(
                             "/302?http://blocked.test:" + blocked.getAddress().getPort() + "/200")))
                     .hasCauseInstanceOf(NotProbedException.class)
                     .hasMessageContaining("--registry-check-allow");
@@ -188,7 +189,7 @@ class NetworkProbeTest {
     void unknown_certificate_is_accepted_only_without_verification(@TempDir Path directory) throws Exception {
         Certificates authority = new Certificates(directory, "ca");
         HttpsServer secure = HttpsServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
-        secure.setHttpsConfigurator(new HttpsConfigurator(authority.clientContext(authority.sign("web"))));
+        secure.setHttpsConfigurator(new HttpsConfigurator(authority.clientContext(authority.issueCertificate("web"))));
         startServer(secure);
         int grpcPort = FreePort.next();
         try (TestMember unused = new TestMember(

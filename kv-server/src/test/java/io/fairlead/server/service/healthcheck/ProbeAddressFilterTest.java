@@ -17,23 +17,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The filter only compares addresses; nothing here opens a connection. */
 class ProbeAddressFilterTest {
     private static final MemberAddresses MEMBERS = new MemberAddresses(
-            Set.of(address("192.0.2.2")),
+            Set.of(parseIpAddress("192.0.2.2")),
             List.of(
                     new MemberAddresses.Listener(true, Set.of(), Set.of(2380), Set.of(443, 8500), Set.of()),
                     new MemberAddresses.Listener(
                             false,
-                            Set.of(address("192.0.2.1")),
+                            Set.of(parseIpAddress("192.0.2.1")),
                             Set.of(2380),
                             Set.of(443),
-                            Set.of(new InetSocketAddress(address("192.0.2.9"), 443)))));
+                            Set.of(new InetSocketAddress(parseIpAddress("192.0.2.9"), 443)))));
 
-    private static InetAddress address(String literal) {
+    private static InetAddress parseIpAddress(String literal) {
         return requireNonNull(NetUtil.createInetAddressFromIpAddressString(literal));
     }
 
     private static Optional<String> rejectionReason(String literal, int port, String... allowed) {
         return ProbeAddressFilter.allowing(List.of(allowed))
-                .rejectionReason(new InetSocketAddress(address(literal), port), MEMBERS, true);
+                .rejectionReason(new InetSocketAddress(parseIpAddress(literal), port), MEMBERS, true);
     }
 
     @ParameterizedTest
@@ -93,7 +93,7 @@ class ProbeAddressFilterTest {
     @Test
     void loopback_address_of_an_unknown_machine_is_not_probed() {
         assertThat(ProbeAddressFilter.allowing(List.of())
-                        .rejectionReason(new InetSocketAddress(address("127.0.0.1"), 80), MEMBERS, false)
+                        .rejectionReason(new InetSocketAddress(parseIpAddress("127.0.0.1"), 80), MEMBERS, false)
                         .orElseThrow())
                 .contains("different machines");
     }

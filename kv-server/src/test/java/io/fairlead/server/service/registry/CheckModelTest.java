@@ -30,7 +30,7 @@ class CheckModelTest {
         return new InstanceBuilder().service("web").id("w").host("10.0.0.1").port(80);
     }
 
-    private static Check ttlCheck(String id) {
+    private static Check newTtlCheck(String id) {
         return Check.of(
                 id, "", "", CheckSpec.builder(CheckKind.TTL).ttlMillis(1_500).build(), CheckStatus.PASSING);
     }
@@ -73,7 +73,7 @@ class CheckModelTest {
                 "",
                 CheckSpec.builder(CheckKind.HTTP).target("https://web/").build(),
                 CheckStatus.PASSING);
-        for (List<Check> checks : List.of(List.of(ttlCheck("a"), ttlCheck("b")), List.of(https))) {
+        for (List<Check> checks : List.of(List.of(newTtlCheck("a"), newTtlCheck("b")), List.of(https))) {
             assertThatThrownBy(() -> InstanceJson.writeMerged(
                             instanceBuilder().checks(checks).build()))
                     .hasMessageContaining("feature level 2");
@@ -90,14 +90,14 @@ class CheckModelTest {
 
         assertThat(probed.checks()).map(check -> check.definition().target()).containsExactly("10.0.0.1:80");
         assertThat(probed.withoutCheck("check")).isEqualTo(plain);
-        assertThat(plain.withCheck(ttlCheck("a")).withTimedOut(true).withoutCheck("a"))
+        assertThat(plain.withCheck(newTtlCheck("a")).withTimedOut(true).withoutCheck("a"))
                 .isEqualTo(plain);
     }
 
     @Test
     void outputs_of_many_checks_fit_the_record() {
         List<Check> checks = IntStream.range(0, 64)
-                .mapToObj(i -> ttlCheck("c" + i).withResult(CheckStatus.WARNING, "\1".repeat(5_000)))
+                .mapToObj(i -> newTtlCheck("c" + i).withResult(CheckStatus.WARNING, "\1".repeat(5_000)))
                 .toList();
 
         assertThat(InstanceJson.write(instanceBuilder().checks(checks).build()).size())

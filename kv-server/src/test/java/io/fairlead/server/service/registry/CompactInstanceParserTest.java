@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class CompactInstanceParserTest {
     private static final String SYMBOLS = "\"\\{}[],:.-+0019eEnutrfa \n\u00e9";
 
-    private static byte[] randomRecord(Random random) {
+    private static byte[] randomInstanceJson(Random random) {
         Instance instance = new InstanceBuilder()
                 .service("Orders")
                 .id("i-" + random.nextInt())
@@ -35,16 +35,16 @@ class CompactInstanceParserTest {
     void reads_the_records_that_the_server_writes() {
         Random random = new Random(1);
         for (int i = 0; i < 200; i++) {
-            byte[] json = randomRecord(random);
+            byte[] json = randomInstanceJson(random);
             assertThat(CompactInstanceParser.parse(json)).isEqualTo(InstanceJson.bind(json));
         }
     }
 
     @Test
-    void changed_record_has_the_same_result_or_error_as_with_data_binding() {
+    void mutated_json_gives_the_same_result_or_error_as_the_data_binding_parser() {
         Random random = new Random(2);
         for (int i = 0; i < 20_000; i++) {
-            StringBuilder text = new StringBuilder(new String(randomRecord(random), StandardCharsets.UTF_8));
+            StringBuilder text = new StringBuilder(new String(randomInstanceJson(random), StandardCharsets.UTF_8));
             int position = random.nextInt(text.length());
             String inserted =
                     random.nextBoolean() ? "" : String.valueOf(SYMBOLS.charAt(random.nextInt(SYMBOLS.length())));

@@ -50,9 +50,9 @@ class IndexMemoryTest {
     private IndexAllowance.Index ballast;
 
     @BeforeEach
-    void addBallast(EmbeddedKv kv) {
+    void addMemoryBallastIndex(EmbeddedKv kv) {
         replica = kv.members().get(0).server().replica();
-        http = AdapterSupport.http(kv.members().get(0));
+        http = AdapterSupport.httpClientFor(kv.members().get(0));
         ballast = replica.indexes()
                 .add("ballast", "ballast/", replica.indexes().indexes().get(0).estimator());
     }
@@ -60,7 +60,7 @@ class IndexMemoryTest {
     @AfterEach
     void removeBallastAndInstances() {
         ballast.tryHold(0);
-        write(RequestOp.newBuilder()
+        writeSingleOpTxn(RequestOp.newBuilder()
                         .setRequestDeleteRange(DeleteRangeRequest.newBuilder()
                                 .setKey(ByteString.copyFrom(InstanceKey.all().from()))
                                 .setRangeEnd(
@@ -71,7 +71,7 @@ class IndexMemoryTest {
         eventually(() -> assertThat(replica.indexes().neededBytes()).isLessThan(20_000));
     }
 
-    private CompletableFuture<KvResult> write(RequestOp op) {
+    private CompletableFuture<KvResult> writeSingleOpTxn(RequestOp op) {
         return replica.write(
                         Caller.SERVER,
                         KvCommand.Kind.TXN,
@@ -79,19 +79,19 @@ class IndexMemoryTest {
                 .toCompletableFuture();
     }
 
-    private CompletableFuture<KvResult> put(String path, String value) {
-        return write(StoreOps.put(PREFIX + path, ByteString.copyFromUtf8(value.replace('\'', '"')), 0));
+    private CompletableFuture<KvResult> putRawInstanceRecord(String path, String value) {
+        return writeSingleOpTxn(StoreOps.put(PREFIX + path, ByteString.copyFromUtf8(value.replace('\'', '"')), 0));
     }
 
     private CompletableFuture<KvResult> putInstance(String service, String id, int metadataBytes) {
-        return put(
+        return putRawInstanceRecord(
                 service + "/" + id,
                 "{'service':'%s','id':'%s','host':'%s','metadata':{'a':'%s'},'change':{}}"
                         .formatted(service, id, id, "x".repeat(metadataBytes)));
     }
 
-    private List<String> hosts(String service) {
-        return AdapterSupport.hosts(http, service);
+    private List<String> fetchInstanceHosts(String service) {
+        return AdapterSupport.fetchInstanceHosts(http, service);
     }
 
     private void reserveAllMemoryExcept(long bytes, long capacity) {
@@ -102,14 +102,15 @@ class IndexMemoryTest {
     @Test
     void full_index_rejects_growth_but_accepts_updates_and_deletes() {
         putInstance("full", "a", 10_000).join();
-        eventually(() -> assertThat(hosts("full")).containsExactly("a"));
+        eventually(() -> assertThat(fetchInstanceHosts("full")).containsExactly("a"));
         reserveAllMemoryExcept(0, replica.indexes().allowedBytes());
 
         assertThatThrownBy(putInstance("full", "b", 0)::join).hasMessageContainingAll("index_memory_bytes", "-Xmx");
         assertThatThrownBy(putInstance("full", "a", 20_000)::join).hasMessageContaining("index_memory_bytes");
         assertThat(putInstance("full", "a", 10_100).join().isError()).isFalse();
         assertThat(putInstance("full", "a", 10).join().isError()).isFalse();
-        assertThat(write(StoreOps.delete(PREFIX + "full/a")).join().isError()).isFalse();
+        assertThat(writeSingleOpTxn(StoreOps.delete(PREFIX + "full/a")).join().isError())
+                .isFalse();
     }
 
     @Test
@@ -122,7 +123,7 @@ class IndexMemoryTest {
 
         long accepted = burst.stream().filter(CompletableFuture::join).count();
         assertThat(accepted).isBetween(1L, 20L);
-        eventually(() -> assertThat(hosts("burst")).hasSize((int) accepted));
+        eventually(() -> assertThat(fetchInstanceHosts("burst")).hasSize((int) accepted));
     }
 
     @Test
@@ -130,7 +131,7 @@ class IndexMemoryTest {
     void registry_that_does_not_fit_is_dropped_and_loaded_again_after_deletions() {
         putInstance("dropped", "a", 100_000).join();
         putInstance("dropped", "b", 10).join();
-        eventually(() -> assertThat(hosts("dropped")).hasSize(2));
+        eventually(() -> assertThat(fetchInstanceHosts("dropped")).hasSize(2));
         reserveAllMemoryExcept(50_000, replica.indexes().ceilingBytes());
         ManualWorker worker = new ManualWorker();
         RegistryCache cache = new RegistryCache(
@@ -143,7 +144,7 @@ class IndexMemoryTest {
         assertThatThrownBy(cache.awaitRevision(1).toCompletableFuture()::join)
                 .hasMessageContainingAll("loaded_index_bytes", "-Xmx", InstanceKey.KEY_PREFIX);
 
-        write(StoreOps.delete(PREFIX + "dropped/a")).join();
+        writeSingleOpTxn(StoreOps.delete(PREFIX + "dropped/a")).join();
 
         eventually(() -> {
             cache.tick();
@@ -159,12 +160,12 @@ class IndexMemoryTest {
         putInstance("garbage", "b", 0).join();
         long malformed = MalformedRecords.count();
 
-        put("GARBAGE/b", "another spelling of a key").join();
-        put("garbage/a", "{'host':").join();
+        putRawInstanceRecord("GARBAGE/b", "another spelling of a key").join();
+        putRawInstanceRecord("garbage/a", "{'host':").join();
 
-        eventually(() -> assertThat(hosts("garbage")).containsExactly("b"));
+        eventually(() -> assertThat(fetchInstanceHosts("garbage")).containsExactly("b"));
         assertThat(MalformedRecords.count()).isGreaterThanOrEqualTo(malformed + 2);
-        assertThat(events("garbage", from))
+        assertThat(readEventHistory("garbage", from))
                 .map(event -> event.kind() + " " + event.reason())
                 .containsExactly("REGISTERED ", "REGISTERED ", "LEFT overwritten by a malformed record");
     }
@@ -176,7 +177,7 @@ class IndexMemoryTest {
         IntStream.range(0, 60)
                 .forEach(i -> putInstance("history", "a", 100_000 + i).join());
 
-        List<RegistryEvent> events = events("history", from);
+        List<RegistryEvent> events = readEventHistory("history", from);
 
         assertThat(events).hasSizeBetween(30, 50);
         assertThat(events.get(events.size() - 1)
@@ -187,7 +188,7 @@ class IndexMemoryTest {
                 .hasSize(100_059);
     }
 
-    private List<RegistryEvent> events(String service, long from) {
+    private List<RegistryEvent> readEventHistory(String service, long from) {
         return replica.read(
                         Caller.SERVER,
                         Need.NOTHING,
@@ -203,7 +204,7 @@ class IndexMemoryTest {
                 .join();
     }
 
-    private static long rejectionCount() {
+    private static long indexLimitRejectionCount() {
         return MemoryLimits.GROUP.limits().stream()
                 .filter(limit -> limit.name().equals("loaded_index_bytes"))
                 .mapToLong(Limit::timesExceeded)
@@ -214,8 +215,8 @@ class IndexMemoryTest {
     @Tag("extended")
     void registry_that_outgrows_the_heap_while_running_is_dropped_and_reported() {
         putInstance("running", "a", 10_000).join();
-        eventually(() -> assertThat(hosts("running")).containsExactly("a"));
-        long before = rejectionCount();
+        eventually(() -> assertThat(fetchInstanceHosts("running")).containsExactly("a"));
+        long before = indexLimitRejectionCount();
 
         IndexAllowance.Index registry = replica.indexes().indexes().stream()
                 .filter(index -> index.prefix().toStringUtf8().equals(InstanceKey.KEY_PREFIX))
@@ -230,9 +231,9 @@ class IndexMemoryTest {
         HttpTester.HttpResult ready = http.send("GET", "/readyz?verbose");
         assertThat(ready.status()).isEqualTo(200);
         assertThat(ready.body()).contains("[!]loaded_index warning: the service registry needs", "-Xmx");
-        assertThat(rejectionCount()).isEqualTo(before);
+        assertThat(indexLimitRejectionCount()).isEqualTo(before);
         assertThat(http.send("GET", "/registry/v1/services").body()).contains("loaded_index_bytes");
-        assertThat(rejectionCount()).isEqualTo(before + 1);
+        assertThat(indexLimitRejectionCount()).isEqualTo(before + 1);
 
         ballast.tryHold(0);
         eventually(() ->

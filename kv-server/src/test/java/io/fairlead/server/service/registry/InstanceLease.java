@@ -13,7 +13,7 @@ import java.util.Base64;
  */
 public record InstanceLease(HttpTester http, long id) {
     /** Looks up the lease of an instance in the default namespace and group. */
-    public static InstanceLease find(HttpTester http, String service, String instanceId) {
+    public static InstanceLease findForInstance(HttpTester http, String service, String instanceId) {
         String key = Base64.getEncoder()
                 .encodeToString(InstanceKey.of(service, instanceId).storeKeyBytes());
         JsonNode range =
@@ -22,26 +22,26 @@ public record InstanceLease(HttpTester http, long id) {
     }
 
     /** Returns the TTL that the lease was granted with. */
-    public long grantedSeconds() {
-        return timeToLive().path("grantedTTL").asLong();
+    public long fetchGrantedTtlSeconds() {
+        return fetchTimeToLive().path("grantedTTL").asLong();
     }
 
     /** Asserts that a request increases the remaining TTL. Retries, because a pause after the request can hide that. */
     public void assertRenewedBy(Runnable request) {
-        long granted = grantedSeconds();
+        long granted = fetchGrantedTtlSeconds();
         eventually(() -> {
-            long before = remainingSeconds();
+            long before = fetchRemainingTtlSeconds();
             assertThat(before).as("TTL before the renewal").isLessThan(granted - 1);
             request.run();
-            assertThat(remainingSeconds()).as("TTL after the renewal").isGreaterThan(before);
+            assertThat(fetchRemainingTtlSeconds()).as("TTL after the renewal").isGreaterThan(before);
         });
     }
 
-    private long remainingSeconds() {
-        return timeToLive().path("TTL").asLong();
+    private long fetchRemainingTtlSeconds() {
+        return fetchTimeToLive().path("TTL").asLong();
     }
 
-    private JsonNode timeToLive() {
+    private JsonNode fetchTimeToLive() {
         return http.send("POST", "/v3/lease/timetolive", "{\"ID\":\"" + id + "\"}")
                 .json();
     }

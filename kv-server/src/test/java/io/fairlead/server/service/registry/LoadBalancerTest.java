@@ -16,9 +16,9 @@ class LoadBalancerTest {
     private static final ServiceKey ORDERS = ServiceKey.of("orders");
 
     private final Map<String, Long> connections = new HashMap<>();
-    private final LoadBalancer resolver = new LoadBalancer(key -> connections.getOrDefault(key.id(), 0L));
+    private final LoadBalancer balancer = new LoadBalancer(key -> connections.getOrDefault(key.id(), 0L));
 
-    private static RegisteredInstance instance(String id, double weight, InstanceStatus status, String zone) {
+    private static RegisteredInstance newInstance(String id, double weight, InstanceStatus status, String zone) {
         return new RegisteredInstance(
                 new InstanceBuilder()
                         .service("orders")
@@ -32,7 +32,7 @@ class LoadBalancerTest {
                 1);
     }
 
-    private static Service service(RegisteredInstance... instances) {
+    private static Service newService(RegisteredInstance... instances) {
         TreeMap<String, RegisteredInstance> all = new TreeMap<>();
         for (RegisteredInstance registered : instances) {
             all.put(registered.instance().id(), registered);
@@ -42,18 +42,18 @@ class LoadBalancerTest {
 
     /** Returns a service with two instances, of weights 1 and 3. */
     private static Service weightedService() {
-        return service(
-                instance("heavy", 3, InstanceStatus.UP, "east"), instance("light", 1, InstanceStatus.UP, "west"));
+        return newService(
+                newInstance("heavy", 3, InstanceStatus.UP, "east"), newInstance("light", 1, InstanceStatus.UP, "west"));
     }
 
-    private String choose(Service service, LoadBalancingPolicy policy, String source) {
-        return resolver.resolve(service, policy, "", source, 1)
+    private String chooseInstanceId(Service service, LoadBalancingPolicy policy, String source) {
+        return balancer.resolve(service, policy, "", source, 1)
                 .get(0)
                 .instance()
                 .id();
     }
 
-    private static long countHeavyChoices(int count, Supplier<String> choice) {
+    private static long countPicksOfHeavyInstance(int count, Supplier<String> choice) {
         return IntStream.range(0, count)
                 .mapToObj(i -> choice.get())
                 .filter("heavy"::equals)
@@ -63,7 +63,7 @@ class LoadBalancerTest {
     @Test
     void round_robin_ignores_weights() {
         Service service = weightedService();
-        assertThat(countHeavyChoices(100, () -> choose(service, LoadBalancingPolicy.ROUND_ROBIN, "")))
+        assertThat(countPicksOfHeavyInstance(100, () -> chooseInstanceId(service, LoadBalancingPolicy.ROUND_ROBIN, "")))
                 .isEqualTo(50);
     }
 
@@ -71,7 +71,7 @@ class LoadBalancerTest {
     void weighted_round_robin_interleaves_instances() {
         Service service = weightedService();
         assertThat(IntStream.range(0, 8)
-                        .mapToObj(i -> choose(service, LoadBalancingPolicy.WEIGHTED_ROUND_ROBIN, ""))
+                        .mapToObj(i -> chooseInstanceId(service, LoadBalancingPolicy.WEIGHTED_ROUND_ROBIN, ""))
                         .toList())
                 .isEqualTo(List.of("heavy", "heavy", "light", "heavy", "heavy", "heavy", "light", "heavy"));
     }
@@ -79,9 +79,10 @@ class LoadBalancerTest {
     @Test
     void only_weighted_random_follows_the_weights() {
         Service service = weightedService();
-        assertThat(countHeavyChoices(10_000, () -> choose(service, LoadBalancingPolicy.RANDOM, "")))
+        assertThat(countPicksOfHeavyInstance(10_000, () -> chooseInstanceId(service, LoadBalancingPolicy.RANDOM, "")))
                 .isCloseTo(5_000, Offset.offset(500L));
-        assertThat(countHeavyChoices(10_000, () -> choose(service, LoadBalancingPolicy.WEIGHTED_RANDOM, "")))
+        assertThat(countPicksOfHeavyInstance(
+                        10_000, () -> chooseInstanceId(service, LoadBalancingPolicy.WEIGHTED_RANDOM, "")))
                 .isCloseTo(7_500, Offset.offset(500L));
     }
 
@@ -90,27 +91,30 @@ class LoadBalancerTest {
         Service service = weightedService();
         connections.put("heavy", 20L);
         connections.put("light", 10L);
-        assertThat(choose(service, LoadBalancingPolicy.LEAST_CONNECTIONS, "")).isEqualTo("light");
-        assertThat(choose(service, LoadBalancingPolicy.WEIGHTED_LEAST_CONNECTIONS, ""))
+        assertThat(chooseInstanceId(service, LoadBalancingPolicy.LEAST_CONNECTIONS, ""))
+                .isEqualTo("light");
+        assertThat(chooseInstanceId(service, LoadBalancingPolicy.WEIGHTED_LEAST_CONNECTIONS, ""))
                 .isEqualTo("heavy");
     }
 
     @Test
     void source_ip_policy_keeps_a_clients_instance_when_others_are_removed() {
-        Service three = service(
-                instance("a", 1, InstanceStatus.UP, ""),
-                instance("b", 1, InstanceStatus.UP, ""),
-                instance("c", 1, InstanceStatus.UP, ""));
-        Service two = service(instance("a", 1, InstanceStatus.UP, ""), instance("b", 1, InstanceStatus.UP, ""));
+        Service three = newService(
+                newInstance("a", 1, InstanceStatus.UP, ""),
+                newInstance("b", 1, InstanceStatus.UP, ""),
+                newInstance("c", 1, InstanceStatus.UP, ""));
+        Service two =
+                newService(newInstance("a", 1, InstanceStatus.UP, ""), newInstance("b", 1, InstanceStatus.UP, ""));
         Map<String, Integer> counts = new HashMap<>();
         for (int client = 0; client < 3_000; client++) {
             String address = "10.0." + client / 256 + "." + client % 256;
-            String chosen = choose(three, LoadBalancingPolicy.SOURCE_IP, address + ":" + (1_000 + client));
+            String chosen = chooseInstanceId(three, LoadBalancingPolicy.SOURCE_IP, address + ":" + (1_000 + client));
             counts.merge(chosen, 1, Integer::sum);
-            assertThat(choose(three, LoadBalancingPolicy.SOURCE_IP, address + ":7"))
+            assertThat(chooseInstanceId(three, LoadBalancingPolicy.SOURCE_IP, address + ":7"))
                     .isEqualTo(chosen);
             if (!chosen.equals("c")) {
-                assertThat(choose(two, LoadBalancingPolicy.SOURCE_IP, address)).isEqualTo(chosen);
+                assertThat(chooseInstanceId(two, LoadBalancingPolicy.SOURCE_IP, address))
+                        .isEqualTo(chosen);
             }
         }
         assertThat(counts.values()).allSatisfy(count -> assertThat(count).isBetween(800, 1_200));
@@ -119,30 +123,30 @@ class LoadBalancerTest {
     @Test
     void client_port_affects_only_the_source_ip_port_policy() {
         Service service = weightedService();
-        assertThat(countHeavyChoices(
+        assertThat(countPicksOfHeavyInstance(
                         1,
                         () -> IntStream.range(1, 100)
-                                        .mapToObj(port ->
-                                                choose(service, LoadBalancingPolicy.SOURCE_IP_PORT, "[::1]:" + port))
+                                        .mapToObj(port -> chooseInstanceId(
+                                                service, LoadBalancingPolicy.SOURCE_IP_PORT, "[::1]:" + port))
                                         .anyMatch("light"::equals)
                                 ? "heavy"
                                 : "none"))
                 .isEqualTo(1);
         assertThat(IntStream.range(1, 100)
-                        .mapToObj(port -> choose(service, LoadBalancingPolicy.SOURCE_IP, "[::1]:" + port))
+                        .mapToObj(port -> chooseInstanceId(service, LoadBalancingPolicy.SOURCE_IP, "[::1]:" + port))
                         .distinct())
                 .hasSize(1);
     }
 
     @Test
     void unavailable_instances_are_skipped_and_the_local_zone_is_preferred() {
-        Service service = service(
-                instance("drains", 1, InstanceStatus.DRAINING, "east"),
-                instance("idle", 0, InstanceStatus.UP, "east"),
-                instance("far", 100, InstanceStatus.UP, "west"),
-                instance("near", 1, InstanceStatus.UP, "east"));
+        Service service = newService(
+                newInstance("drains", 1, InstanceStatus.DRAINING, "east"),
+                newInstance("idle", 0, InstanceStatus.UP, "east"),
+                newInstance("far", 100, InstanceStatus.UP, "west"),
+                newInstance("near", 1, InstanceStatus.UP, "east"));
         for (LoadBalancingPolicy policy : LoadBalancingPolicy.values()) {
-            assertThat(resolver.resolve(service, policy, "east", "10.0.0.1:5", 9))
+            assertThat(balancer.resolve(service, policy, "east", "10.0.0.1:5", 9))
                     .extracting(registered -> registered.instance().id())
                     .containsExactly("near", "far");
         }

@@ -50,31 +50,31 @@ class OverrideRetentionTest {
                 () -> assertThat(member.replica().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED));
         HttpTester http = new HttpTester(member.port());
         for (String id : List.of("missing", "present", "returning")) {
-            AdapterSupport.register(http, "orders", id, "'host':'h'");
+            AdapterSupport.registerInstance(http, "orders", id, "'host':'h'");
             assertThat(http.send("PATCH", "/registry/v1/services/orders/instances/" + id, "{\"weight\":7}")
                             .status())
                     .isEqualTo(200);
         }
-        deleteRecord("missing");
-        deleteRecord("returning");
+        deleteInstanceRecord("missing");
+        deleteInstanceRecord("returning");
         new OverrideRetention(member.replica(), cache, new SweepWorker(), RETENTION, nanos::get).start();
-        sweepAfter(0);
+        advanceTimeAndSweep(0);
 
         // This instance registers and disappears between two sweeps, which restarts its retention.
-        AdapterSupport.register(http, "orders", "returning", "'host':'h'");
-        deleteRecord("returning");
-        sweepAfter(1);
+        AdapterSupport.registerInstance(http, "orders", "returning", "'host':'h'");
+        deleteInstanceRecord("returning");
+        advanceTimeAndSweep(1);
 
-        sweepAfter(RETENTION.toNanos() - 2);
+        advanceTimeAndSweep(RETENTION.toNanos() - 2);
         assertThat(idsWithOverrides()).containsExactly("missing", "present", "returning");
-        sweepAfter(1);
+        advanceTimeAndSweep(1);
         assertThat(idsWithOverrides()).containsExactly("present", "returning");
-        sweepAfter(1);
+        advanceTimeAndSweep(1);
         assertThat(idsWithOverrides()).containsExactly("present");
     }
 
     /** Deletes an instance's record but not its overrides, as the expiry of its lease does. */
-    private void deleteRecord(String id) {
+    private void deleteInstanceRecord(String id) {
         TxnRequest.Builder txn = TxnRequest.newBuilder()
                 .addSuccess(StoreOps.delete(
                         InstanceKey.KEY_PREFIX + InstanceKey.of("orders", id).path()));
@@ -85,7 +85,7 @@ class OverrideRetentionTest {
         cache.awaitListeners().toCompletableFuture().join();
     }
 
-    private void sweepAfter(long elapsedNanos) throws InterruptedException {
+    private void advanceTimeAndSweep(long elapsedNanos) throws InterruptedException {
         nanos.addAndGet(elapsedNanos);
         scheduledSweeps.take().run();
         // A sweep has finished when it has scheduled the next one.
@@ -93,7 +93,7 @@ class OverrideRetentionTest {
     }
 
     private List<String> idsWithOverrides() {
-        return member.getPrefix(StoredInstance.OVERRIDES_PREFIX).getKvsList().stream()
+        return member.readKeysWithPrefix(StoredInstance.OVERRIDES_PREFIX).getKvsList().stream()
                 .map(entry -> InstanceKey.parse(StoredInstance.OVERRIDES_PREFIX, entry.getKey())
                         .id())
                 .toList();

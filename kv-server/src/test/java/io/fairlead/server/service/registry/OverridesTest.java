@@ -25,7 +25,7 @@ class OverridesTest {
     private RegistryClient client;
 
     @BeforeEach
-    void connect(EmbeddedKv kv) {
+    void createRegistryClient(EmbeddedKv kv) {
         client = new RegistryClient(kv.members().get(0));
     }
 
@@ -48,7 +48,7 @@ class OverridesTest {
         client.sendExpectingOk(method, instance + path, body);
 
         client.sendExpectingOk("PUT", instance, REPORT.replace("'h'", "'moved'"));
-        assertThat(client.get(instance).at(pointer).asText()).isEqualTo(overridden);
+        assertThat(client.fetchInstance(instance).at(pointer).asText()).isEqualTo(overridden);
 
         JsonNode undone = client.sendExpectingOk("DELETE", instance + "/overrides?field=" + field)
                 .json();
@@ -85,7 +85,7 @@ class OverridesTest {
         drainAndAwaitExpiry("away/instances/back");
         kv.members().get(0).stop();
         kv.heal();
-        connect(kv);
+        createRegistryClient(kv);
 
         assertThat(client.sendExpectingOk("PUT", "away/instances/back", REPORT)
                         .json()
@@ -104,7 +104,7 @@ class OverridesTest {
     void overrides_of_an_expired_instance_are_deleted_after_the_retention() {
         try (EmbeddedKv kv =
                 EmbeddedKv.builder().options("--registry-override-retention=1s").start()) {
-            connect(kv);
+            createRegistryClient(kv);
             client.sendExpectingOk("PUT", "away/instances/present", REPORT);
             client.sendExpectingOk("POST", "away/instances/present/drain");
             drainAndAwaitExpiry("away/instances/gone");
@@ -158,21 +158,21 @@ class OverridesTest {
 
     @Test
     void consul_keeps_maintenance_with_its_reason_and_shows_a_drain() {
-        String service = RegistryClient.consulRegistration("web", "'TTL':'10m','Status':'passing'");
+        String service = RegistryClient.consulRegistrationJson("web", "'TTL':'10m','Status':'passing'");
         client.sendExpectingOk("PUT", "/v1/agent/service/register", service);
         client.sendExpectingOk("PUT", "/v1/agent/service/maintenance/web?enable=true&reason=disk");
         client.sendExpectingOk("PUT", "/v1/agent/service/register", service);
         assertThat(client.sendExpectingOk("GET", "/v1/health/checks/web").json().findValuesAsText("Notes"))
                 .contains("disk");
         client.sendExpectingOk("PUT", "/v1/agent/service/maintenance/web?enable=false");
-        assertThat(client.countPassing("web")).isEqualTo(1);
+        assertThat(client.countPassingInstances("web")).isEqualTo(1);
 
         client.sendExpectingOk("POST", "web/instances/web/drain");
         client.sendExpectingOk("PUT", "/v1/agent/check/warn/service:web");
         client.sendExpectingOk("PUT", "/v1/agent/check/pass/service:web");
-        assertThat(client.countPassing("web")).isZero();
+        assertThat(client.countPassingInstances("web")).isZero();
         client.sendExpectingOk("DELETE", "web/instances/web/drain");
-        assertThat(client.countPassing("web")).isEqualTo(1);
+        assertThat(client.countPassingInstances("web")).isEqualTo(1);
     }
 
     @Test
@@ -182,16 +182,16 @@ class OverridesTest {
 
         client.sendExpectingOk("DELETE", "/eureka/apps/FOREIGN/a/status");
 
-        assertThat(client.get("foreign/instances/a").get("available").asBoolean())
+        assertThat(client.fetchInstance("foreign/instances/a").get("available").asBoolean())
                 .isTrue();
     }
 
     @Test
     void eureka_keeps_metadata_that_an_operator_has_set() {
-        client.sendExpectingOk("POST", "/eureka/apps/SHOP", RegistryClient.eurekaRegistration("SHOP", "a"));
+        client.sendExpectingOk("POST", "/eureka/apps/SHOP", RegistryClient.eurekaRegistrationJson("SHOP", "a"));
         client.sendExpectingOk("PUT", "/eureka/apps/SHOP/a/metadata?v=2");
 
-        client.sendExpectingOk("POST", "/eureka/apps/SHOP", RegistryClient.eurekaRegistration("SHOP", "a"));
+        client.sendExpectingOk("POST", "/eureka/apps/SHOP", RegistryClient.eurekaRegistrationJson("SHOP", "a"));
 
         assertThat(client.sendExpectingOk("GET", "/eureka/apps/SHOP/a")
                         .json()
@@ -207,7 +207,7 @@ class OverridesTest {
             String report = "{\"host\":\"h\",\"ttlSeconds\":0}";
             open.sendExpectingOk("PUT", "theirs/instances/a", report);
             AdapterSupport.enableAuthentication(open.http, "@sys/registry/instances/public/DEFAULT_GROUP/ours/");
-            String[] app = {"Authorization", AdapterSupport.token(open.http, "app")};
+            String[] app = {"Authorization", AdapterSupport.fetchAuthToken(open.http, "app")};
             String ours = RegistryClient.SERVICES + "ours/instances/a";
 
             assertThat(List.of(

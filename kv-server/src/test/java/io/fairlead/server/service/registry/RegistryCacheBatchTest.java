@@ -49,12 +49,12 @@ class RegistryCacheBatchTest {
                         106,
                         false,
                         List.of(
-                                put(101, "a", "first"),
-                                put(102, "a", "second"),
-                                delete(103, "a"),
-                                put(104, "b", "temporary"),
-                                put(105, "a", "third"),
-                                delete(106, "b"))));
+                                newPutEvent(101, "a", "first"),
+                                newPutEvent(102, "a", "second"),
+                                newDeleteEvent(103, "a"),
+                                newPutEvent(104, "b", "temporary"),
+                                newPutEvent(105, "a", "third"),
+                                newDeleteEvent(106, "b"))));
 
         assertThat(events.stream().map(RegistryCacheBatchTest::describe))
                 .containsExactly(
@@ -74,13 +74,13 @@ class RegistryCacheBatchTest {
 
     @Test
     void reader_waits_for_last_fragment_of_its_revision() {
-        cache.changed(0, new Batch(100, false, List.of(put(100, "a", "h"))));
+        cache.changed(0, new Batch(100, false, List.of(newPutEvent(100, "a", "h"))));
         CompletableFuture<RegistrySnapshot> read = cache.awaitRevision(101).toCompletableFuture();
 
-        cache.changed(0, new Batch(101, true, List.of(put(101, "b", "h"))));
+        cache.changed(0, new Batch(101, true, List.of(newPutEvent(101, "b", "h"))));
         assertThat(read).isNotDone();
 
-        cache.changed(0, new Batch(101, false, List.of(put(101, "c", "h"))));
+        cache.changed(0, new Batch(101, false, List.of(newPutEvent(101, "c", "h"))));
         assertThat(read.join().instances()).hasSize(3);
     }
 
@@ -94,22 +94,22 @@ class RegistryCacheBatchTest {
                         event.instance().instance().host());
     }
 
-    private static Event put(long revision, String id, String host) {
+    private static Event newPutEvent(long revision, String id, String host) {
         Instance instance =
                 new InstanceBuilder().service("orders").id(id).host(host).build();
         return Event.newBuilder()
-                .setKv(keyValue(revision, id).setValue(InstanceJson.write(instance)))
+                .setKv(instanceKeyValueBuilder(revision, id).setValue(InstanceJson.write(instance)))
                 .build();
     }
 
-    private static Event delete(long revision, String id) {
+    private static Event newDeleteEvent(long revision, String id) {
         return Event.newBuilder()
                 .setType(Event.EventType.DELETE)
-                .setKv(keyValue(revision, id))
+                .setKv(instanceKeyValueBuilder(revision, id))
                 .build();
     }
 
-    private static KeyValue.Builder keyValue(long revision, String id) {
+    private static KeyValue.Builder instanceKeyValueBuilder(long revision, String id) {
         return KeyValue.newBuilder()
                 .setKey(ByteString.copyFrom(InstanceKey.of("orders", id).storeKeyBytes()))
                 .setModRevision(revision);

@@ -49,7 +49,8 @@ class RegistryCacheTest {
         slow.start();
         hasOld.join();
 
-        AdapterSupport.register(AdapterSupport.http(kv.members().get(0)), "orders", "a", "'host':'192.0.2.1'");
+        AdapterSupport.registerInstance(
+                AdapterSupport.httpClientFor(kv.members().get(0)), "orders", "a", "'host':'192.0.2.1'");
 
         assertThat(reached.toCompletableFuture().join().size()).isEqualTo(1);
         slow.join();

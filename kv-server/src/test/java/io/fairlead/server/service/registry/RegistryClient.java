@@ -23,7 +23,7 @@ final class RegistryClient {
 
     /** Creates a client, and waits until the member has reached the highest feature level. */
     RegistryClient(EmbeddedMember member) {
-        http = AdapterSupport.http(member);
+        http = AdapterSupport.httpClientFor(member);
         replica = member.server().replica();
         eventually(() -> {
             assertThat(replica.featureLevel()).isEqualTo(FeatureLevel.SUPPORTED);
@@ -57,7 +57,7 @@ final class RegistryClient {
         return sendExpectingOk(method, path, "");
     }
 
-    JsonNode get(String instance) {
+    JsonNode fetchInstance(String instance) {
         return sendExpectingOk("GET", instance + "?consistent").json();
     }
 
@@ -67,7 +67,7 @@ final class RegistryClient {
         return status == 200;
     }
 
-    int countPassing(String service) {
+    int countPassingInstances(String service) {
         return sendExpectingOk("GET", "/v1/health/service/" + service + "?passing&stale")
                 .json()
                 .size();
@@ -84,12 +84,12 @@ final class RegistryClient {
                 .join();
     }
 
-    static String eurekaRegistration(String app, String id) {
+    static String eurekaRegistrationJson(String app, String id) {
         return "{'instance':{'app':'%s','instanceId':'%s','hostName':'h','ipAddr':'192.0.2.1','status':'UP','metadata':{'v':'1'},'leaseInfo':{'durationInSecs':3600},'dataCenterInfo':{'name':'MyOwn'}}}"
                 .formatted(app, id);
     }
 
-    static String consulRegistration(String name, String check) {
+    static String consulRegistrationJson(String name, String check) {
         return "{'Name':'%s','Address':'192.0.2.1','Port':80,'Check':{%s}}".formatted(name, check);
     }
 }

@@ -38,7 +38,7 @@ class RegistryFailoverTest {
     private RegistryClient client;
 
     @BeforeEach
-    void start(EmbeddedKv kv) throws IOException {
+    void connectAndStartProbeTarget(EmbeddedKv kv) throws IOException {
         leader = AdapterSupport.awaitLeader(kv);
         client = new RegistryClient(AdapterSupport.otherRunningMember(kv, leader));
         service = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -51,7 +51,7 @@ class RegistryFailoverTest {
     }
 
     @AfterEach
-    void stop() {
+    void stopProbeTarget() {
         service.stop(0);
     }
 
@@ -70,14 +70,14 @@ class RegistryFailoverTest {
         });
     }
 
-    private boolean isListed(String instance) {
+    private boolean isInstanceListed(String instance) {
         return client.send("GET", instance, "").status() != 404;
     }
 
     @Test
     void renewed_ttl_check_keeps_its_full_ttl_after_a_leader_change() {
         client.sendExpectingOk(
-                "PUT", "/v1/agent/service/register", RegistryClient.consulRegistration("ttl", "'TTL':'3s'"));
+                "PUT", "/v1/agent/service/register", RegistryClient.consulRegistrationJson("ttl", "'TTL':'3s'"));
         assertHoldsUntil(
                 System.nanoTime(),
                 Duration.ofSeconds(4),
@@ -89,8 +89,8 @@ class RegistryFailoverTest {
 
         leader.stop();
 
-        assertHoldsUntil(sent, Duration.ofSeconds(3), () -> client.countPassing("ttl") == 1);
-        eventually(() -> assertThat(client.countPassing("ttl")).isZero());
+        assertHoldsUntil(sent, Duration.ofSeconds(3), () -> client.countPassingInstances("ttl") == 1);
+        eventually(() -> assertThat(client.countPassingInstances("ttl")).isZero());
     }
 
     @Test
@@ -98,25 +98,26 @@ class RegistryFailoverTest {
         String instance = "late/instances/a";
         long registered = System.nanoTime();
         client.sendExpectingOk("PUT", instance, "{'host':'h','ttlSeconds':6}");
-        assertHoldsUntil(registered, Duration.ofSeconds(4), () -> isListed(instance));
+        assertHoldsUntil(registered, Duration.ofSeconds(4), () -> isInstanceListed(instance));
         long sent = System.nanoTime();
         client.sendExpectingOk("POST", instance + "/heartbeat");
 
         leader.kill();
 
-        assertHoldsUntil(sent, Duration.ofSeconds(6), () -> isListed(instance));
+        assertHoldsUntil(sent, Duration.ofSeconds(6), () -> isInstanceListed(instance));
         eventually(() -> assertThat(client.hasInstance(instance)).isFalse());
     }
 
-    private String registerFailing(String id) {
+    private String registerUnhealthyInstance(String id) {
         String instance = "probed/instances/" + id;
         client.sendExpectingOk(
                 "PUT",
                 instance,
                 "{'host':'127.0.0.1','port':%d,'ttlSeconds':0,'check':{'kind':'http','intervalSeconds':1,'failures':1,'leaveAfterSeconds':3}}"
                         .formatted(service.getAddress().getPort()));
-        eventually(() ->
-                assertThat(client.get(instance).get("healthy").asBoolean()).isFalse());
+        eventually(
+                () -> assertThat(client.fetchInstance(instance).get("healthy").asBoolean())
+                        .isFalse());
         return instance;
     }
 
@@ -127,11 +128,12 @@ class RegistryFailoverTest {
 
     @Test
     void deposed_leader_does_not_deregister_an_instance_that_has_recovered(EmbeddedKv kv) {
-        String instance = registerFailing("deposed");
+        String instance = registerUnhealthyInstance("deposed");
         leader.pause();
         status.set(200);
-        eventually(() ->
-                assertThat(client.get(instance).get("healthy").asBoolean()).isTrue());
+        eventually(
+                () -> assertThat(client.fetchInstance(instance).get("healthy").asBoolean())
+                        .isTrue());
         awaitProbes(4);
 
         kv.heal();
@@ -143,7 +145,7 @@ class RegistryFailoverTest {
 
     @Test
     void cluster_outage_does_not_count_toward_deregistration_but_failed_probes_do(EmbeddedKv kv) {
-        String instance = registerFailing("outage");
+        String instance = registerUnhealthyInstance("outage");
         kv.members().forEach(EmbeddedMember::kill);
         status.set(200);
         assertHoldsUntil(
@@ -152,8 +154,9 @@ class RegistryFailoverTest {
         kv.heal();
         client = new RegistryClient(AdapterSupport.awaitLeader(kv));
 
-        eventually(() ->
-                assertThat(client.get(instance).get("healthy").asBoolean()).isTrue());
+        eventually(
+                () -> assertThat(client.fetchInstance(instance).get("healthy").asBoolean())
+                        .isTrue());
         status.set(500);
         eventually(() -> assertThat(client.hasInstance(instance)).isFalse());
     }
@@ -209,6 +212,6 @@ class RegistryFailoverTest {
 
         kv.heal();
         eventually(() -> client.sendExpectingOk("PUT", instance, "{'host':'first','ttlSeconds':0}"));
-        assertThat(majority.get(instance).get("host").asText()).isEqualTo("first");
+        assertThat(majority.fetchInstance(instance).get("host").asText()).isEqualTo("first");
     }
 }

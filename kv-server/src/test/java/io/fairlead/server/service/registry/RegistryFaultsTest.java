@@ -62,7 +62,7 @@ class RegistryFaultsTest {
     }
 
     @BeforeAll
-    static void start() throws IOException {
+    static void startClusterAndFleet() throws IOException {
         cluster = new ProcessCluster(directory, 3);
         cluster.startAll();
         fleet = new RegistryFleet(cluster, "orders", 30);
@@ -71,7 +71,7 @@ class RegistryFaultsTest {
     }
 
     @AfterAll
-    static void stop() {
+    static void stopClusterAndFleet() {
         fleet.close();
         cluster.close();
     }
@@ -94,20 +94,20 @@ class RegistryFaultsTest {
                 });
     }
 
-    private static HttpTester http(int member) {
+    private static HttpTester httpClientFor(int member) {
         return new HttpTester(cluster.clientPort(member));
     }
 
     @Test
     void only_dead_instances_expire_when_the_leader_is_killed() throws Exception {
-        int leader = cluster.leader();
+        int leader = cluster.findLeader();
 
         assertOnlyDeadInstanceExpires("killed", (leader + 1) % 3, () -> cluster.kill(leader));
     }
 
     @Test
     void only_dead_instances_expire_when_the_leader_is_paused() throws Exception {
-        int leader = cluster.leader();
+        int leader = cluster.findLeader();
 
         try {
             assertOnlyDeadInstanceExpires("cut-off", (leader + 1) % 3, () -> cluster.pause(leader));
@@ -134,16 +134,16 @@ class RegistryFaultsTest {
 
     @Test
     void resumed_member_accepts_heartbeats_for_an_instance_reregistered_during_its_pause() throws Exception {
-        int leader = cluster.leader();
+        int leader = cluster.findLeader();
         int paused = (leader + 1) % 3;
         String instance = REST + "moved/instances/a";
-        assertThat(http(paused)
+        assertThat(httpClientFor(paused)
                         .send("PUT", instance, "{\"host\":\"h1\",\"ttlSeconds\":20}")
                         .status())
                 .isEqualTo(200);
         cluster.pause(paused);
         try {
-            assertThat(http(leader)
+            assertThat(httpClientFor(leader)
                             .send("PUT", instance, "{\"host\":\"h1\",\"ttlSeconds\":30}")
                             .status())
                     .isEqualTo(200);
@@ -151,7 +151,8 @@ class RegistryFaultsTest {
             cluster.resume(paused);
         }
 
-        assertThat(http(paused).send("POST", instance + "/heartbeat").status()).isEqualTo(204);
+        assertThat(httpClientFor(paused).send("POST", instance + "/heartbeat").status())
+                .isEqualTo(204);
     }
 
     /**
@@ -159,7 +160,7 @@ class RegistryFaultsTest {
      * leader may restart its TTL once.
      */
     private static void assertOnlyDeadInstanceExpires(String dying, int survivor, Fault fault) throws Exception {
-        fleet.add(dying);
+        fleet.registerAndStartHeartbeats(dying);
         fleet.stopHeartbeats(dying);
 
         awaitSecondsSinceHeartbeat(2, dying, survivor);
@@ -168,7 +169,7 @@ class RegistryFaultsTest {
             Awaitility.await(dying + " expires")
                     .atMost(Duration.ofSeconds(30))
                     .pollInterval(Duration.ofMillis(50))
-                    .until(() -> fleet.isUnlisted(dying));
+                    .until(() -> fleet.isMissingOnAnyMember(dying));
             return System.nanoTime();
         });
         fault.inject();
@@ -180,7 +181,7 @@ class RegistryFaultsTest {
     }
 
     private static void awaitSecondsSinceHeartbeat(long seconds, String instance, int member) throws Exception {
-        try (Client client = cluster.client(member)) {
+        try (Client client = cluster.newClient(member)) {
             long lease = client.getKVClient()
                     .get(bytes("@sys/registry/instances/public/DEFAULT_GROUP/orders/" + instance))
                     .get()
@@ -199,8 +200,8 @@ class RegistryFaultsTest {
     @Test
     void eureka_registration_has_the_same_revision_in_etcd_watches_and_the_native_api() throws Exception {
         BlockingQueue<WatchResponse> seen = new LinkedBlockingQueue<>();
-        try (Client client = cluster.client(0);
-                EventStream events = http(1).openEventStream("/registry/v1/events?service=billing")) {
+        try (Client client = cluster.newClient(0);
+                EventStream events = httpClientFor(1).openEventStream("/registry/v1/events?service=billing")) {
             client.getWatchClient()
                     .watch(
                             bytes("@sys/registry/instances/public/DEFAULT_GROUP/billing/"),
@@ -212,7 +213,8 @@ class RegistryFaultsTest {
             WatchResponse change =
                     Objects.requireNonNull(seen.poll(30, TimeUnit.SECONDS), "the watch received no event");
             long revision = change.getEvents().get(0).getKeyValue().getModRevision();
-            assertThat(http(2).send("GET", REST + "billing/instances/b1?consistent")
+            assertThat(httpClientFor(2)
+                            .send("GET", REST + "billing/instances/b1?consistent")
                             .json()
                             .get("revision")
                             .asLong())
@@ -225,30 +227,34 @@ class RegistryFaultsTest {
     void special_characters_in_names_are_preserved_in_every_protocol() throws Exception {
         String name = "a/b\"<script>alert(1)</script>&%";
         String path = URLEncoder.encode(name, StandardCharsets.UTF_8);
-        try (EventStream events = http(1).openEventStream("/registry/v1/events?service=" + path)) {
+        try (EventStream events = httpClientFor(1).openEventStream("/registry/v1/events?service=" + path)) {
             registerThroughEureka(0, name, name);
 
             JsonNode instance = events.next().json().get("instance");
             assertThat(instance.get("service").asText()).isEqualTo(name);
             assertThat(instance.get("id").asText()).isEqualTo(name);
         }
-        JsonNode found = http(2).send("GET", REST + path + "?consistent").json();
+        JsonNode found =
+                httpClientFor(2).send("GET", REST + path + "?consistent").json();
         assertThat(found.get("instances").get(0).get("id").asText()).isEqualTo(name);
-        JsonNode application = http(2).send("GET", APPS + path, "", "accept", "application/json")
+        JsonNode application = httpClientFor(2)
+                .send("GET", APPS + path, "", "accept", "application/json")
                 .json()
                 .get("application");
         assertThat(application.get("name").asText()).isEqualTo(name.toUpperCase(Locale.ROOT));
         assertThat(application.at("/instance/0/instanceId").asText()).isEqualTo(name);
-        Document xml = xml(http(2).send("GET", APPS + path).body());
+        Document xml = parseXml(httpClientFor(2).send("GET", APPS + path).body());
         assertThat(xml.getElementsByTagName("name").item(0).getTextContent()).isEqualTo(name.toUpperCase(Locale.ROOT));
         assertThat(xml.getElementsByTagName("instanceId").item(0).getTextContent())
                 .isEqualTo(name);
-        assertThat(http(2).send("GET", "/metrics").body()).contains("a/b\\\"<script>");
-        assertThat(http(2).send("DELETE", REST + path + "/instances/" + path).status())
+        assertThat(httpClientFor(2).send("GET", "/metrics").body()).contains("a/b\\\"<script>");
+        assertThat(httpClientFor(2)
+                        .send("DELETE", REST + path + "/instances/" + path)
+                        .status())
                 .isEqualTo(204);
     }
 
-    private static Document xml(String text) throws Exception {
+    private static Document parseXml(String text) throws Exception {
         return DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(new InputSource(new StringReader(text)));
     }
 
@@ -262,7 +268,7 @@ class RegistryFaultsTest {
                 .put("status", "UP")
                 .putObject("dataCenterInfo")
                 .put("name", "MyOwn");
-        HttpResult response = http(member)
+        HttpResult response = httpClientFor(member)
                 .send(
                         "POST",
                         APPS + URLEncoder.encode(app, StandardCharsets.UTF_8),

@@ -40,11 +40,11 @@ final class RegistryFleet implements AutoCloseable {
         this.members = IntStream.range(0, cluster.size())
                 .mapToObj(member -> new HttpTester(cluster.clientPort(member), TIMEOUT))
                 .toList();
-        IntStream.range(0, size).forEach(i -> add("i" + i));
+        IntStream.range(0, size).forEach(i -> registerAndStartHeartbeats("i" + i));
     }
 
     /** Registers an instance, which sends heartbeats until {@link #stopHeartbeats} is called. */
-    void add(String id) {
+    void registerAndStartHeartbeats(String id) {
         AtomicInteger preferred = new AtomicInteger(liveInstances.size());
         HttpResult response = sendWithFailover(
                 preferred, "PUT", id, "{\"host\":\"10.1.0.7\",\"ttlSeconds\":" + TTL.toSeconds() + "}");
@@ -91,17 +91,17 @@ final class RegistryFleet implements AutoCloseable {
     /** Starts polling every member for missing instances. All members must already list all instances. */
     void startPolling() {
         for (HttpTester member : members) {
-            var unused =
-                    clients.scheduleWithFixedDelay(() -> checkListing(member), 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+            var unused = clients.scheduleWithFixedDelay(
+                    () -> recordMissingInstances(member), 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
-    private void checkListing(HttpTester member) {
+    private void recordMissingInstances(HttpTester member) {
         Set<String> expected = new HashSet<>(liveInstances);
         try {
             HttpResult response = member.send("GET", path);
             if (response.status() == 200) {
-                expected.removeAll(idsOf(response));
+                expected.removeAll(parseInstanceIds(response));
                 expected.retainAll(liveInstances); // Instances stopped during the request may have expired.
                 expected.forEach(id -> violations.add(id + " is not listed: " + response.body()));
             }
@@ -110,7 +110,7 @@ final class RegistryFleet implements AutoCloseable {
         }
     }
 
-    private static Set<String> idsOf(HttpResult response) {
+    private static Set<String> parseInstanceIds(HttpResult response) {
         Set<String> ids = new HashSet<>();
         for (JsonNode instance : response.json().get("instances")) {
             ids.add(instance.get("id").asText());
@@ -121,15 +121,15 @@ final class RegistryFleet implements AutoCloseable {
     /** Returns the IDs of the instances that a member lists. */
     Set<String> instancesListedBy(int member) {
         HttpResult response = members.get(member).send("GET", path);
-        return response.status() == 200 ? idsOf(response) : Set.of();
+        return response.status() == 200 ? parseInstanceIds(response) : Set.of();
     }
 
     /** Returns whether any reachable member no longer lists the instance. */
-    boolean isUnlisted(String id) {
+    boolean isMissingOnAnyMember(String id) {
         return members.stream().anyMatch(member -> {
             try {
                 HttpResult response = member.send("GET", path);
-                return response.status() == 200 && !idsOf(response).contains(id);
+                return response.status() == 200 && !parseInstanceIds(response).contains(id);
             } catch (UncheckedIOException e) {
                 return false;
             }

@@ -41,9 +41,9 @@ class RegistryLoadingTest {
     private HttpTester other;
 
     @BeforeEach
-    void chooseMembers(EmbeddedKv kv) {
+    void findLeaderAndFollower(EmbeddedKv kv) {
         EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
-        other = AdapterSupport.http(leader);
+        other = AdapterSupport.httpClientFor(leader);
         member = AdapterSupport.otherRunningMember(kv, leader);
         replica = member.server().replica();
     }
@@ -55,9 +55,9 @@ class RegistryLoadingTest {
 
     @Test
     void lookups_heartbeats_and_removals_work_while_the_registry_is_loading() {
-        AdapterSupport.register(other, "orders", "a", "'host':'192.0.2.1','ttlSeconds':600");
-        AdapterSupport.register(other, "orders", "b", "'host':'192.0.2.2','ttlSeconds':600");
-        AdapterSupport.register(other, "ordersx", "c", "'host':'192.0.2.3','ttlSeconds':600");
+        AdapterSupport.registerInstance(other, "orders", "a", "'host':'192.0.2.1','ttlSeconds':600");
+        AdapterSupport.registerInstance(other, "orders", "b", "'host':'192.0.2.2','ttlSeconds':600");
+        AdapterSupport.registerInstance(other, "ordersx", "c", "'host':'192.0.2.3','ttlSeconds':600");
         InstanceKey a = InstanceKey.of("orders", "a");
         InstanceKey b = InstanceKey.of("orders", "b");
         KeyRange orders = ServiceKey.of(a).range();
@@ -65,28 +65,29 @@ class RegistryLoadingTest {
         Registry registry =
                 new Registry(replica, Clock.systemUTC(), worker, 2, RegistryRules.DEFAULTS, selfPreservation);
 
-        assertThat(ids(registry.snapshot(Caller.SERVER, orders, Freshness.LINEARIZABLE)))
+        assertThat(awaitInstanceIds(registry.snapshot(Caller.SERVER, orders, Freshness.LINEARIZABLE)))
                 .containsExactly("a", "b");
         assertThat(join(registry.renew(Caller.SERVER, a))).isTrue();
         assertThat(join(registry.renew(Caller.SERVER, InstanceKey.of("orders", "unknown"))))
                 .isFalse();
         assertThat(join(registry.deregister(Caller.SERVER, b, "test"))).isTrue();
-        assertThat(ids(registry.snapshot(Caller.SERVER, orders, Freshness.LOCAL)))
+        assertThat(awaitInstanceIds(registry.snapshot(Caller.SERVER, orders, Freshness.LOCAL)))
                 .containsExactly("a");
         assertThatThrownBy(() -> join(registry.snapshot(
                         Caller.SERVER, InstanceKey.ofGroup(a.namespace(), a.group()), Freshness.LOCAL)))
                 .hasMessageContaining("still loading");
         assertThatThrownBy(() -> join(registry.change(Caller.SERVER, a, "test", instance -> instance)))
                 .hasMessageContaining("still loading");
-        assertThat(AdapterSupport.http(member).send("GET", "/readyz").body())
+        assertThat(AdapterSupport.httpClientFor(member).send("GET", "/readyz").body())
                 .contains("[-]indexes_loaded failed: still loading the service registry");
 
         released.complete(null);
 
-        AdapterSupport.eventually(() -> assertThat(
-                        AdapterSupport.http(member).send("GET", "/readyz").status())
+        AdapterSupport.eventually(() -> assertThat(AdapterSupport.httpClientFor(member)
+                        .send("GET", "/readyz")
+                        .status())
                 .isEqualTo(200));
-        assertThat(ids(registry.snapshot(Caller.SERVER, InstanceKey.all(), Freshness.LOCAL)))
+        assertThat(awaitInstanceIds(registry.snapshot(Caller.SERVER, InstanceKey.all(), Freshness.LOCAL)))
                 .contains("a", "c")
                 .doesNotContain("b");
     }
@@ -100,14 +101,14 @@ class RegistryLoadingTest {
         blockWatches();
         cache.addListener(replayed::addAll);
         for (int i = 0; i < 50; i++) {
-            AdapterSupport.register(other, "backlog", "i" + i, "'host':'192.0.2.1','ttlSeconds':600");
+            AdapterSupport.registerInstance(other, "backlog", "i" + i, "'host':'192.0.2.1','ttlSeconds':600");
         }
         join(replica.read(Caller.SERVER, Need.NOTHING, Freshness.LINEARIZABLE, Length.SHORT, store -> true));
 
         released.complete(null);
         AdapterSupport.eventually(
                 () -> assertThat(cache.latest().instances().count()).isEqualTo(before + 50));
-        AdapterSupport.register(other, "backlog", "later", "'host':'192.0.2.1','ttlSeconds':600");
+        AdapterSupport.registerInstance(other, "backlog", "later", "'host':'192.0.2.1','ttlSeconds':600");
 
         AdapterSupport.eventually(() -> assertThat(replayed)
                 .extracting(event -> event.instance().instance().id())
@@ -131,7 +132,7 @@ class RegistryLoadingTest {
         blocked.join();
     }
 
-    private static List<String> ids(CompletionStage<RegistrySnapshot> snapshot) {
+    private static List<String> awaitInstanceIds(CompletionStage<RegistrySnapshot> snapshot) {
         return join(snapshot)
                 .instances()
                 .map(registered -> registered.instance().id())

@@ -31,11 +31,11 @@ class RegistryWritesTest {
     private RegistryClient client;
 
     @BeforeEach
-    void connect(EmbeddedKv kv) {
+    void createRegistryClient(EmbeddedKv kv) {
         client = new RegistryClient(kv.members().get(0));
     }
 
-    private long countLogEntries(String method, String path, String body) {
+    private long sendAndCountLogEntries(String method, String path, String body) {
         long before = appliedIndex();
         client.sendExpectingOk(method, path, body);
         return appliedIndex() - before;
@@ -65,15 +65,15 @@ class RegistryWritesTest {
         String instance = "single/instances/a";
         long leases = countLeases();
 
-        assertThat(countLogEntries("PUT", instance, "{'host':'h','ttlSeconds':600}"))
+        assertThat(sendAndCountLogEntries("PUT", instance, "{'host':'h','ttlSeconds':600}"))
                 .isEqualTo(1);
-        assertThat(countLogEntries("PUT", instance, "{'host':'h','ttlSeconds':900}"))
+        assertThat(sendAndCountLogEntries("PUT", instance, "{'host':'h','ttlSeconds':900}"))
                 .isEqualTo(1);
-        assertThat(countLogEntries("PUT", instance, "{'host':'i','ttlSeconds':900}"))
+        assertThat(sendAndCountLogEntries("PUT", instance, "{'host':'i','ttlSeconds':900}"))
                 .isEqualTo(1);
-        assertThat(countLogEntries("PATCH", instance, "{'weight':3}")).isEqualTo(1);
+        assertThat(sendAndCountLogEntries("PATCH", instance, "{'weight':3}")).isEqualTo(1);
         client.sendExpectingOk("POST", instance + "/heartbeat", "{'connections':4}");
-        assertThat(countLogEntries("DELETE", instance, "")).isEqualTo(1);
+        assertThat(sendAndCountLogEntries("DELETE", instance, "")).isEqualTo(1);
 
         assertThat(countLeases()).isEqualTo(leases);
         assertThat(client.countKeys("@sys/registry/loads/public/DEFAULT_GROUP/single/"))
@@ -89,19 +89,22 @@ class RegistryWritesTest {
                 List.of("PUT", "same/instances/b", "{'host':'h','ttlSeconds':0}"),
                 List.of("PATCH", "same/instances/a", "{'weight':2,'zone':'','metadata':{'a':null}}"),
                 List.of("POST", "same/instances/a/drain", ""),
-                List.of("POST", "/eureka/apps/SAME", RegistryClient.eurekaRegistration("SAME", "e")),
-                List.of("PUT", "/v1/agent/service/register", RegistryClient.consulRegistration("same", "'TTL':'10m'")),
+                List.of("POST", "/eureka/apps/SAME", RegistryClient.eurekaRegistrationJson("SAME", "e")),
+                List.of(
+                        "PUT",
+                        "/v1/agent/service/register",
+                        RegistryClient.consulRegistrationJson("same", "'TTL':'10m'")),
                 List.of("PUT", "/v1/agent/check/pass/service:same", ""),
                 List.of(
                         "POST",
                         "/nacos/v1/ns/instance?serviceName=same&ip=192.0.2.1&port=80"
                                 + "&metadata=preserved.heart.beat.timeout=3600000,preserved.ip.delete.timeout=3600000",
                         ""));
-        requests.forEach(request -> assertThat(countLogEntries(request.get(0), request.get(1), request.get(2)))
+        requests.forEach(request -> assertThat(sendAndCountLogEntries(request.get(0), request.get(1), request.get(2)))
                 .as("first %s", request)
                 .isEqualTo(1));
 
-        requests.forEach(request -> assertThat(countLogEntries(request.get(0), request.get(1), request.get(2)))
+        requests.forEach(request -> assertThat(sendAndCountLogEntries(request.get(0), request.get(1), request.get(2)))
                 .as("second %s", request)
                 .isZero());
     }
@@ -112,16 +115,16 @@ class RegistryWritesTest {
         String body = "{'host':'h','ttlSeconds':3600}";
         JsonNode registered = client.sendExpectingOk("PUT", instance, body).json();
 
-        InstanceLease.find(client.http, "again", "a")
+        InstanceLease.findForInstance(client.http, "again", "a")
                 .assertRenewedBy(() -> client.sendExpectingOk("PUT", instance, body));
 
-        assertThat(client.get(instance).get("revision").asLong())
+        assertThat(client.fetchInstance(instance).get("revision").asLong())
                 .isEqualTo(registered.get("revision").asLong());
     }
 
     @Test
     void concurrent_changes_of_one_instance_all_succeed_and_none_is_lost() {
-        client.sendExpectingOk("PUT", "/v1/agent/service/register", RegistryClient.consulRegistration("busy", ""));
+        client.sendExpectingOk("PUT", "/v1/agent/service/register", RegistryClient.consulRegistrationJson("busy", ""));
         ExecutorService threads = Executors.newFixedThreadPool(80);
         try {
             IntStream.range(0, 160)
@@ -144,18 +147,18 @@ class RegistryWritesTest {
             threads.shutdownNow();
         }
 
-        assertThat(client.get("busy/instances/busy").get("metadata")).hasSize(160);
-        assertThat(client.get("busy/instances/busy").get("checks")).hasSize(6);
+        assertThat(client.fetchInstance("busy/instances/busy").get("metadata")).hasSize(160);
+        assertThat(client.fetchInstance("busy/instances/busy").get("checks")).hasSize(6);
     }
 
     @Test
-    void failure_report_after_the_ttl_has_passed_does_not_make_a_check_pass() {
+    void failure_report_does_not_make_a_ttl_check_pass() {
         client.sendExpectingOk(
-                "PUT", "/v1/agent/service/register", RegistryClient.consulRegistration("late", "'TTL':'10m'"));
+                "PUT", "/v1/agent/service/register", RegistryClient.consulRegistrationJson("late", "'TTL':'10m'"));
 
         client.sendExpectingOk("PUT", "/v1/agent/check/fail/service:late");
 
-        assertThat(client.countPassing("late")).isZero();
+        assertThat(client.countPassingInstances("late")).isZero();
     }
 
     @Test
@@ -164,7 +167,7 @@ class RegistryWritesTest {
         client.sendExpectingOk(
                 "PUT",
                 "/v1/agent/service/register",
-                RegistryClient.consulRegistration("dying", "'TTL':'2s','Status':'passing'"));
+                RegistryClient.consulRegistrationJson("dying", "'TTL':'2s','Status':'passing'"));
         setNoSpaceAlarm(AlarmRequest.AlarmAction.ACTIVATE);
         try {
             assertThat(client.send("PUT", "full/instances/b", "{'host':'h'}").status())
@@ -178,11 +181,11 @@ class RegistryWritesTest {
             client.sendExpectingOk("DELETE", "full/instances/a");
             assertThat(client.hasInstance("full/instances/a")).isFalse();
 
-            eventually(() -> assertThat(client.countPassing("dying")).isZero());
+            eventually(() -> assertThat(client.countPassingInstances("dying")).isZero());
             // Retry, because the short TTL can expire again between the two requests.
             eventually(() -> {
                 client.sendExpectingOk("PUT", "/v1/agent/check/pass/service:dying");
-                assertThat(client.countPassing("dying")).isEqualTo(1);
+                assertThat(client.countPassingInstances("dying")).isEqualTo(1);
             });
             client.sendExpectingOk("DELETE", "dying/instances/dying");
         } finally {

@@ -23,17 +23,17 @@ class KeyFileTest {
     @TempDir
     Path directory;
 
-    private Path write(String content) throws IOException {
+    private Path writeKeyFile(String content) throws IOException {
         return Files.writeString(directory.resolve("keys"), content);
     }
 
-    private KeyFile open(String content) throws IOException {
-        return KeyFile.open(write(content), HexFormat.of().parseHex("deadbeef"));
+    private KeyFile writeAndOpenKeyFile(String content) throws IOException {
+        return KeyFile.open(writeKeyFile(content), HexFormat.of().parseHex("deadbeef"));
     }
 
     @Test
     void values_that_spring_encrypted_are_decrypted() throws IOException {
-        KeyRing keys = open("\uFEFFold-key\r\n").keys();
+        KeyRing keys = writeAndOpenKeyFile("\uFEFFold-key\r\n").keys();
         KeyRing salted = KeyRing.parse("clé 密钥", HexFormat.of().parseHex("0a1b2c"));
 
         assertThat(keys.decrypt(ORDERS, "{cipher}" + FROM_SPRING)).contains("s3cret");
@@ -51,14 +51,14 @@ class KeyFileTest {
 
     @Test
     void rotation_keeps_old_values_readable_until_the_old_key_is_removed() throws IOException {
-        KeyFile file = open("old-key");
+        KeyFile file = writeAndOpenKeyFile("old-key");
         assertThat(file.keys()).isSameAs(file.keys());
 
-        write("new-key\nold-key\n");
+        writeKeyFile("new-key\nold-key\n");
         String fresh = file.keys().encrypt(ORDERS, "fresh").orElseThrow();
         assertThat(file.keys().decrypt(ORDERS, FROM_SPRING)).contains("s3cret");
 
-        write("new-key\n");
+        writeKeyFile("new-key\n");
         assertThat(file.keys().decrypt(ORDERS, fresh)).contains("fresh");
         assertThat(file.keys().decrypt(ORDERS, FROM_SPRING)).isEmpty();
     }
@@ -66,8 +66,8 @@ class KeyFileTest {
     /** By chance, about 8 of the 2,000 ciphertexts have valid padding when decrypted with the wrong key. */
     @Test
     void valid_padding_under_a_wrong_key_does_not_give_a_wrong_value() throws IOException {
-        KeyRing before = open("old-key").keys();
-        KeyRing after = open("new-key\nold-key").keys();
+        KeyRing before = writeAndOpenKeyFile("old-key").keys();
+        KeyRing after = writeAndOpenKeyFile("new-key\nold-key").keys();
         for (int i = 0; i < 2_000; i++) {
             assertThat(after.decrypt(ORDERS, before.encrypt(ORDERS, "v" + i).orElseThrow()))
                     .contains("v" + i);
@@ -76,10 +76,10 @@ class KeyFileTest {
 
     @Test
     void keys_stay_while_the_file_is_empty_or_missing() throws IOException {
-        KeyFile file = open("old-key");
+        KeyFile file = writeAndOpenKeyFile("old-key");
         KeyRing keys = file.keys();
 
-        Path path = write("");
+        Path path = writeKeyFile("");
         assertThat(file.keys()).isSameAs(keys);
         Files.delete(path);
         assertThat(file.keys()).isSameAs(keys);
@@ -87,7 +87,8 @@ class KeyFileTest {
 
     @Test
     void value_encrypted_with_another_sections_key_is_not_decrypted() throws IOException {
-        KeyRing keys = open("shared\n[public/*/orders*]\nold-key\n").keys();
+        KeyRing keys =
+                writeAndOpenKeyFile("shared\n[public/*/orders*]\nold-key\n").keys();
 
         assertThat(keys.decrypt(ORDERS, FROM_SPRING)).contains("s3cret");
         assertThat(keys.decrypt(BILLING, FROM_SPRING)).isEmpty();
@@ -95,7 +96,8 @@ class KeyFileTest {
                 .isEmpty();
         assertThat(keys.decrypt(ORDERS, keys.encrypt(BILLING, "x").orElseThrow()))
                 .isEmpty();
-        assertThat(open("[prod]\nold-key").keys().hasKeyFor(ORDERS)).isFalse();
+        assertThat(writeAndOpenKeyFile("[prod]\nold-key").keys().hasKeyFor(ORDERS))
+                .isFalse();
     }
 
     @ParameterizedTest
@@ -107,7 +109,7 @@ class KeyFileTest {
         "[*hidden]|key, a heading"
     })
     void unusable_file_is_refused_without_quoting_it(String lines, String reason) {
-        assertThatThrownBy(() -> open(lines.replace('|', '\n')))
+        assertThatThrownBy(() -> writeAndOpenKeyFile(lines.replace('|', '\n')))
                 .hasMessageContaining(reason)
                 .hasMessageNotContaining("hidden");
     }

@@ -128,13 +128,13 @@ public final class MicrometerMetrics implements Metrics {
 
         @Override
         public void close() {
-            gauges.forEach(this::remove);
-            counters.values().forEach(this::remove);
-            timers.values().forEach(this::remove);
-            summaries.values().forEach(this::remove);
+            gauges.forEach(this::unregisterMeter);
+            counters.values().forEach(this::unregisterMeter);
+            timers.values().forEach(this::unregisterMeter);
+            summaries.values().forEach(this::unregisterMeter);
         }
 
-        private void remove(Meter meter) {
+        private void unregisterMeter(Meter meter) {
             registry.remove(meter);
         }
     }

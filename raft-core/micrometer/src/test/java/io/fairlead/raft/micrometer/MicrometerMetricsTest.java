@@ -97,7 +97,7 @@ class MicrometerMetricsTest {
     }
 
     @Test
-    void every_measurement_has_a_meter() {
+    void every_raft_metric_has_a_micrometer_meter() {
         Recorder recorder = new MicrometerMetrics(registry).open(7, metric -> 2_000_000_000L);
         for (Metric metric : Metric.values()) {
             if (metric.kind() == Metric.Kind.COUNTER) {

@@ -38,7 +38,7 @@ final class FieldReader {
      * @return the number of the last known bytes field that was read, or 0 if there was none
      * @throws MalformedFrameException if the bytes are not valid protobuf, or a field has an unexpected wire type
      */
-    int read(byte[] array, int from, int to, Schema schema) {
+    int parseFields(byte[] array, int from, int to, Schema schema) {
         this.array = array;
         this.from = from;
         this.position = from;
@@ -69,17 +69,17 @@ final class FieldReader {
         switch (wireType) {
             case BackwardWriter.VARINT -> values[slot] = readVarint();
             case BackwardWriter.FIXED64 -> {
-                advance(Long.BYTES);
+                skipBytes(Long.BYTES);
                 values[slot] = (long) LONG.get(array, position - Long.BYTES);
             }
             case BackwardWriter.FIXED32 -> {
-                advance(Integer.BYTES);
+                skipBytes(Integer.BYTES);
                 values[slot] = (int) INT.get(array, position - Integer.BYTES);
             }
             case BackwardWriter.BYTES -> {
                 long length = readVarint();
                 starts[slot] = position;
-                advance(length);
+                skipBytes(length);
                 values[slot] = length;
             }
             default -> throw new MalformedFrameException("wire type " + wireType + " is invalid");
@@ -92,7 +92,7 @@ final class FieldReader {
     }
 
     /** Returns the value of a zigzag-encoded field. */
-    long getZigzag(int field) {
+    long getZigzagDecodedLong(int field) {
         return (values[field] >>> 1) ^ -(values[field] & 1);
     }
 
@@ -119,7 +119,7 @@ final class FieldReader {
         return (int) values[field];
     }
 
-    private void advance(long bytes) {
+    private void skipBytes(long bytes) {
         if (bytes < 0 || bytes > limit - position) {
             throw new MalformedFrameException("a field of " + bytes + " bytes is truncated");
         }
@@ -131,7 +131,7 @@ final class FieldReader {
      *
      * @throws MalformedFrameException if there are more than {@code maxCount} occurrences
      */
-    int[] readRepeatedRanges(int field, int maxCount) {
+    int[] readRepeatedFieldRanges(int field, int maxCount) {
         int[] ranges = new int[16];
         int used = 0;
         position = from;

@@ -3,7 +3,7 @@ package io.fairlead.raft.netty.codec;
 /**
  * The body of one frame. The object is reused, so it is valid only during the callback that receives it.
  *
- * <p>The decoder may keep the backing array, unless the array is {@linkplain #isBorrowed() reused for the next frame}.
+ * <p>The decoder may keep the backing array, unless the array is {@linkplain #usesReusedArray() reused for the next frame}.
  */
 public final class Frame {
     private byte[] array = new byte[0];
@@ -14,7 +14,7 @@ public final class Frame {
 
     Frame() {}
 
-    Frame set(byte[] array, int offset, int length, int crc32c, boolean borrowed) {
+    Frame wrapBody(byte[] array, int offset, int length, int crc32c, boolean borrowed) {
         this.array = array;
         this.offset = offset;
         this.length = length;
@@ -31,7 +31,7 @@ public final class Frame {
         return offset;
     }
 
-    int end() {
+    int endOffset() {
         return offset + length;
     }
 
@@ -46,7 +46,7 @@ public final class Frame {
     }
 
     /** Returns whether the next frame may overwrite the backing array. */
-    boolean isBorrowed() {
+    boolean usesReusedArray() {
         return borrowed;
     }
 }

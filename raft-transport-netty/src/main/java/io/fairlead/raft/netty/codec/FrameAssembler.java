@@ -46,7 +46,7 @@ public final class FrameAssembler {
      *
      * @throws MalformedFrameException if the bytes are not valid frames; the assembler is then unusable
      */
-    public void read(ByteBuf in, Sink sink) {
+    public void readFrames(ByteBuf in, Sink sink) {
         while (in.isReadable()) {
             if (bodyBytes < 0 && !readHeader(in)) {
                 return;
@@ -56,7 +56,7 @@ public final class FrameAssembler {
             bodyFilled += part;
             if (bodyFilled == bodyBytes) {
                 boolean borrowed = body == reusedBody;
-                frame.set(body, 0, bodyBytes, crc(), borrowed);
+                frame.wrapBody(body, 0, bodyBytes, checksumFromHeader(), borrowed);
                 body = reusedBody;
                 bodyBytes = -1;
                 headerFilled = 0;
@@ -70,17 +70,17 @@ public final class FrameAssembler {
         int part = Math.min(headerBytes - headerFilled, in.readableBytes());
         in.readBytes(header, headerFilled, part);
         headerFilled += part;
-        if (headerBytes > Wire.HEADER_BYTES && headerFilled >= Integer.BYTES && intAt(0) != Wire.MAGIC) {
+        if (headerBytes > Wire.HEADER_BYTES && headerFilled >= Integer.BYTES && headerIntAt(0) != Wire.MAGIC) {
             throw new MalformedFrameException(
-                    isTls()
+                    startsWithTlsRecord()
                             ? "the peer uses TLS, but this member does not; enable TLS on both or on neither"
                             : "the peer does not use the Fairlead peer protocol: its first bytes are 0x"
-                                    + Integer.toHexString(intAt(0)));
+                                    + Integer.toHexString(headerIntAt(0)));
         }
         if (headerFilled < headerBytes) {
             return false;
         }
-        int length = intAt(headerBytes - Wire.HEADER_BYTES);
+        int length = headerIntAt(headerBytes - Wire.HEADER_BYTES);
         if (length <= 0 || length > maxFrameBytes) {
             long bytes = Integer.toUnsignedLong(length);
             throw new MalformedFrameException(
@@ -94,16 +94,16 @@ public final class FrameAssembler {
     }
 
     /** Returns whether the stream starts with a TLS handshake or alert record. */
-    private boolean isTls() {
-        int begin = intAt(0) >>> 16;
+    private boolean startsWithTlsRecord() {
+        int begin = headerIntAt(0) >>> 16;
         return begin == 0x1603 || begin == 0x1503;
     }
 
-    private int crc() {
-        return intAt(headerBytes - Integer.BYTES);
+    private int checksumFromHeader() {
+        return headerIntAt(headerBytes - Integer.BYTES);
     }
 
-    private int intAt(int at) {
+    private int headerIntAt(int at) {
         return (header[at] << 24)
                 | (header[at + 1] & 0xFF) << 16
                 | (header[at + 2] & 0xFF) << 8

@@ -64,7 +64,7 @@ public final class HandshakeCodec {
      * @throws MalformedFrameException if it is not a {@link Hello}
      */
     public static Hello decodeHello(Frame frame) {
-        FieldReader in = read(frame, HELLO);
+        FieldReader in = verifyAndParseFields(frame, HELLO);
         return new Hello(
                 in.getNonNegativeInt(1),
                 in.getNonNegativeInt(2),
@@ -83,7 +83,7 @@ public final class HandshakeCodec {
      * @throws MalformedFrameException if it is not a {@link HelloReply}
      */
     public static HelloReply decodeReply(Frame frame) {
-        FieldReader in = read(frame, REPLY);
+        FieldReader in = verifyAndParseFields(frame, REPLY);
         HandshakeRefusal refusal = REFUSALS[Math.min(in.getNonNegativeInt(1), HandshakeRefusal.OTHER.ordinal())];
         return new HelloReply(
                 refusal,
@@ -96,10 +96,10 @@ public final class HandshakeCodec {
                 in.getLong(8));
     }
 
-    private static FieldReader read(Frame frame, Schema schema) {
+    private static FieldReader verifyAndParseFields(Frame frame, Schema schema) {
         new PayloadDecoder().verifyChecksum(frame, 0);
         FieldReader in = new FieldReader();
-        in.read(frame.array(), frame.offset(), frame.end(), schema);
+        in.parseFields(frame.array(), frame.offset(), frame.endOffset(), schema);
         return in;
     }
 

@@ -102,7 +102,7 @@ public final class MessageDecoder {
     }
 
     /** Returns the group ID of the most recently decoded message. */
-    public long group() {
+    public long lastDecodedGroupId() {
         return group;
     }
 
@@ -113,14 +113,14 @@ public final class MessageDecoder {
      * @throws MalformedFrameException if the frame is corrupt or invalid
      */
     public @Nullable RaftMessage decode(Frame frame) {
-        int type = in.read(frame.array(), frame.offset(), frame.end(), FRAME);
+        int type = in.parseFields(frame.array(), frame.offset(), frame.endOffset(), FRAME);
         group = in.getLong(Wire.GROUP);
         if (type == 0) {
             payload.verifyChecksum(frame, 0);
             return null;
         }
         int start = in.fieldOffset(type);
-        in.read(frame.array(), start, start + in.fieldLength(type), SCHEMAS[type]);
+        in.parseFields(frame.array(), start, start + in.fieldLength(type), SCHEMAS[type]);
         if (type == Wire.APPEND_ENTRIES) {
             payload.verifyChecksum(frame, in.fieldLength(8));
         } else if (type == Wire.SNAPSHOT_CHUNK) {
@@ -178,7 +178,7 @@ public final class MessageDecoder {
                         from,
                         to,
                         in.getLong(1),
-                        PayloadDecoder.decodeData(frame, in.fieldOffset(2), in.fieldLength(2)));
+                        PayloadDecoder.decodeOpaquePayload(frame, in.fieldOffset(2), in.fieldLength(2)));
             case Wire.LEADER_ANSWER -> isKnownRejectionCode(2) ? decodeLeaderAnswer(frame) : null;
             case Wire.INSTALL_SNAPSHOT -> decodeInstallSnapshot(frame);
             case Wire.INSTALL_SNAPSHOT_REPLY -> decodeInstallSnapshotReply();
@@ -233,15 +233,15 @@ public final class MessageDecoder {
         byte[] array = frame.array();
         long processRun = in.getLong(1);
         long beat = in.getLong(3);
-        int[] ranges = in.readRepeatedRanges(Wire.BUNDLE_PARTS, HeartbeatBundle.MAX_PARTS);
+        int[] ranges = in.readRepeatedFieldRanges(Wire.BUNDLE_PARTS, HeartbeatBundle.MAX_PARTS);
         List<HeartbeatBundle.Part> parts = new ArrayList<>(ranges.length / 2);
         for (int i = 0; i < ranges.length; i += 2) {
-            int type = in.read(array, ranges[i], ranges[i] + ranges[i + 1], BUNDLE_PART);
+            int type = in.parseFields(array, ranges[i], ranges[i] + ranges[i + 1], BUNDLE_PART);
             long groupId = in.getLong(Wire.GROUP);
             int messageType = type == Wire.PART_HEARTBEAT ? Wire.HEARTBEAT : Wire.HEARTBEAT_REPLY;
             if (type != 0) {
                 int start = in.fieldOffset(type);
-                in.read(array, start, start + in.fieldLength(type), SCHEMAS[messageType]);
+                in.parseFields(array, start, start + in.fieldLength(type), SCHEMAS[messageType]);
                 RaftMessage message = decodeMessage(messageType, frame);
                 if (message != null) {
                     parts.add(new HeartbeatBundle.Part(groupId, message));
@@ -259,14 +259,14 @@ public final class MessageDecoder {
     }
 
     private LeaderAnswer decodeLeaderAnswer(Frame frame) {
-        ByteBuffer content = PayloadDecoder.decodeData(frame, in.fieldOffset(4), in.fieldLength(4));
+        ByteBuffer content = PayloadDecoder.decodeOpaquePayload(frame, in.fieldOffset(4), in.fieldLength(4));
         return new LeaderAnswer(from, to, in.getLong(1), decodeRejectionCode(2), in.getBool(3), content);
     }
 
     private InstallSnapshot decodeInstallSnapshot(Frame frame) {
         long term = in.getLong(1);
         int start = in.fieldOffset(2);
-        in.read(frame.array(), start, start + in.fieldLength(2), SNAPSHOT_META);
+        in.parseFields(frame.array(), start, start + in.fieldLength(2), SNAPSHOT_META);
         SnapshotMeta meta = new SnapshotMeta(
                 in.getLong(1), decodeEntryId(2, 3), decodeConfiguration(frame, 4), in.getLong(5), in.getLong(6), (int)
                         in.getLong(7));
@@ -293,8 +293,8 @@ public final class MessageDecoder {
     }
 
     private SnapshotChunk decodeSnapshotChunk(Frame frame) {
-        ByteBuffer data = PayloadDecoder.decodeData(frame, in.fieldOffset(4), in.fieldLength(4));
-        return new SnapshotChunk(from, to, in.getLong(1), in.getZigzag(2), data, (int) in.getLong(3));
+        ByteBuffer data = PayloadDecoder.decodeOpaquePayload(frame, in.fieldOffset(4), in.fieldLength(4));
+        return new SnapshotChunk(from, to, in.getLong(1), in.getZigzagDecodedLong(2), data, (int) in.getLong(3));
     }
 
     private EntryId decodeEntryId(int termField, int indexField) {

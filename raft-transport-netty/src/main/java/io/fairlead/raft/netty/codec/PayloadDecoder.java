@@ -34,10 +34,10 @@ final class PayloadDecoder {
         if (length == 0 && count == 0) {
             return List.of();
         }
-        requireLastField(frame, start, length);
+        requirePayloadIsLastField(frame, start, length);
         byte[] array = frame.array();
         int at = start;
-        if (frame.isBorrowed()) {
+        if (frame.usesReusedArray()) {
             array = Arrays.copyOfRange(array, start, start + length);
             at = 0;
         }
@@ -93,19 +93,19 @@ final class PayloadDecoder {
      * Returns a read-only buffer with an opaque payload, such as a snapshot chunk. The buffer stays valid after the
      * next frame arrives.
      */
-    static ByteBuffer decodeData(Frame frame, int start, int length) {
+    static ByteBuffer decodeOpaquePayload(Frame frame, int start, int length) {
         if (length == 0) {
             return ByteBuffer.allocate(0).asReadOnlyBuffer();
         }
-        requireLastField(frame, start, length);
-        ByteBuffer data = frame.isBorrowed()
+        requirePayloadIsLastField(frame, start, length);
+        ByteBuffer data = frame.usesReusedArray()
                 ? ByteBuffer.wrap(Arrays.copyOfRange(frame.array(), start, start + length))
                 : ByteBuffer.wrap(frame.array(), start, length).slice();
         return data.asReadOnlyBuffer();
     }
 
-    private static void requireLastField(Frame frame, int start, int length) {
-        if (start + length != frame.end()) {
+    private static void requirePayloadIsLastField(Frame frame, int start, int length) {
+        if (start + length != frame.endOffset()) {
             throw new MalformedFrameException("the payload is not the frame's last field");
         }
     }

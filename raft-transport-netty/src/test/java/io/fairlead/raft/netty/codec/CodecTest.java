@@ -64,7 +64,7 @@ class CodecTest {
             Receiver receiver = new Receiver();
             while (wire.isReadable()) {
                 int part = Math.min(1 + random.nextInt(random.nextBoolean() ? 10 : 5000), wire.readableBytes());
-                receiver.read(wire.readRetainedSlice(part));
+                receiver.decodeFrames(wire.readRetainedSlice(part));
             }
             receiver.messages.forEach(message -> received.add(Samples.describe(message)));
 
@@ -91,8 +91,8 @@ class CodecTest {
             for (RaftMessage message : Samples.fixedMessages()) {
                 String hex = golden.get(message.getClass().getSimpleName());
                 Receiver receiver = new Receiver();
-                receiver.read(bufferWithMagic());
-                receiver.read(Unpooled.wrappedBuffer(ByteBufUtil.decodeHexDump(String.valueOf(hex))));
+                receiver.decodeFrames(bufferWithMagic());
+                receiver.decodeFrames(Unpooled.wrappedBuffer(ByteBufUtil.decodeHexDump(String.valueOf(hex))));
 
                 assertThat(receiver.messages).hasSize(1);
                 assertThat(Samples.describe(receiver.messages.get(0))).isEqualTo(Samples.describe(message));
@@ -140,7 +140,7 @@ class CodecTest {
         void oversized_frame_is_rejected() {
             ByteBuf wire = bufferWithMagic().writeInt(MAX_FRAME + 1).writeInt(0);
 
-            assertThatThrownBy(() -> new Receiver().read(wire))
+            assertThatThrownBy(() -> new Receiver().decodeFrames(wire))
                     .isInstanceOfSatisfying(
                             MalformedFrameException.class,
                             e -> assertThat(e.isOversized()).isTrue());
@@ -166,7 +166,7 @@ class CodecTest {
             Receiver receiver = new Receiver();
             Throwable failure = null;
             try {
-                receiver.read(wire);
+                receiver.decodeFrames(wire);
             } catch (MalformedFrameException e) {
                 failure = e;
             }
@@ -191,7 +191,7 @@ class CodecTest {
             Receiver receiver = new Receiver();
 
             try {
-                receiver.read(wire);
+                receiver.decodeFrames(wire);
             } catch (MalformedFrameException expected) {
                 return; // This is the only exception that the decoder may throw.
             }
@@ -200,7 +200,8 @@ class CodecTest {
 
         @Test
         void entries_with_index_gap_are_rejected() {
-            AppendEntries gap = new AppendEntries(1, 2, 7, new EntryId(6, 40), 0, 0, 0, Samples.entries(41, 7));
+            AppendEntries gap =
+                    new AppendEntries(1, 2, 7, new EntryId(6, 40), 0, 0, 0, Samples.entriesWithTerms(41, 7));
 
             assertRejected(encodeFrame(gap), "index 41 was expected");
         }
@@ -210,10 +211,10 @@ class CodecTest {
             EntryId prev = new EntryId(6, 40);
 
             assertRejected(
-                    encodeFrame(new AppendEntries(1, 2, 7, prev, 0, 0, 0, Samples.entries(40, 5))),
+                    encodeFrame(new AppendEntries(1, 2, 7, prev, 0, 0, 0, Samples.entriesWithTerms(40, 5))),
                     "has a term that is not" + " between");
             assertRejected(
-                    encodeFrame(new AppendEntries(1, 2, 7, prev, 0, 0, 0, Samples.entries(40, 8))),
+                    encodeFrame(new AppendEntries(1, 2, 7, prev, 0, 0, 0, Samples.entriesWithTerms(40, 8))),
                     "has a term that is not" + " between");
         }
 
@@ -239,7 +240,7 @@ class CodecTest {
         }
 
         private void assertRejected(ByteBuf wire, String reason) {
-            assertThatThrownBy(() -> new Receiver().read(wire))
+            assertThatThrownBy(() -> new Receiver().decodeFrames(wire))
                     .isInstanceOf(MalformedFrameException.class)
                     .hasMessageContaining(reason);
         }
@@ -255,7 +256,7 @@ class CodecTest {
             fields.writeVarint(1, GROUP);
             Receiver receiver = new Receiver();
 
-            receiver.read(wrapInFrame(fields.toByteArray()));
+            receiver.decodeFrames(wrapInFrame(fields.toByteArray()));
 
             assertThat(receiver.unknown).isEqualTo(1);
             assertThat(receiver.messages).isEmpty();
@@ -272,7 +273,7 @@ class CodecTest {
             fields.writeBytes(Wire.HEARTBEAT, heartbeat.toByteArray());
             Receiver receiver = new Receiver();
 
-            receiver.read(wrapInFrame(fields.toByteArray()));
+            receiver.decodeFrames(wrapInFrame(fields.toByteArray()));
 
             assertThat(receiver.messages).containsExactly(new Heartbeat(Samples.FROM, Samples.TO, 3, 11, 0, 0));
         }
@@ -289,7 +290,7 @@ class CodecTest {
             fields.writeBytes(Wire.HEARTBEAT_BUNDLE, bundle.toByteArray());
             Receiver receiver = new Receiver();
 
-            receiver.read(wrapInFrame(fields.toByteArray()));
+            receiver.decodeFrames(wrapInFrame(fields.toByteArray()));
 
             assertThat(receiver.messages).containsExactly(new HeartbeatBundle(1, 2, 77, 0, List.of()));
         }
@@ -302,7 +303,7 @@ class CodecTest {
             fields.writeBytes(Wire.REQUEST_VOTE_REPLY, reply.toByteArray());
             Receiver receiver = new Receiver();
 
-            receiver.read(wrapInFrame(fields.toByteArray()));
+            receiver.decodeFrames(wrapInFrame(fields.toByteArray()));
 
             assertThat(receiver.unknown).isEqualTo(1);
         }
@@ -316,10 +317,13 @@ class CodecTest {
         encoder.encode(1, new AppendEntries(1, 2, 1, EntryId.ZERO, 0, 0, 0, List.of(tiny)), MAX_FRAME, wire);
         encoder.encode(1, new Heartbeat(1, 2, -1, -1, -1, -1), MAX_FRAME, wire);
         encoder.encode(
-                1, new ForwardProposals(1, 2, -1, -1, -1, List.of(Samples.proposal(-1, -1, "x"))), MAX_FRAME, wire);
+                1,
+                new ForwardProposals(1, 2, -1, -1, -1, List.of(Samples.proposalEntry(-1, -1, "x"))),
+                MAX_FRAME,
+                wire);
         Receiver receiver = new Receiver();
 
-        receiver.read(wire);
+        receiver.decodeFrames(wire);
 
         AppendEntries append = (AppendEntries) receiver.messages.get(0);
         assertThat(append.entries().get(0).isIntact()).isTrue();
@@ -333,7 +337,7 @@ class CodecTest {
         new MessageEncoder().encode(1, new SnapshotChunk(1, 2, 3, 0, data, 0), MAX_FRAME, wire);
         Receiver receiver = new Receiver();
 
-        receiver.read(wire);
+        receiver.decodeFrames(wire);
 
         ByteBuffer received = ((SnapshotChunk) receiver.messages.get(0)).data();
         assertThat(received).isEqualTo(ByteBuffer.wrap(new byte[] {2, 3}));
@@ -356,7 +360,7 @@ class CodecTest {
         }
 
         Receiver receiver = new Receiver();
-        receiver.read(wire);
+        receiver.decodeFrames(wire);
 
         List<String> expected = messagesWithPayload(ByteBuffer.wrap(Arrays.copyOfRange(bytes, 10, 10 + size))).stream()
                 .map(Samples::describe)
@@ -367,7 +371,7 @@ class CodecTest {
         // Decoded payloads are views into a frame, so encoding them again must respect their offsets too.
         for (RaftMessage decoded : receiver.messages) {
             Receiver next = new Receiver();
-            next.read(encodeFrame(decoded));
+            next.decodeFrames(encodeFrame(decoded));
             assertThat(next.messages).map(Samples::describe).containsExactly(Samples.describe(decoded));
         }
     }
@@ -409,15 +413,15 @@ class CodecTest {
         private final FrameAssembler assembler = new FrameAssembler(MAX_FRAME);
         private final MessageDecoder decoder = new MessageDecoder(Samples.FROM, Samples.TO);
 
-        void read(ByteBuf bytes) {
+        void decodeFrames(ByteBuf bytes) {
             try {
-                assembler.read(bytes, frame -> {
+                assembler.readFrames(bytes, frame -> {
                     RaftMessage message = decoder.decode(frame);
                     if (message == null) {
                         unknown++;
                     } else {
                         messages.add(message);
-                        groups.add(decoder.group());
+                        groups.add(decoder.lastDecodedGroupId());
                     }
                 });
             } finally {

@@ -50,7 +50,7 @@ public final class Samples {
     public static List<RaftMessage> fixedMessages() {
         EntryId last = new EntryId(7, 1234);
         return List.of(
-                new AppendEntries(FROM, TO, 7, new EntryId(6, 40), 39, 12, -5, entries(40, 6, 7)),
+                new AppendEntries(FROM, TO, 7, new EntryId(6, 40), 39, 12, -5, entriesWithTerms(40, 6, 7)),
                 new AppendEntriesReply(FROM, TO, 7, false, 40, new EntryId(5, 33), 12, 123_456_789, 250_000),
                 new Heartbeat(FROM, TO, 7, 39, 12, 123_456_789),
                 new HeartbeatReply(FROM, TO, 7, 12, 123_456_789, 250_000),
@@ -68,17 +68,17 @@ public final class Samples {
                 new RequestVoteReply(FROM, TO, 8, Refusal.NONE, 0),
                 new ReadIndexRequest(FROM, TO, 99),
                 new ReadIndexReply(FROM, TO, 99, Refusal.NONE, 1234),
-                new ForwardProposals(FROM, TO, 7, 0x1122334455667788L, 5, List.of(proposal(0xCAFE, 1, "put"))),
+                new ForwardProposals(FROM, TO, 7, 0x1122334455667788L, 5, List.of(proposalEntry(0xCAFE, 1, "put"))),
                 new ForwardProposalsReply(FROM, TO, 0xCAFE, List.of(1L, 2L, 300L), Refusal.NOT_LEADER),
                 new TimeoutNow(FROM, TO, 7),
                 new InstallSnapshot(FROM, TO, 7, snapshotMeta(0xFEEDFACEL, last)),
                 new InstallSnapshotReply(FROM, TO, 7, 0xFEEDFACEL, InstallSnapshotReply.Status.FAILED, 4096),
                 new FetchSnapshotChunk(FROM, TO, 0xFEEDFACEL, 4096, 262_144),
-                new SnapshotChunk(FROM, TO, 0xFEEDFACEL, 4096, bytes("snapshot"), 0x12345678),
+                new SnapshotChunk(FROM, TO, 0xFEEDFACEL, 4096, utf8Buffer("snapshot"), 0x12345678),
                 new RollCall(FROM, TO, 0x1122334455667788L),
                 new RollCallReply(FROM, TO, 0x1122334455667788L, 0xCAFE, 7, true),
-                new LeaderQuestion(FROM, TO, 0x1122334455667788L, bytes("renew")),
-                new LeaderAnswer(FROM, TO, 0x1122334455667788L, Refusal.NOT_LEADER, true, bytes("why")));
+                new LeaderQuestion(FROM, TO, 0x1122334455667788L, utf8Buffer("renew")),
+                new LeaderAnswer(FROM, TO, 0x1122334455667788L, Refusal.NOT_LEADER, true, utf8Buffer("why")));
     }
 
     /** Returns a message of a random type, with a mix of small, large and default values. */
@@ -103,15 +103,16 @@ public final class Samples {
                         randomLong(random),
                         randomLong(random),
                         standing);
-            case 2 -> heartbeat(random);
-            case 3 -> heartbeatReply(random, standing);
+            case 2 -> randomHeartbeat(random);
+            case 3 -> randomHeartbeatReply(random, standing);
             case 4 -> new RequestPreVote(FROM, TO, term, id);
             case 5 -> new RequestPreVoteReply(FROM, TO, term, refusal, randomLong(random));
             case 6 -> new RequestVote(FROM, TO, term, id, random.nextBoolean());
             case 7 -> new RequestVoteReply(FROM, TO, term, refusal, randomLong(random));
             case 8 -> new ReadIndexRequest(FROM, TO, randomLong(random));
             case 9 -> new ReadIndexReply(FROM, TO, randomLong(random), refusal, randomNonNegativeLong(random));
-            case 10 -> new ForwardProposals(FROM, TO, term, randomLong(random), randomLong(random), proposals(random));
+            case 10 ->
+                new ForwardProposals(FROM, TO, term, randomLong(random), randomLong(random), randomProposals(random));
             case 11 ->
                 new ForwardProposalsReply(
                         FROM,
@@ -152,7 +153,8 @@ public final class Samples {
             case 16 -> {
                 List<Part> parts = new ArrayList<>();
                 for (int count = random.nextInt(40), i = 0; i < count; i++) {
-                    RaftMessage part = random.nextBoolean() ? heartbeat(random) : heartbeatReply(random, standing);
+                    RaftMessage part =
+                            random.nextBoolean() ? randomHeartbeat(random) : randomHeartbeatReply(random, standing);
                     parts.add(new Part(randomNonNegativeLong(random), part));
                 }
                 yield new HeartbeatBundle(FROM, TO, randomLong(random), randomNonNegativeLong(random), parts);
@@ -170,7 +172,7 @@ public final class Samples {
         return ByteBuffer.wrap(data);
     }
 
-    private static Heartbeat heartbeat(Random random) {
+    private static Heartbeat randomHeartbeat(Random random) {
         return new Heartbeat(
                 FROM,
                 TO,
@@ -181,7 +183,7 @@ public final class Samples {
                 randomLong(random));
     }
 
-    private static HeartbeatReply heartbeatReply(Random random, Standing standing) {
+    private static HeartbeatReply randomHeartbeatReply(Random random, Standing standing) {
         return new HeartbeatReply(
                 FROM,
                 TO,
@@ -217,7 +219,7 @@ public final class Samples {
                 entries);
     }
 
-    private static List<Entry> proposals(Random random) {
+    private static List<Entry> randomProposals(Random random) {
         List<Entry> proposals = new ArrayList<>();
         for (int count = random.nextInt(5), i = 0; i < count; i++) {
             byte[] payload = new byte[random.nextInt(500)];
@@ -228,18 +230,18 @@ public final class Samples {
     }
 
     /** Returns consecutive entries after {@code prevIndex}, one for each given term. */
-    public static List<Entry> entries(long prevIndex, long... terms) {
+    public static List<Entry> entriesWithTerms(long prevIndex, long... terms) {
         List<Entry> entries = new ArrayList<>();
         for (int i = 0; i < terms.length; i++) {
             long index = prevIndex + 1 + i;
-            entries.add(proposal(0xCAFE, index, "command " + index).stamp(terms[i], index));
+            entries.add(proposalEntry(0xCAFE, index, "command " + index).stamp(terms[i], index));
         }
         return entries;
     }
 
     /** Returns a command entry that has no term or index yet. */
-    public static Entry proposal(long source, long sequence, String payload) {
-        return Entry.proposal(EntryKind.COMMAND, source, sequence, bytes(payload));
+    public static Entry proposalEntry(long source, long sequence, String payload) {
+        return Entry.proposal(EntryKind.COMMAND, source, sequence, utf8Buffer(payload));
     }
 
     private static SnapshotMeta snapshotMeta(long id, EntryId lastIncluded) {
@@ -248,7 +250,7 @@ public final class Samples {
         return new SnapshotMeta(id, lastIncluded, configuration, 17, 1 << 20, 0x9ABCDEF0);
     }
 
-    private static ByteBuffer bytes(String text) {
+    private static ByteBuffer utf8Buffer(String text) {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -268,33 +270,33 @@ public final class Samples {
     /** Formats all contents of a message, so that two messages are equal if their texts are. */
     public static String describe(RaftMessage message) {
         if (message instanceof AppendEntries append) {
-            return message + hex(append.entries());
+            return message + toHex(append.entries());
         }
         if (message instanceof ForwardProposals forward) {
-            return message + hex(forward.proposals());
+            return message + toHex(forward.proposals());
         }
         if (message instanceof SnapshotChunk chunk) {
             return "SnapshotChunk " + chunk.from() + chunk.to() + " " + chunk.snapshotId() + " " + chunk.offset() + " "
-                    + chunk.crc32c() + " " + hex(chunk.data());
+                    + chunk.crc32c() + " " + toHex(chunk.data());
         }
         if (message instanceof LeaderQuestion request) {
             return "LeaderQuestion " + request.from() + request.to() + " " + request.requestId() + " "
-                    + hex(request.content());
+                    + toHex(request.content());
         }
         if (message instanceof LeaderAnswer response) {
             return "LeaderAnswer " + response.from() + response.to() + " " + response.requestId() + " "
-                    + response.refusal() + response.failed() + hex(response.content());
+                    + response.refusal() + response.failed() + toHex(response.content());
         }
         return message.toString();
     }
 
-    private static String hex(List<Entry> entries) {
+    private static String toHex(List<Entry> entries) {
         StringBuilder text = new StringBuilder();
-        entries.forEach(entry -> text.append(' ').append(hex(entry.encoded())));
+        entries.forEach(entry -> text.append(' ').append(toHex(entry.encoded())));
         return text.toString();
     }
 
-    private static String hex(ByteBuffer bytes) {
+    private static String toHex(ByteBuffer bytes) {
         byte[] array = new byte[bytes.remaining()];
         bytes.duplicate().get(array);
         return HexFormat.of().formatHex(array);

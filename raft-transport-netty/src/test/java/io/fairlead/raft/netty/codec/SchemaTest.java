@@ -33,7 +33,7 @@ class SchemaTest {
     void generated_code_reads_each_message_and_writes_the_same_bytes(long seed) throws Exception {
         RaftMessage message = Samples.randomMessage(new Random(seed));
 
-        io.fairlead.raft.netty.proto.Frame frame = parse(message);
+        io.fairlead.raft.netty.proto.Frame frame = encodeAndParseWithGeneratedCode(message);
 
         assertThat(ByteBufUtil.hexDump(frame.toByteArray())).isEqualTo(ByteBufUtil.hexDump(encodeBody(message)));
     }
@@ -42,7 +42,7 @@ class SchemaTest {
     void message_types_and_field_numbers_match_schema() throws Exception {
         TreeSet<MessageCase> seen = new TreeSet<>();
         for (RaftMessage message : Samples.fixedMessages()) {
-            io.fairlead.raft.netty.proto.Frame frame = parse(message);
+            io.fairlead.raft.netty.proto.Frame frame = encodeAndParseWithGeneratedCode(message);
             seen.add(frame.getMessageCase());
 
             assertThat(frame.getMessageCase().name().replace("_", ""))
@@ -51,16 +51,19 @@ class SchemaTest {
         }
         assertThat(seen).hasSize(MessageCase.values().length - 1); // All cases except MESSAGE_NOT_SET.
 
-        assertThat(parse(Samples.fixedMessages().get(0)).toString())
+        assertThat(encodeAndParseWithGeneratedCode(Samples.fixedMessages().get(0))
+                        .toString())
                 .contains("term: 7", "prev_term: 6", "prev_index: 40", "leader_commit: 39", "sent_at_nanos: -5");
-        assertThat(parse(Samples.fixedMessages().get(1)).toString())
+        assertThat(encodeAndParseWithGeneratedCode(Samples.fixedMessages().get(1))
+                        .toString())
                 .contains("index: 40", "hint_term: 5", "hint_index: 33", "read_round: 12", "unsynced_nanos: 250000");
     }
 
     @Test
     void enum_ordinals_match_schema() {
-        assertSameConstants(io.fairlead.raft.message.Refusal.values(), io.fairlead.raft.netty.proto.Refusal.values());
-        assertSameConstants(InstallSnapshotReply.Status.values(), SnapshotStatus.values());
+        assertSameEnumConstants(
+                io.fairlead.raft.message.Refusal.values(), io.fairlead.raft.netty.proto.Refusal.values());
+        assertSameEnumConstants(InstallSnapshotReply.Status.values(), SnapshotStatus.values());
         assertThat(io.fairlead.raft.netty.proto.HandshakeRefusal.values().length - 1) // Excludes UNRECOGNIZED.
                 .isEqualTo(HandshakeRefusal.OTHER.ordinal());
         for (HandshakeRefusal refusal : HandshakeRefusal.values()) {
@@ -71,7 +74,8 @@ class SchemaTest {
         }
     }
 
-    private static <P extends Enum<P> & ProtocolMessageEnum> void assertSameConstants(Enum<?>[] ours, P[] generated) {
+    private static <P extends Enum<P> & ProtocolMessageEnum> void assertSameEnumConstants(
+            Enum<?>[] ours, P[] generated) {
         assertThat(Stream.of(ours).map(Enum::name).toList())
                 .isEqualTo(Stream.of(generated)
                         .map(Enum::name)
@@ -117,11 +121,11 @@ class SchemaTest {
                         .setMaxFrameBytes(1 << 26)
                         .build());
         new FrameAssembler(4096)
-                .read(
+                .readFrames(
                         helloBytes,
                         frame -> assertThat(HandshakeCodec.decodeHello(frame)).isEqualTo(hello));
         new FrameAssembler(4096)
-                .read(
+                .readFrames(
                         replyBytes,
                         frame -> assertThat(HandshakeCodec.decodeReply(frame)).isEqualTo(reply));
     }
@@ -132,7 +136,8 @@ class SchemaTest {
         return ByteBufUtil.getBytes(frame.slice(Wire.HEADER_BYTES, frame.readableBytes() - Wire.HEADER_BYTES));
     }
 
-    private static io.fairlead.raft.netty.proto.Frame parse(RaftMessage message) throws InvalidProtocolBufferException {
+    private static io.fairlead.raft.netty.proto.Frame encodeAndParseWithGeneratedCode(RaftMessage message)
+            throws InvalidProtocolBufferException {
         return io.fairlead.raft.netty.proto.Frame.parseFrom(encodeBody(message));
     }
 }

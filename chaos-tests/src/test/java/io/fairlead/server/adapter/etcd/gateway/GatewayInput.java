@@ -14,11 +14,11 @@ public final class GatewayInput {
 
     /** Returns the fuzz target for a stream of JSON requests. */
     public static List<Decoder> decoders() {
-        return List.of(Decoder.ofText(
+        return List.of(Decoder.withTextSamples(
                 "gateway: requests",
                 JsonObjectSplitter.InvalidInputException.class,
                 input -> {
-                    new JsonObjectSplitter(MAX_OBJECT_BYTES).add(Buffer.buffer(input), GatewayInput::parse);
+                    new JsonObjectSplitter(MAX_OBJECT_BYTES).add(Buffer.buffer(input), GatewayInput::parseTxnJson);
                     return null;
                 },
                 "{\"compare\":[{\"key\":\"Zm9v\",\"target\":\"VERSION\",\"result\":\"EQUAL\",\"version\":\"3\"}],"
@@ -27,7 +27,7 @@ public final class GatewayInput {
                         + "\"limit\":1e3,\"keys_only\":true}}]}}]}\n{}"));
     }
 
-    private static void parse(byte[] object) {
+    private static void parseTxnJson(byte[] object) {
         try {
             var unused = ProtoJson.parse(object, TxnRequest.getDefaultInstance());
         } catch (InvalidProtocolBufferException e) {

@@ -53,7 +53,7 @@ final class AeronClient implements EgressListener, Runnable, AutoCloseable {
                 int work = cluster.pollEgress();
                 for (QueuedProposal next = waiting.poll(); next != null; next = waiting.poll()) {
                     work++;
-                    send(cluster, next);
+                    sendProposal(cluster, next);
                 }
                 long now = System.nanoTime();
                 if (now - keepAliveAt >= 0) {
@@ -65,7 +65,7 @@ final class AeronClient implements EgressListener, Runnable, AutoCloseable {
         }
     }
 
-    private void send(AeronCluster cluster, QueuedProposal next) {
+    private void sendProposal(AeronCluster cluster, QueuedProposal next) {
         long id = correlation++;
         inFlight[(int) (id % SLOTS)] = next.done;
         buffer.putBytes(0, next.command);
@@ -82,7 +82,7 @@ final class AeronClient implements EgressListener, Runnable, AutoCloseable {
         ProposalListener done = inFlight[slot];
         inFlight[slot] = null;
         if (done != null) {
-            done.appliedCounts();
+            done.onApplied();
         }
     }
 

@@ -37,17 +37,17 @@ public final class AeronGroup implements EmbeddedGroup {
     private @Nullable AeronClient client;
 
     @Override
-    public boolean supports(Variant variant) {
+    public boolean supportsVariant(Variant variant) {
         return variant == Variant.DURABLE || variant == Variant.DEFAULTS;
     }
 
     @Override
     public String describe(Variant variant) {
-        return "Aeron Cluster 1.51.0, UDP over loopback, shared threads, file-sync-level " + syncLevel(variant)
+        return "Aeron Cluster 1.51.0, UDP over loopback, shared threads, file-sync-level " + fileSyncLevel(variant)
                 + (variant == Variant.DEFAULTS ? " (its default: not durable)" : "");
     }
 
-    private static int syncLevel(Variant variant) {
+    private static int fileSyncLevel(Variant variant) {
         return variant == Variant.DURABLE ? SYNC_DATA : NO_SYNC;
     }
 
@@ -68,7 +68,8 @@ public final class AeronGroup implements EmbeddedGroup {
         for (int i = 0; i < MEMBERS; i++) {
             String name = CommonContext.generateRandomDirName();
             firstDriver = i == 0 ? name : firstDriver;
-            launch(i, members.toString(), name, directory.resolve("m" + i).toFile(), ports, syncLevel(variant));
+            launchMember(
+                    i, members.toString(), name, directory.resolve("m" + i).toFile(), ports, fileSyncLevel(variant));
         }
         AeronClient newClient = new AeronClient(new AeronCluster.Context()
                 .aeronDirectoryName(firstDriver)
@@ -79,7 +80,7 @@ public final class AeronGroup implements EmbeddedGroup {
         LeaderFinder.awaitLeader(1, i -> newClient.isConnected());
     }
 
-    private void launch(int number, String members, String driver, File home, int[] ports, int syncLevel) {
+    private void launchMember(int number, String members, String driver, File home, int[] ports, int syncLevel) {
         String archivePort = "127.0.0.1:" + ports[number * PORTS + PORTS - 1];
         AeronArchive.Context archiveClient = new AeronArchive.Context()
                 .aeronDirectoryName(driver)

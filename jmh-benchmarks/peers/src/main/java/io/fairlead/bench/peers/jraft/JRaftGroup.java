@@ -31,7 +31,7 @@ public final class JRaftGroup implements EmbeddedGroup {
     private volatile int leader;
 
     @Override
-    public boolean supports(Variant variant) {
+    public boolean supportsVariant(Variant variant) {
         return variant == Variant.DURABLE || variant == Variant.DEFAULTS;
     }
 
@@ -68,7 +68,7 @@ public final class JRaftGroup implements EmbeddedGroup {
     public void propose(byte[] command, ProposalListener done) {
         nodes.get(leader).apply(new Task(ByteBuffer.wrap(command), status -> {
             if (status.isOk()) {
-                done.appliedCounts();
+                done.onApplied();
             } else {
                 leader = LeaderFinder.findLeaderOrElse(
                         leader, MEMBERS, i -> nodes.get(i).isLeader(false));

@@ -34,7 +34,7 @@ public final class MicroRaftGroup implements EmbeddedGroup {
     }
 
     @Override
-    public boolean supports(Variant variant) {
+    public boolean supportsVariant(Variant variant) {
         return variant == Variant.MEMORY || variant == Variant.LOG;
     }
 
@@ -81,7 +81,7 @@ public final class MicroRaftGroup implements EmbeddedGroup {
     public void propose(byte[] command, ProposalListener done) {
         nodes.get(leader).replicate(command).whenComplete((ordered, failure) -> {
             if (failure == null) {
-                done.appliedCounts();
+                done.onApplied();
             } else {
                 leader = LeaderFinder.findLeaderOrElse(leader, MEMBERS, this::isLeader);
                 done.onFailed(failure);

@@ -40,7 +40,7 @@ final class PlainFileStore implements RaftStore {
         for (LogEntry entry : entries) {
             byte[] command = entry.getOperation() instanceof byte[] bytes ? bytes : new byte[0];
             if (buffer.remaining() < HEADER_BYTES + command.length) {
-                write();
+                writeBufferToFile();
             }
             buffer.putLong(entry.getIndex())
                     .putInt(entry.getTerm())
@@ -49,7 +49,7 @@ final class PlainFileStore implements RaftStore {
         }
     }
 
-    private void write() throws IOException {
+    private void writeBufferToFile() throws IOException {
         buffer.flip();
         if (position + buffer.remaining() > FILE_BYTES) {
             position = 0;
@@ -63,7 +63,7 @@ final class PlainFileStore implements RaftStore {
     @Override
     public void flush() throws IOException {
         if (buffer.position() > 0) {
-            write();
+            writeBufferToFile();
         }
         channel.force(false);
     }

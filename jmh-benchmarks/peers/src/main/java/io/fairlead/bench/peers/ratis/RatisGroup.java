@@ -42,7 +42,7 @@ public final class RatisGroup implements EmbeddedGroup {
     private volatile int leader;
 
     @Override
-    public boolean supports(Variant variant) {
+    public boolean supportsVariant(Variant variant) {
         return variant == Variant.DURABLE || variant == Variant.DEFAULTS;
     }
 
@@ -116,7 +116,7 @@ public final class RatisGroup implements EmbeddedGroup {
         if (failure != null) {
             failProposal(done, failure);
         } else if (reply.isSuccess()) {
-            done.appliedCounts();
+            done.onApplied();
         } else {
             failProposal(done, reply.getException());
         }

@@ -18,7 +18,7 @@ public final class CallException extends CommandException {
      * @param wasSent false if the request certainly did not reach the member
      */
     CallException(Endpoint endpoint, GrpcStatus status, String reason, boolean wasSent) {
-        super(FAILED, reason + " (" + endpoint + ")" + ErrorHints.suffixFor(status, reason));
+        super(FAILED, reason + " (" + endpoint + ")" + ErrorHints.formatHintSuffix(status, reason));
         this.status = status;
         this.reason = reason;
         this.wasSent = wasSent;

@@ -81,8 +81,8 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
     }
 
     /** Waits without a timeout for the next response. Returns null if the call has completed successfully. */
-    public @Nullable A next() {
-        return next(Long.MAX_VALUE);
+    public @Nullable A awaitNextResponse() {
+        return awaitNextResponse(Long.MAX_VALUE);
     }
 
     /**
@@ -93,7 +93,7 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
      * @throws CallException if the call failed or the timeout expired
      */
     @Nullable @SuppressWarnings("unchecked")
-    A next(long nanos) {
+    A awaitNextResponse(long nanos) {
         try {
             Object next = received.poll();
             if (next == null) {

@@ -28,7 +28,7 @@ public record ClientTlsConfig(
         boolean skipsVerification,
         boolean encryptsByDefault) {
     /** Returns the TLS context for an endpoint, or null if the connection uses plaintext. */
-    @Nullable SslContext contextFor(Endpoint endpoint) {
+    @Nullable SslContext sslContextFor(Endpoint endpoint) {
         boolean usesTls = endpoint.scheme().isEmpty()
                 ? encryptsByDefault || caFile != null || certificate != null
                 : endpoint.scheme().equals("https");

@@ -37,7 +37,7 @@ public final class ClusterClient implements AutoCloseable {
     private static final long LONGEST_TIMEOUT_MILLIS = 99_999_999;
 
     private final Config config;
-    private final EventLoopGroup loop = newLoop();
+    private final EventLoopGroup loop = newEventLoop();
     private final Map<Endpoint, MemberConnection> connections = new ConcurrentHashMap<>();
     private final AtomicInteger preferred = new AtomicInteger();
     private volatile @Nullable String token;
@@ -55,7 +55,7 @@ public final class ClusterClient implements AutoCloseable {
      */
     public record Config(
             List<Endpoint> endpoints,
-            ClientTlsConfig encryption,
+            ClientTlsConfig tls,
             @Nullable Credentials user,
             @Nullable String apiToken,
             Duration dialTimeout,
@@ -81,17 +81,17 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /** Sends an idempotent request, and fails over if the member is unavailable. */
-    public <A> A read(String method, MessageLite request, Parser<A> parser) {
+    public <A> A callIdempotent(String method, MessageLite request, Parser<A> parser) {
         return call(method, request, parser, config.timeout().toNanos(), true);
     }
 
     /** Sends a write at most once. Fails over only if the request was not sent. */
-    public <A> A write(String method, MessageLite request, Parser<A> parser) {
-        return write(method, request, parser, Duration.ZERO);
+    public <A> A callAtMostOnce(String method, MessageLite request, Parser<A> parser) {
+        return callAtMostOnce(method, request, parser, Duration.ZERO);
     }
 
     /** Sends a slow write at most once, with {@code extraTimeout} added to the command timeout. */
-    public <A> A write(String method, MessageLite request, Parser<A> parser, Duration extraTimeout) {
+    public <A> A callAtMostOnce(String method, MessageLite request, Parser<A> parser, Duration extraTimeout) {
         return call(method, request, parser, config.timeout().plus(extraTimeout).toNanos(), false);
     }
 
@@ -138,16 +138,16 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     private <A> A call(Endpoint endpoint, String method, MessageLite request, Parser<A> parser, long nanos) {
-        Map<String, String> metadata = metadata(endpoint);
+        Map<String, String> metadata = buildAuthMetadata(endpoint);
         long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanos));
         if (millis <= LONGEST_TIMEOUT_MILLIS) {
             metadata.put("grpc-timeout", millis + "m");
         }
         config.debugLog().accept(method + " at " + endpoint);
-        ClientStream<A> stream = connection(endpoint).startCall(method, parser, metadata);
+        ClientStream<A> stream = getOrOpenConnection(endpoint).startCall(method, parser, metadata);
         stream.send(request);
         stream.halfClose();
-        A response = stream.next(nanos);
+        A response = stream.awaitNextResponse(nanos);
         if (response == null) {
             throw new CallException(
                     endpoint,
@@ -177,16 +177,16 @@ public final class ClusterClient implements AutoCloseable {
 
     /** Opens a streaming call at a specific member, without failover. */
     <A> ClientStream<A> openStream(Endpoint endpoint, String method, Parser<A> parser) {
-        Map<String, String> metadata = metadata(endpoint);
+        Map<String, String> metadata = buildAuthMetadata(endpoint);
         // A snapshot must work without a leader, because it is needed to recover from quorum loss.
         if (!method.equals("etcdserverpb.Maintenance/Snapshot")) {
             metadata.put("hasleader", "true");
         }
         config.debugLog().accept(method + " at " + endpoint + " (stream opened)");
-        return connection(endpoint).startCall(method, parser, metadata);
+        return getOrOpenConnection(endpoint).startCall(method, parser, metadata);
     }
 
-    private Map<String, String> metadata(Endpoint endpoint) {
+    private Map<String, String> buildAuthMetadata(Endpoint endpoint) {
         Map<String, String> metadata = new HashMap<>();
         Credentials user = config.user();
         String apiToken = config.apiToken();
@@ -203,7 +203,7 @@ public final class ClusterClient implements AutoCloseable {
 
     /** Authenticates at one member, and returns a token that is valid at all members. */
     private String authenticate(Endpoint endpoint, Credentials user) {
-        ClientStream<AuthenticateResponse> call = connection(endpoint)
+        ClientStream<AuthenticateResponse> call = getOrOpenConnection(endpoint)
                 .startCall("etcdserverpb.Auth/Authenticate", AuthenticateResponse.parser(), Map.of());
         call.send(AuthenticateRequest.newBuilder()
                 .setName(user.name())
@@ -211,7 +211,8 @@ public final class ClusterClient implements AutoCloseable {
                 .build());
         call.halfClose();
         try {
-            AuthenticateResponse response = call.next(config.timeout().toNanos());
+            AuthenticateResponse response =
+                    call.awaitNextResponse(config.timeout().toNanos());
             return response == null ? "" : response.getToken();
         } catch (CallException e) {
             if (e.reason().contains("authentication is not enabled")) {
@@ -221,13 +222,12 @@ public final class ClusterClient implements AutoCloseable {
         }
     }
 
-    private MemberConnection connection(Endpoint endpoint) {
+    private MemberConnection getOrOpenConnection(Endpoint endpoint) {
         return connections.compute(
                 endpoint,
                 (same, connection) -> connection != null && connection.isOpen()
                         ? connection
-                        : MemberConnection.open(
-                                loop, endpoint, config.encryption().contextFor(endpoint), config));
+                        : MemberConnection.open(loop, endpoint, config.tls().sslContextFor(endpoint), config));
     }
 
     @Override
@@ -235,8 +235,8 @@ public final class ClusterClient implements AutoCloseable {
         Future<?> unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
 
-    private static EventLoopGroup newLoop() {
-        NettyPreloader.await();
+    private static EventLoopGroup newEventLoop() {
+        NettyPreloader.awaitPreloaded();
         return new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("kvctl", true), NioIoHandler.newFactory());
     }
 }

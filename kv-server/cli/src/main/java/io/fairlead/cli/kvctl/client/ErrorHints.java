@@ -7,7 +7,7 @@ final class ErrorHints {
     private ErrorHints() {}
 
     /** The hint to print after the error, if there is one. */
-    static String suffixFor(GrpcStatus status, String reason) {
+    static String formatHintSuffix(GrpcStatus status, String reason) {
         String advice = hintFor(status, reason);
         return advice.isEmpty() ? "" : "\n  " + advice;
     }

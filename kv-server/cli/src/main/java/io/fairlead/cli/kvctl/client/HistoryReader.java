@@ -30,7 +30,7 @@ public final class HistoryReader {
                 .setRangeEnd(range.end())
                 .setCountOnly(true)
                 .build();
-        long newest = client.read("etcdserverpb.KV/Range", countRequest, RangeResponse.parser())
+        long newest = client.callIdempotent("etcdserverpb.KV/Range", countRequest, RangeResponse.parser())
                 .getHeader()
                 .getRevision();
         long from = OLDEST;
@@ -82,7 +82,7 @@ public final class HistoryReader {
      */
     private static @Nullable WatchResponse pollResponse(ClientStream<WatchResponse> watch) {
         try {
-            return watch.next(POLL_TIMEOUT_NANOS);
+            return watch.awaitNextResponse(POLL_TIMEOUT_NANOS);
         } catch (CallException e) {
             if (e.status() == GrpcStatus.DEADLINE_EXCEEDED) {
                 return null;

@@ -57,19 +57,19 @@ public final class HttpApiClient {
     }
 
     /** Encodes a segment of a path, or a value in a query. */
-    public static String encode(String text) {
+    public static String urlEncode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     /** Returns the JSON response of the first member that serves the path, or empty if none does, as with etcd. */
-    public Optional<JsonNode> get(String path) {
+    public Optional<JsonNode> getJsonIfSupported(String path) {
         for (Endpoint endpoint : config.endpoints()) {
             try {
-                HttpResponse<String> response = exchange(endpoint, jsonRequest("GET", path, null));
+                HttpResponse<String> response = sendToEndpoint(endpoint, jsonRequest("GET", path, null));
                 if (response.statusCode() == 401 || response.statusCode() == 403) {
                     throw new CallException(endpoint, GrpcStatus.PERMISSION_DENIED, "permission denied", true);
                 }
-                JsonNode page = parse(response);
+                JsonNode page = parseJsonBody(response);
                 if (response.statusCode() == 200 && !page.isMissingNode()) {
                     return Optional.of(page);
                 }
@@ -88,7 +88,7 @@ public final class HttpApiClient {
      * @throws CallException if a member rejects the request, or none completes it
      */
     public JsonNode send(String method, String path, @Nullable JsonNode body) {
-        return parse(send(jsonRequest(method, path, body), true));
+        return parseJsonBody(send(jsonRequest(method, path, body), true));
     }
 
     /**
@@ -97,7 +97,7 @@ public final class HttpApiClient {
      * @param isRepeatable false to fail as soon as an attempt may have been applied
      */
     public JsonNode sendWithLongTimeout(String method, String path, byte[] body, boolean isRepeatable) {
-        return parse(send(
+        return parseJsonBody(send(
                 new Request(method, path, body, "application/zip", longTimeout(), HttpResponse.BodyHandlers.ofString()),
                 isRepeatable));
     }
@@ -107,7 +107,7 @@ public final class HttpApiClient {
         Duration timeout = config.timeout().compareTo(BATCH_TIMEOUT) > 0 ? config.timeout() : BATCH_TIMEOUT;
         Request request = new Request(
                 "POST", path, body, "application/octet-stream", timeout, HttpResponse.BodyHandlers.ofString());
-        return parse(send(request, true, timeout));
+        return parseJsonBody(send(request, true, timeout));
     }
 
     /** Writes a response body to an existing file, or returns it as text if {@code file} is null. */
@@ -135,7 +135,7 @@ public final class HttpApiClient {
         for (int turn = 0; ; turn = (turn + 1) % config.endpoints().size()) {
             Endpoint endpoint = config.endpoints().get(turn);
             try {
-                HttpResponse<String> response = exchange(
+                HttpResponse<String> response = sendToEndpoint(
                         endpoint,
                         new Request(
                                 "GET",
@@ -148,7 +148,7 @@ public final class HttpApiClient {
                     throw toCallException(endpoint, response);
                 }
             } catch (IOException e) {
-                config.debugLog().accept(endpoint + ": " + describe(e));
+                config.debugLog().accept(endpoint + ": " + describeIoFailure(e));
             }
             Sleeps.sleepMillis(RETRY_PAUSE_MILLIS);
         }
@@ -176,7 +176,7 @@ public final class HttpApiClient {
             CallException unreachable = null;
             for (Endpoint endpoint : config.endpoints()) {
                 try {
-                    HttpResponse<String> response = exchange(endpoint, request);
+                    HttpResponse<String> response = sendToEndpoint(endpoint, request);
                     if (response.statusCode() / 100 == 2) {
                         return response;
                     }
@@ -193,7 +193,7 @@ public final class HttpApiClient {
                             || e instanceof HttpConnectTimeoutException
                             || e instanceof SSLHandshakeException);
                     hasUnknownOutcome |= wasSent;
-                    unreachable = new CallException(endpoint, GrpcStatus.UNAVAILABLE, describe(e), wasSent);
+                    unreachable = new CallException(endpoint, GrpcStatus.UNAVAILABLE, describeIoFailure(e), wasSent);
                     if (wasSent && !isRepeatable) {
                         throw unreachable;
                     }
@@ -221,7 +221,7 @@ public final class HttpApiClient {
 
     private static CallException toCallException(Endpoint endpoint, HttpResponse<String> response) {
         int status = response.statusCode();
-        String error = parse(response).path("error").asText("");
+        String error = parseJsonBody(response).path("error").asText("");
         if (status == 404 && (error.isEmpty() || error.startsWith("path not found"))) {
             return new CallException(
                     endpoint,
@@ -238,7 +238,7 @@ public final class HttpApiClient {
                 true);
     }
 
-    private static String describe(IOException failure) {
+    private static String describeIoFailure(IOException failure) {
         if (failure instanceof HttpTimeoutException) {
             return "no response";
         }
@@ -253,7 +253,7 @@ public final class HttpApiClient {
                 : "the connection was closed without a response: the member may have stopped, or require TLS";
     }
 
-    private static JsonNode parse(HttpResponse<String> response) {
+    private static JsonNode parseJsonBody(HttpResponse<String> response) {
         try {
             return Json.MAPPER.readTree(response.body());
         } catch (JsonProcessingException e) {
@@ -261,8 +261,8 @@ public final class HttpApiClient {
         }
     }
 
-    private HttpResponse<String> exchange(Endpoint endpoint, Request call) throws IOException {
-        SslContext tls = config.encryption().contextFor(endpoint);
+    private HttpResponse<String> sendToEndpoint(Endpoint endpoint, Request call) throws IOException {
+        SslContext tls = config.tls().sslContextFor(endpoint);
         URI address = URI.create(
                 (tls == null ? "http://" : "https://") + endpoint.host() + ":" + endpoint.port() + call.path);
         HttpRequest.Builder request = HttpRequest.newBuilder(address).timeout(call.timeout);

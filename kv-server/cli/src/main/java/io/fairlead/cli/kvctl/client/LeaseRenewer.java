@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 public record LeaseRenewer(ClusterClient client, long lease) {
     /** Renews the lease once. The response has the new TTL, which is not positive if the lease has expired. */
     public LeaseKeepAliveResponse renew() {
-        return client.read(
+        return client.callIdempotent(
                 "etcdserverpb.Lease/LeaseKeepAlive",
                 LeaseKeepAliveRequest.newBuilder().setID(lease).build(),
                 LeaseKeepAliveResponse.parser());

@@ -21,8 +21,8 @@ public record MembershipClient(ClusterClient client) {
     private static final Pattern ID = Pattern.compile("[0-9a-f]{13,16}");
 
     /** Returns the member list from any reachable member. */
-    public MemberListResponse list(boolean linearizable) {
-        return client.read(
+    public MemberListResponse listMembers(boolean linearizable) {
+        return client.callIdempotent(
                 "etcdserverpb.Cluster/MemberList",
                 MemberListRequest.newBuilder().setLinearizable(linearizable).build(),
                 MemberListResponse.parser());
@@ -31,12 +31,12 @@ public record MembershipClient(ClusterClient client) {
     /**
      * Returns the client URLs of all members if {@code ofCluster} is true, or else the endpoints from the command line.
      */
-    public List<Endpoint> endpoints(boolean ofCluster) {
+    public List<Endpoint> resolveEndpoints(boolean ofCluster) {
         if (!ofCluster) {
             return client.endpoints();
         }
         List<Endpoint> all = new ArrayList<>();
-        for (Member member : list(true).getMembersList()) {
+        for (Member member : listMembers(true).getMembersList()) {
             member.getClientURLsList().forEach(url -> all.add(Endpoint.parse(url)));
         }
         return all;
@@ -67,7 +67,7 @@ public record MembershipClient(ClusterClient client) {
         if (ID.matcher(member).matches()) {
             return Long.parseUnsignedLong(member, 16);
         }
-        return list(true).getMembersList().stream()
+        return listMembers(true).getMembersList().stream()
                 .filter(known -> known.getName().equals(member))
                 .findFirst()
                 .map(Member::getID)

@@ -23,7 +23,7 @@ public final class NettyPreloader {
      * Waits for preloading to finish. Must be called before Netty is used, because concurrent class initialization can
      * deadlock.
      */
-    static void await() {
+    static void awaitPreloaded() {
         loaded.handle((any, failure) -> true).join(); // A preloading failure recurs and is reported on first use.
     }
 }

@@ -50,7 +50,7 @@ public final class RangeIterator implements Iterator<KeyValue> {
     }
 
     private long fetchPage() {
-        RangeResponse response = client.read(
+        RangeResponse response = client.callIdempotent(
                 "etcdserverpb.KV/Range",
                 RangeRequest.newBuilder()
                         .setKey(next)

@@ -26,11 +26,11 @@ public record SrvDiscovery(String domain, String name, boolean allowsPlaintext) 
      *
      * @param resolver the DNS server: {@code dns://HOST:PORT}, or {@link #SYSTEM}
      */
-    public List<String> endpoints(String resolver) {
+    public List<String> discoverEndpoints(String resolver) {
         String suffix = name.isEmpty() ? "" : "-" + name;
-        List<String> found = new ArrayList<>(lookUp(resolver, "etcd-client-ssl" + suffix, "https"));
+        List<String> found = new ArrayList<>(lookUpSrvRecords(resolver, "etcd-client-ssl" + suffix, "https"));
         if (allowsPlaintext) {
-            found.addAll(lookUp(resolver, "etcd-client" + suffix, "http"));
+            found.addAll(lookUpSrvRecords(resolver, "etcd-client" + suffix, "http"));
         }
         if (found.isEmpty()) {
             throw new CommandException(
@@ -44,7 +44,7 @@ public record SrvDiscovery(String domain, String name, boolean allowsPlaintext) 
 
     @SuppressWarnings({"BanJNDI", "JdkObsolete"
     }) // This DNS lookup returns only text, never objects. JNDI requires a Hashtable.
-    private List<String> lookUp(String resolver, String service, String scheme) {
+    private List<String> lookUpSrvRecords(String resolver, String service, String scheme) {
         Hashtable<String, String> settings = new Hashtable<>();
         settings.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
         settings.put(Context.PROVIDER_URL, resolver);

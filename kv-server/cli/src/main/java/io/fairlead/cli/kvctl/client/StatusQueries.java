@@ -19,7 +19,7 @@ public final class StatusQueries {
     public static List<MemberStatus> queryAll(ClusterClient client) {
         List<Member> known;
         try {
-            known = new MembershipClient(client).list(false).getMembersList();
+            known = new MembershipClient(client).listMembers(false).getMembersList();
         } catch (CallException e) {
             if (!e.isUnavailableOrTimedOut()) {
                 throw e;
@@ -49,7 +49,7 @@ public final class StatusQueries {
                         started.stream()
                                 .map(target -> Endpoint.parse(target.endpoint()))
                                 .toList(),
-                        endpoint -> query(client, endpoint))
+                        endpoint -> queryStatusAndLatency(client, endpoint))
                 .iterator();
         return targets.stream()
                 .map(target -> {
@@ -77,7 +77,7 @@ public final class StatusQueries {
      * Queries a member's status twice and times only the second request, because the first includes connecting and
      * class loading.
      */
-    private static MemberStatus query(ClusterClient client, Endpoint endpoint) {
+    private static MemberStatus queryStatusAndLatency(ClusterClient client, Endpoint endpoint) {
         String target = endpoint.toString();
         try {
             StatusResponse unused = requestStatus(client, endpoint);

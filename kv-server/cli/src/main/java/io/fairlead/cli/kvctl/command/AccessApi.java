@@ -43,7 +43,7 @@ final class AccessApi {
         if (argument.isEmpty() || argument.equals(".") || argument.equals("..")) {
             throw new CommandException(CommandException.BAD_ARGUMENTS, "invalid " + label + " '" + argument + "'");
         }
-        return HttpApiClient.encode(argument);
+        return HttpApiClient.urlEncode(argument);
     }
 
     JsonNode get(String path) {
@@ -54,7 +54,7 @@ final class AccessApi {
      * Sends a write request. If its outcome is unknown, the error message includes {@code remedy} as advice to the
      * user.
      */
-    JsonNode sendChange(String method, String path, @Nullable JsonNode body, String remedy) {
+    JsonNode sendWriteRequest(String method, String path, @Nullable JsonNode body, String remedy) {
         try {
             return http.send(method, root + path, body);
         } catch (CallException e) {
@@ -73,12 +73,12 @@ final class AccessApi {
         }
     }
 
-    JsonNode sendChange(String method, String path, @Nullable JsonNode body) {
-        return sendChange(method, path, body, "it is safe to run the command again");
+    JsonNode sendWriteRequest(String method, String path, @Nullable JsonNode body) {
+        return sendWriteRequest(method, path, body, "it is safe to run the command again");
     }
 
     /** Prints one JSON object in the selected output format. The simple format prints {@code line} instead. */
-    void printLine(JsonNode json, String line) {
+    void printSingleResult(JsonNode json, String line) {
         List<String> columns = json.propertyStream().map(Map.Entry::getKey).toList();
         context.print(new Result(json, List.of(json), columns, List.of(line)));
     }

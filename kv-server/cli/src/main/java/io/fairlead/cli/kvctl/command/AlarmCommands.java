@@ -48,7 +48,7 @@ public final class AlarmCommands {
     }
 
     private AlarmResponse sendAlarmRequest(AlarmRequest request) {
-        return session.client().write("etcdserverpb.Maintenance/Alarm", request, AlarmResponse.parser());
+        return session.client().callAtMostOnce("etcdserverpb.Maintenance/Alarm", request, AlarmResponse.parser());
     }
 
     /** The output of the alarm commands: each alarm with its member ID. */

@@ -37,12 +37,12 @@ public final class AnonymousCommands {
         AccessApi api = new AccessApi(context);
         ObjectNode request = Json.MAPPER.createObjectNode().put("role", role);
         for (String protocol : labels) {
-            api.sendChange("PUT", "/anonymous/" + protocol, request);
+            api.sendWriteRequest("PUT", "/anonymous/" + protocol, request);
         }
         String all = String.join(", ", labels);
         ObjectNode result = request.deepCopy();
         labels.forEach(result.putArray("protocols")::add);
-        api.printLine(result, "Anonymous callers of " + all + " have role " + role);
+        api.printSingleResult(result, "Anonymous callers of " + all + " have role " + role);
     }
 
     @Command(description = "Lists the protocols that have an anonymous role.", footer = "  kvctl anonymous list")
@@ -63,8 +63,9 @@ public final class AnonymousCommands {
     void remove(@Parameters(paramLabel = "PROTOCOL", description = PROTOCOLS + ".") String protocol) {
         String label = parseProtocolLabel(protocol);
         AccessApi api = new AccessApi(context);
-        api.sendChange("DELETE", "/anonymous/" + label, null);
-        api.printLine(Json.MAPPER.createObjectNode().put("protocol", label), "Anonymous role of " + label + " removed");
+        api.sendWriteRequest("DELETE", "/anonymous/" + label, null);
+        api.printSingleResult(
+                Json.MAPPER.createObjectNode().put("protocol", label), "Anonymous role of " + label + " removed");
     }
 
     private static String parseProtocolLabel(String protocol) {

@@ -44,7 +44,7 @@ public final class AuthCommands {
 
     private void enableAuthentication() {
         AuthEnableResponse unused = session.client()
-                .write(
+                .callAtMostOnce(
                         "etcdserverpb.Auth/AuthEnable",
                         AuthEnableRequest.getDefaultInstance(),
                         AuthEnableResponse.parser());
@@ -57,7 +57,7 @@ public final class AuthCommands {
     private void grantRootRole() {
         try {
             AuthRoleAddResponse unused = session.client()
-                    .write(
+                    .callAtMostOnce(
                             "etcdserverpb.Auth/RoleAdd",
                             AuthRoleAddRequest.newBuilder().setName(ROOT).build(),
                             AuthRoleAddResponse.parser());
@@ -67,7 +67,7 @@ public final class AuthCommands {
             }
         }
         AuthUserGrantRoleResponse unused = session.client()
-                .write(
+                .callAtMostOnce(
                         "etcdserverpb.Auth/UserGrantRole",
                         AuthUserGrantRoleRequest.newBuilder()
                                 .setUser(ROOT)
@@ -81,7 +81,7 @@ public final class AuthCommands {
             footer = {"  kvctl --user root auth disable"})
     void disable() {
         AuthDisableResponse unused = session.client()
-                .write(
+                .callAtMostOnce(
                         "etcdserverpb.Auth/AuthDisable",
                         AuthDisableRequest.getDefaultInstance(),
                         AuthDisableResponse.parser());
@@ -91,7 +91,7 @@ public final class AuthCommands {
     @Command(description = "Shows whether authentication is enabled.", footer = "  kvctl auth status")
     void status() {
         AuthStatusResponse status = session.client()
-                .read(
+                .callIdempotent(
                         "etcdserverpb.Auth/AuthStatus",
                         AuthStatusRequest.getDefaultInstance(),
                         AuthStatusResponse.parser());

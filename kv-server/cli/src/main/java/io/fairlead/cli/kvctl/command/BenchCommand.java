@@ -129,17 +129,20 @@ public final class BenchCommand implements Runnable {
     /** Sends the benchmark's requests, cycling through a fixed set of keys under a prefix. */
     private record Workload(ClusterClient client, ByteString prefix, ByteString value) {
         void put(int number) {
-            PutRequest request =
-                    PutRequest.newBuilder().setKey(key(number)).setValue(value).build();
-            PutResponse unused = client.write("etcdserverpb.KV/Put", request, PutResponse.parser());
+            PutRequest request = PutRequest.newBuilder()
+                    .setKey(keyForRequest(number))
+                    .setValue(value)
+                    .build();
+            PutResponse unused = client.callAtMostOnce("etcdserverpb.KV/Put", request, PutResponse.parser());
         }
 
         void get(int number) {
-            RangeRequest request = RangeRequest.newBuilder().setKey(key(number)).build();
-            RangeResponse unused = client.read("etcdserverpb.KV/Range", request, RangeResponse.parser());
+            RangeRequest request =
+                    RangeRequest.newBuilder().setKey(keyForRequest(number)).build();
+            RangeResponse unused = client.callIdempotent("etcdserverpb.KV/Range", request, RangeResponse.parser());
         }
 
-        private ByteString key(int number) {
+        private ByteString keyForRequest(int number) {
             return prefix.concat(ByteString.copyFromUtf8(String.valueOf(number % KEYS)));
         }
     }
@@ -181,7 +184,7 @@ public final class BenchCommand implements Runnable {
     }
 
     private static void deletePrefix(ClusterClient client, ByteString prefix) {
-        DeleteRangeResponse unused = client.write(
+        DeleteRangeResponse unused = client.callAtMostOnce(
                 "etcdserverpb.KV/DeleteRange",
                 DeleteRangeRequest.newBuilder()
                         .setKey(prefix)
@@ -230,7 +233,7 @@ public final class BenchCommand implements Runnable {
     /** Returns the median of the members' most recent disk sync times, or 0 if they report none. */
     private double medianSyncMillis() {
         JsonNode members = new HttpApiClient(session.client().config())
-                .get("/cluster/v1/hour")
+                .getJsonIfSupported("/cluster/v1/hour")
                 .map(hour -> hour.path("members"))
                 .orElse(MissingNode.getInstance());
         double[] syncs = StreamSupport.stream(members.spliterator(), false)

@@ -59,12 +59,12 @@ public final class CanaryCommands {
             footer = "  kvctl config canary show orders.yml -n prod")
     void show(@Mixin DocumentRef document) {
         ConfigApi api = new ConfigApi(context);
-        JsonNode now = document.read(api);
+        JsonNode now = document.fetchCurrent(api);
         JsonNode canary = document.requireCanary(now);
-        String diff =
-                document.diff(now, "canary release", canary.path("content").asText());
+        String diff = document.unifiedDiff(
+                now, "canary release", canary.path("content").asText());
         api.printer()
-                .printLine(
+                .printSingleResult(
                         canary,
                         Stream.concat(
                                         Stream.of("Version "
@@ -78,13 +78,13 @@ public final class CanaryCommands {
             description = "Publishes the canary release to all clients.",
             footer = "  kvctl config canary promote orders.yml -n prod")
     void promote(@Mixin DocumentChange change) {
-        change.promote(context);
+        change.promoteCanary(context);
     }
 
     @Command(
             description = "Ends the canary release. Its clients get the published version.",
             footer = "  kvctl config canary withdraw orders.yml -n prod")
     void withdraw(@Mixin DocumentChange change) {
-        change.withdraw(context);
+        change.withdrawCanary(context);
     }
 }

@@ -82,30 +82,30 @@ public final class CheckCommands {
             @Option(names = "--auto-defrag", description = "After the test, defragment the members in --endpoints.")
                     boolean defrag) {
         Load preset = Load.parse(load);
-        requireEmpty(prefix);
+        requireNoKeysWithPrefix(prefix);
         PutLoadGenerator puts = new PutLoadGenerator(session.client(), prefix, 1024);
         long total = Math.max(1, preset.perSecond * duration.toMillis() / 1000);
         long start = System.nanoTime();
         try (ProgressBar progress = new ProgressBar(session.terminal(), "check", total)) {
             puts.run(preset.clients, total, preset.perSecond, progress::update);
         } finally {
-            cleanUp(prefix, compact, defrag);
+            cleanUpTestKeys(prefix, compact, defrag);
         }
         double seconds = Math.max((System.nanoTime() - start) / 1e9, duration.toMillis() / 1e3);
-        double rate = puts.writes() / seconds;
+        double rate = puts.successfulWriteCount() / seconds;
         boolean passed = reportErrors(puts);
-        passed &= reportCheck(
+        passed &= printPassOrFail(
                 rate > preset.perSecond * MIN_THROUGHPUT_RATIO,
                 "Throughput is " + Math.round(rate) + " writes/s",
                 "Throughput too low: " + Math.round(rate) + " writes/s");
-        passed &= reportCheck(
-                puts.slowestSeconds() <= MAX_LATENCY_SECONDS,
-                "Slowest request took " + formatSeconds(puts.slowestSeconds()),
-                "Slowest request took too long: " + formatSeconds(puts.slowestSeconds()));
-        passed &= reportCheck(
-                puts.deviationSeconds() <= MAX_STDDEV_SECONDS,
-                "Stddev is " + formatSeconds(puts.deviationSeconds()),
-                "Stddev too high: " + formatSeconds(puts.deviationSeconds()));
+        passed &= printPassOrFail(
+                puts.maxLatencySeconds() <= MAX_LATENCY_SECONDS,
+                "Slowest request took " + formatSeconds(puts.maxLatencySeconds()),
+                "Slowest request took too long: " + formatSeconds(puts.maxLatencySeconds()));
+        passed &= printPassOrFail(
+                puts.latencyStddevSeconds() <= MAX_STDDEV_SECONDS,
+                "Stddev is " + formatSeconds(puts.latencyStddevSeconds()),
+                "Stddev too high: " + formatSeconds(puts.latencyStddevSeconds()));
         session.terminal().println(passed ? "PASS" : "FAIL");
         return passed ? 0 : CommandException.FAILED;
     }
@@ -114,24 +114,25 @@ public final class CheckCommands {
         return String.format(Locale.ROOT, "%fs", seconds);
     }
 
-    private boolean reportCheck(boolean passed, String good, String bad) {
+    private boolean printPassOrFail(boolean passed, String good, String bad) {
         session.terminal().println(passed ? "PASS: " + good : "FAIL: " + bad);
         return passed;
     }
 
     private boolean reportErrors(PutLoadGenerator puts) {
-        if (puts.errors().isEmpty()) {
+        if (puts.errorCounts().isEmpty()) {
             return true;
         }
         session.terminal().println("FAIL: too many errors");
-        puts.errors().forEach((error, times) -> session.terminal().println("FAIL: ERROR(" + error + ") -> " + times));
+        puts.errorCounts()
+                .forEach((error, times) -> session.terminal().println("FAIL: ERROR(" + error + ") -> " + times));
         return false;
     }
 
-    private void requireEmpty(String prefix) {
+    private void requireNoKeysWithPrefix(String prefix) {
         RequestRange range = RequestRange.ofPrefix(LosslessUtf8.encode(prefix));
         RangeResponse found = session.client()
-                .read(
+                .callIdempotent(
                         "etcdserverpb.KV/Range",
                         RangeRequest.newBuilder()
                                 .setKey(range.key())
@@ -146,10 +147,10 @@ public final class CheckCommands {
         }
     }
 
-    private void cleanUp(String prefix, boolean compact, boolean defrag) {
+    private void cleanUpTestKeys(String prefix, boolean compact, boolean defrag) {
         RequestRange range = RequestRange.ofPrefix(LosslessUtf8.encode(prefix));
         DeleteRangeResponse deleted = session.client()
-                .write(
+                .callAtMostOnce(
                         "etcdserverpb.KV/DeleteRange",
                         DeleteRangeRequest.newBuilder()
                                 .setKey(range.key())
@@ -160,7 +161,7 @@ public final class CheckCommands {
             long revision = deleted.getHeader().getRevision();
             session.terminal().println("Compacting with revision " + revision);
             CompactionResponse unused = session.client()
-                    .write(
+                    .callAtMostOnce(
                             "etcdserverpb.KV/Compact",
                             CompactionRequest.newBuilder()
                                     .setRevision(revision)
@@ -199,8 +200,8 @@ public final class CheckCommands {
             @Option(names = "--auto-defrag", description = "After the test, defragment the members in --endpoints.")
                     boolean defrag) {
         Load preset = Load.parse(load);
-        requireEmpty(prefix);
-        double before = memoryBytes();
+        requireNoKeysWithPrefix(prefix);
+        double before = fetchResidentMemoryBytes();
         session.terminal()
                 .println("Start data scale check for work load [" + preset.keys
                         + " key-value pairs, 1024 bytes per key-value, " + preset.clients + " concurrent clients].");
@@ -209,9 +210,9 @@ public final class CheckCommands {
         double after;
         try (ProgressBar progress = new ProgressBar(session.terminal(), "check", preset.keys)) {
             puts.run(preset.clients, preset.keys, Double.POSITIVE_INFINITY, progress::update);
-            after = memoryBytes();
+            after = fetchResidentMemoryBytes();
         } finally {
-            cleanUp(prefix, compact, defrag);
+            cleanUpTestKeys(prefix, compact, defrag);
         }
         if (!reportErrors(puts)) {
             return CommandException.FAILED;
@@ -224,7 +225,7 @@ public final class CheckCommands {
         return 0;
     }
 
-    private double memoryBytes() {
+    private double fetchResidentMemoryBytes() {
         Endpoint endpoint = session.client().endpoints().get(0);
         String scheme = endpoint.scheme().isEmpty() ? "http" : endpoint.scheme();
         URI page = URI.create(scheme + "://" + endpoint.host() + ":" + endpoint.port() + "/metrics");

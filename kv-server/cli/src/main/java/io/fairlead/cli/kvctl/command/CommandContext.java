@@ -33,13 +33,13 @@ public final class CommandContext implements AutoCloseable {
     /**
      * Returns the environment variable with the prefix {@code KVCTL_}, or else the one with {@code ETCDCTL_}, or null.
      */
-    public @Nullable String environment(String name) {
+    public @Nullable String prefixedEnvironmentVariable(String name) {
         String own = environment.get("KVCTL_" + name);
         return own == null ? environment.get("ETCDCTL_" + name) : own;
     }
 
     /** Returns the user's editor command: {@code VISUAL}, {@code EDITOR} or vi. */
-    String editor() {
+    String editorCommand() {
         return Stream.of("VISUAL", "EDITOR")
                 .map(name -> environment.getOrDefault(name, ""))
                 .filter(command -> !command.isBlank())
@@ -56,7 +56,7 @@ public final class CommandContext implements AutoCloseable {
     }
 
     /** Reads the next line of standard input, and fails at the end of input. */
-    String requireLine() {
+    String readRequiredInputLine() {
         String line = terminal.readLine();
         if (line == null) {
             throw new CommandException(CommandException.BAD_INPUT, "unexpected end of standard input: EOF");

@@ -31,7 +31,7 @@ public final class CompactionCommand implements Runnable {
                 .setPhysical(physical)
                 .build();
         CompactionResponse unused =
-                session.client().write("etcdserverpb.KV/Compact", request, CompactionResponse.parser());
+                session.client().callAtMostOnce("etcdserverpb.KV/Compact", request, CompactionResponse.parser());
         session.terminal().println("compacted revision " + revision);
     }
 }

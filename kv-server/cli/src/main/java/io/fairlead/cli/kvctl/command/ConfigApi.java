@@ -49,7 +49,7 @@ final class ConfigApi {
 
     /** Returns {@code &name=value}, or nothing if the value is null. */
     static String queryParameter(String name, @Nullable String value) {
-        return value == null ? "" : "&" + name + "=" + HttpApiClient.encode(value);
+        return value == null ? "" : "&" + name + "=" + HttpApiClient.urlEncode(value);
     }
 
     /** Replaces control characters, so that names and content written by other users cannot manipulate the terminal. */
@@ -57,7 +57,7 @@ final class ConfigApi {
         return text.replaceAll("[\\p{Cc}&&[^\\t]]", "?");
     }
 
-    static String nameOf(JsonNode document) {
+    static String formatDocumentName(JsonNode document) {
         return replaceControlCharacters(document.path("group").asText() + "/"
                 + document.path("document").asText());
     }
@@ -114,7 +114,8 @@ final class ConfigApi {
                 return Optional.empty();
             }
             ConfirmationPrompt.confirm(context.terminal(), options.isConfirmed, prompt);
-            last = apply(method, request + "&apply&plan=" + preview.path("plan").asText(), body);
+            last = sendChangeWithoutRetry(
+                    method, request + "&apply&plan=" + preview.path("plan").asText(), body);
             return Optional.of(last);
         } finally {
             if (!isShown) {
@@ -124,7 +125,7 @@ final class ConfigApi {
     }
 
     /** Sends a conditional change without retrying, because a retry of an applied change would fail its condition. */
-    JsonNode apply(String method, String request, byte[] body) {
+    JsonNode sendChangeWithoutRetry(String method, String request, byte[] body) {
         try {
             return http.sendWithLongTimeout(method, request, body, false);
         } catch (CallException e) {
@@ -139,8 +140,8 @@ final class ConfigApi {
     }
 
     /** Reports the result of a change, with the server's remarks, such as on a canary release that stays active. */
-    void reportChange(JsonNode result, String line) {
-        printer.printLine(result, line);
+    void printChangeResult(JsonNode result, String line) {
+        printer.printSingleResult(result, line);
         Stream.of("warning", "note")
                 .filter(result::has)
                 .forEach(field ->
@@ -148,7 +149,7 @@ final class ConfigApi {
     }
 
     void printDiff(String diff) {
-        printer.printLine(
+        printer.printSingleResult(
                 Json.MAPPER.createObjectNode().put("diff", diff),
                 diff.isEmpty()
                         ? "No lines differ."

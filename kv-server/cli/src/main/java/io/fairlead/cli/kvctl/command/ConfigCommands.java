@@ -1,7 +1,7 @@
 package io.fairlead.cli.kvctl.command;
 
 import static io.fairlead.cli.kvctl.command.ConfigApi.formatDocumentCount;
-import static io.fairlead.cli.kvctl.command.ConfigApi.nameOf;
+import static io.fairlead.cli.kvctl.command.ConfigApi.formatDocumentName;
 import static io.fairlead.cli.kvctl.command.ConfigApi.queryParameter;
 import static io.fairlead.cli.kvctl.command.ConfigApi.replaceControlCharacters;
 
@@ -53,7 +53,7 @@ public final class ConfigCommands {
         @Option(names = "--to-group", paramLabel = "NAME", description = "The target group. Default: the same.")
         @Nullable String group;
 
-        String query() {
+        String toQueryParameters() {
             if (namespace == null && group == null) {
                 throw new CommandException(
                         CommandException.BAD_ARGUMENTS, "missing target: add --to-namespace or --to-group");
@@ -82,7 +82,7 @@ public final class ConfigCommands {
     @Command(description = "Lists documents with their descriptions and tags.", footer = "  kvctl config list -n prod")
     void list(@Mixin ScopeOptions scope) {
         ConfigApi api = new ConfigApi(context);
-        JsonNode found = api.get("/documents" + scope.query());
+        JsonNode found = api.get("/documents" + scope.toQueryString());
         List<JsonNode> rows = found.path("documents")
                 .valueStream()
                 .<JsonNode>map(item -> printableRow(item, "group", "document", "version", "type", "tags", "description")
@@ -107,7 +107,7 @@ public final class ConfigCommands {
             @Mixin DocumentRef document,
             @Option(names = "--version", paramLabel = "N", description = "A version from the history.") @Nullable Long version,
             @Option(names = "--canary", description = "The content of the canary release.") boolean isCanary) {
-        document.print(context, version, isCanary);
+        document.printContent(context, version, isCanary);
     }
 
     @Command(
@@ -193,7 +193,7 @@ public final class ConfigCommands {
         ConfigApi api = new ConfigApi(context);
         try (TempPath partial = new TempPath(Path.of(file + ".part"))) {
             Files.createFile(partial.path());
-            api.download("/export" + scope.query() + queryParameter("format", format), partial.path());
+            api.download("/export" + scope.toQueryString() + queryParameter("format", format), partial.path());
             long count;
             try (ZipFile zip = new ZipFile(partial.path().toFile())) {
                 count = zip.stream()
@@ -202,7 +202,7 @@ public final class ConfigCommands {
             }
             partial.moveTo(file);
             api.printer()
-                    .printLine(
+                    .printSingleResult(
                             Json.MAPPER
                                     .createObjectNode()
                                     .put("file", file.toString())
@@ -231,7 +231,7 @@ public final class ConfigCommands {
         } catch (IOException e) {
             throw new CommandException(CommandException.FAILED, "cannot read " + file + ": " + FileErrors.describe(e));
         }
-        importOrClone("/import" + scope.query(), archive, options, "Imported");
+        importOrClone("/import" + scope.toQueryString(), archive, options, "Imported");
     }
 
     @Command(
@@ -242,7 +242,7 @@ public final class ConfigCommands {
                 "  kvctl config clone -n test --to-namespace prod --policy skip",
                 "  kvctl config clone orders.yml -n test --to-namespace prod --policy overwrite"
             })
-    void copy(
+    void cloneDocuments(
             @Parameters(paramLabel = "DOCUMENT", arity = "0..*", description = "The names to copy. Default: all.")
                     @Nullable List<String> names,
             @Mixin ScopeOptions scope,
@@ -251,7 +251,11 @@ public final class ConfigCommands {
         String selection = names == null
                 ? ""
                 : names.stream().map(name -> queryParameter("document", name)).collect(Collectors.joining());
-        importOrClone("/clone" + scope.query() + target.query() + selection, new byte[0], options, "Cloned");
+        importOrClone(
+                "/clone" + scope.toQueryString() + target.toQueryParameters() + selection,
+                new byte[0],
+                options,
+                "Cloned");
     }
 
     private void importOrClone(String path, byte[] body, TransferOptions options, String pastTenseVerb) {
@@ -263,11 +267,11 @@ public final class ConfigCommands {
                         options.confirmation,
                         report -> printTransferReport(api, report),
                         ConfigCommands::confirmationPrompt)
-                .ifPresent(report ->
-                        api.printIfSimpleFormat(pastTenseVerb + " " + formatDocumentCount(countWritten(report)) + "."));
+                .ifPresent(report -> api.printIfSimpleFormat(
+                        pastTenseVerb + " " + formatDocumentCount(countNewAndChanged(report)) + "."));
     }
 
-    private static long countWritten(JsonNode report) {
+    private static long countNewAndChanged(JsonNode report) {
         return report.at("/counts/new").asLong() + report.at("/counts/changed").asLong();
     }
 
@@ -279,7 +283,9 @@ public final class ConfigCommands {
                     "nothing was changed: the target has " + formatDocumentCount(conflicts) + " in another state"
                             + "\n  add --policy skip to keep the target's, or --policy overwrite to replace them");
         }
-        return countWritten(preview) == 0 ? "" : "Publish " + formatDocumentCount(countWritten(preview)) + "?";
+        return countNewAndChanged(preview) == 0
+                ? ""
+                : "Publish " + formatDocumentCount(countNewAndChanged(preview)) + "?";
     }
 
     private static void printTransferReport(ConfigApi api, JsonNode report) {
@@ -306,7 +312,7 @@ public final class ConfigCommands {
     }
 
     private static String formatDocumentLine(String field, JsonNode document) {
-        return String.format(Locale.ROOT, "%-12s%s", document.path(field).asText(), nameOf(document))
+        return String.format(Locale.ROOT, "%-12s%s", document.path(field).asText(), formatDocumentName(document))
                 + (document.has("differences") ? " (" + join(document.path("differences"), ", ") + ")" : "")
                 + (document.has("notes") ? ": " + replaceControlCharacters(join(document.path("notes"), "; ")) : "");
     }
@@ -327,7 +333,7 @@ public final class ConfigCommands {
             @Mixin ScopeOptions scope,
             @Mixin TargetOptions target) {
         ConfigApi api = new ConfigApi(context);
-        String route = "/compare" + scope.query() + target.query();
+        String route = "/compare" + scope.toQueryString() + target.toQueryParameters();
         if (name != null) {
             api.printDiff(api.getText("/documents/" + AccessApi.encodePathSegment("DOCUMENT", name) + route));
             return;
@@ -360,7 +366,7 @@ public final class ConfigCommands {
                     @Nullable List<String> tags,
             @Option(names = "--all-namespaces", description = "Search every namespace.") boolean allNamespaces) {
         ConfigApi api = new ConfigApi(context);
-        JsonNode found = api.get("/search" + scope.query()
+        JsonNode found = api.get("/search" + scope.toQueryString()
                 + queryParameter("text", text)
                 + queryParameter("tags", tags == null ? null : String.join(",", tags))
                 + (allNamespaces ? "&allNamespaces" : ""));
@@ -376,7 +382,7 @@ public final class ConfigCommands {
     }
 
     private static String formatMatches(JsonNode match) {
-        String name = replaceControlCharacters(match.path("namespace").asText()) + "/" + nameOf(match);
+        String name = replaceControlCharacters(match.path("namespace").asText()) + "/" + formatDocumentName(match);
         List<String> lines = new ArrayList<>();
         for (JsonNode line : match.path("lines")) {
             lines.add(name + (line.path("gray").asBoolean() ? " (canary):" : ":")

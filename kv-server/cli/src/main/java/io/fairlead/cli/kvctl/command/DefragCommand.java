@@ -28,7 +28,7 @@ public final class DefragCommand implements Runnable {
     @Override
     public void run() {
         int failures = 0;
-        for (Endpoint endpoint : new MembershipClient(session.client()).endpoints(cluster)) {
+        for (Endpoint endpoint : new MembershipClient(session.client()).resolveEndpoints(cluster)) {
             long start = System.nanoTime();
             try {
                 DefragmentResponse unused = session.client()

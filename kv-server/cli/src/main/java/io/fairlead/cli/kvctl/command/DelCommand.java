@@ -55,7 +55,7 @@ public final class DelCommand implements Runnable {
             warnBeforeRangeDelete();
         }
         session.print(new DeleteResult(
-                session.client().write("etcdserverpb.KV/DeleteRange", request, DeleteRangeResponse.parser())));
+                session.client().callAtMostOnce("etcdserverpb.KV/DeleteRange", request, DeleteRangeResponse.parser())));
     }
 
     /**

@@ -50,7 +50,7 @@ public final class DiffCommand implements Runnable {
         RequestRange range = RequestRange.of(prefix, null, true, false);
         long older = new PointInTime(from).resolveRevision(session);
         long newer = new PointInTime(to).resolveRevision(session);
-        session.print(new DiffResult(KeyDifference.between(session.client(), range, older, newer)));
+        session.print(new DiffResult(KeyDifference.betweenRevisions(session.client(), range, older, newer)));
     }
 
     /** The output of {@code kvctl diff}: the keys that differ. */

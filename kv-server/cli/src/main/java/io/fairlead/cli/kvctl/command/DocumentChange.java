@@ -29,7 +29,7 @@ final class DocumentChange {
     @Mixin
     ConfigApi.Confirmation confirmation = new ConfigApi.Confirmation();
 
-    private boolean confirm(CommandContext context, String diff, String question) {
+    private boolean showDiffAndConfirm(CommandContext context, String diff, String question) {
         ConfigApi api = new ConfigApi(context);
         diff.lines().forEach(line -> api.printIfSimpleFormat(replaceControlCharacters(line)));
         if (confirmation.isDryRun) {
@@ -40,24 +40,25 @@ final class DocumentChange {
         return true;
     }
 
-    private JsonNode send(ConfigApi api, String method, String suffix, String parameters, JsonNode known, String body) {
-        return api.apply(
+    private JsonNode sendIfVersionUnchanged(
+            ConfigApi api, String method, String suffix, String parameters, JsonNode known, String body) {
+        return api.sendChangeWithoutRetry(
                 method,
-                ConfigApi.ROOT + document.path(suffix) + parameters + "&known="
+                ConfigApi.ROOT + document.requestPath(suffix) + parameters + "&known="
                         + known.path("version").asLong() + queryParameter("comment", confirmation.comment),
                 body.getBytes(StandardCharsets.UTF_8));
     }
 
-    private void reportVersion(CommandContext context, JsonNode result) {
+    private void printNewVersion(CommandContext context, JsonNode result) {
         new ConfigApi(context)
-                .reportChange(
+                .printChangeResult(
                         result,
                         document + " is at version " + result.path("version").asLong() + ".");
     }
 
     private JsonNode readIfPublished(ConfigApi api) {
         try {
-            return document.read(api);
+            return document.fetchCurrent(api);
         } catch (CallException e) {
             if (!e.isNotFound()) {
                 throw e;
@@ -68,56 +69,60 @@ final class DocumentChange {
 
     void rollBack(CommandContext context, long version) {
         ConfigApi api = new ConfigApi(context);
-        JsonNode now = readIfPublished(api);
-        String content = document.readVersion(api, version).path("content").asText();
-        if (confirm(
+        JsonNode current = readIfPublished(api);
+        String content = document.fetchVersion(api, version).path("content").asText();
+        if (showDiffAndConfirm(
                 context,
-                document.diff(now, "version " + version, content),
+                document.unifiedDiff(current, "version " + version, content),
                 "Publish version " + version + " of " + document + " to all clients?")) {
-            reportVersion(context, send(api, "POST", "/rollback", "&to=" + version, now, ""));
+            printNewVersion(context, sendIfVersionUnchanged(api, "POST", "/rollback", "&to=" + version, current, ""));
         }
     }
 
     void delete(CommandContext context) {
         ConfigApi api = new ConfigApi(context);
-        JsonNode now = document.read(api);
-        if (confirm(context, "", "Delete " + document + "?")) {
-            api.reportChange(send(api, "DELETE", "", "", now, ""), "Deleted " + document + ". Its history is kept.");
+        JsonNode current = document.fetchCurrent(api);
+        if (showDiffAndConfirm(context, "", "Delete " + document + "?")) {
+            api.printChangeResult(
+                    sendIfVersionUnchanged(api, "DELETE", "", "", current, ""),
+                    "Deleted " + document + ". Its history is kept.");
         }
     }
 
-    void promote(CommandContext context) {
+    void promoteCanary(CommandContext context) {
         ConfigApi api = new ConfigApi(context);
-        JsonNode now = document.read(api);
-        JsonNode canary = document.requireCanary(now);
-        if (confirm(
+        JsonNode current = document.fetchCurrent(api);
+        JsonNode canary = document.requireCanary(current);
+        if (showDiffAndConfirm(
                 context,
-                document.diff(now, "canary release", canary.path("content").asText()),
+                document.unifiedDiff(
+                        current, "canary release", canary.path("content").asText()),
                 "Publish the canary release of " + document + " to all clients?")) {
-            reportVersion(context, send(api, "POST", "/gray/promote", "", canary, ""));
+            printNewVersion(context, sendIfVersionUnchanged(api, "POST", "/gray/promote", "", canary, ""));
         }
     }
 
-    void withdraw(CommandContext context) {
+    void withdrawCanary(CommandContext context) {
         ConfigApi api = new ConfigApi(context);
-        JsonNode canary = document.requireCanary(document.read(api));
-        if (confirm(
+        JsonNode canary = document.requireCanary(document.fetchCurrent(api));
+        if (showDiffAndConfirm(
                 context,
                 "",
                 "Withdraw the canary release of " + document + " for " + DocumentRef.describeCanaryRule(canary)
                         + "?")) {
-            api.reportChange(
-                    send(api, "DELETE", "/gray", "", canary, ""), "Withdrew the canary release of " + document + ".");
+            api.printChangeResult(
+                    sendIfVersionUnchanged(api, "DELETE", "/gray", "", canary, ""),
+                    "Withdrew the canary release of " + document + ".");
         }
     }
 
     void startCanary(CommandContext context, Path file, JsonNode rule, boolean validates) {
         ConfigApi api = new ConfigApi(context);
         String text = DocumentPublisher.readFile(context, file, "", validates);
-        JsonNode now = document.read(api);
+        JsonNode current = document.fetchCurrent(api);
         String clients = DocumentRef.describeCanaryRule(rule);
         String parameters = "&validate=" + validates
-                + queryParameter("type", now.path("type").asText())
+                + queryParameter("type", current.path("type").asText())
                 + rule.path("labels")
                         .valueStream()
                         .map(item -> queryParameter("label", item.asText()))
@@ -129,11 +134,11 @@ final class DocumentChange {
                 + (rule.hasNonNull("percent")
                         ? "&percent=" + rule.path("percent").asInt()
                         : "");
-        String question =
-                (now.has("gray") ? "Replace the canary release of " : "Publish ") + document + " for " + clients + "?";
-        if (confirm(context, document.diff(now, file.toString(), text), question)) {
-            JsonNode result = send(api, "PUT", "/gray", parameters, now.path("gray"), text);
-            api.reportChange(
+        String question = (current.has("gray") ? "Replace the canary release of " : "Publish ") + document + " for "
+                + clients + "?";
+        if (showDiffAndConfirm(context, document.unifiedDiff(current, file.toString(), text), question)) {
+            JsonNode result = sendIfVersionUnchanged(api, "PUT", "/gray", parameters, current.path("gray"), text);
+            api.printChangeResult(
                     result,
                     "Version " + result.path("version").asLong() + " of " + document + " is a canary release for "
                             + clients + ".");
@@ -146,35 +151,39 @@ final class DocumentChange {
      */
     void edit(CommandContext context, boolean validates) {
         ConfigApi api = new ConfigApi(context);
-        JsonNode now = readIfPublished(api);
+        JsonNode current = readIfPublished(api);
         try {
             // The temporary file is readable only by its owner. It keeps the document's extension for syntax
             // highlighting.
             String name = document.name.replaceAll("[^\\w.-]", "_");
             Path file = Files.createTempFile("kvctl-", "-" + name.substring(Math.max(0, name.length() - 64)));
-            Files.writeString(file, now.path("content").asText());
+            Files.writeString(file, current.path("content").asText());
             boolean isKept = true;
             try {
                 // Run the editor through the shell, as git does, because VISUAL and EDITOR may contain options.
                 if (Subprocess.run(
-                                List.of("sh", "-c", context.editor() + " \"$1\"", "sh", file.toString()),
+                                List.of("sh", "-c", context.editorCommand() + " \"$1\"", "sh", file.toString()),
                                 Map.of(),
                                 ProcessBuilder.Redirect.INHERIT)
                         != 0) {
                     throw new CommandException(
                             CommandException.FAILED,
-                            "nothing was changed: the editor '" + context.editor() + "' failed");
+                            "nothing was changed: the editor '" + context.editorCommand() + "' failed");
                 }
                 String text = DocumentPublisher.readFile(context, file, "", validates);
-                if (text.equals(now.path("content").asText())) {
+                if (text.equals(current.path("content").asText())) {
                     api.printIfSimpleFormat("Nothing was changed.");
                     isKept = false;
-                } else if (confirm(
-                        context, document.diff(now, "edited", text), "Publish " + document + " to all clients?")) {
-                    String type = now.isMissingNode()
+                } else if (showDiffAndConfirm(
+                        context,
+                        document.unifiedDiff(current, "edited", text),
+                        "Publish " + document + " to all clients?")) {
+                    String type = current.isMissingNode()
                             ? ""
-                            : queryParameter("type", now.path("type").asText());
-                    reportVersion(context, send(api, "PUT", "", "&validate=" + validates + type, now, text));
+                            : queryParameter("type", current.path("type").asText());
+                    printNewVersion(
+                            context,
+                            sendIfVersionUnchanged(api, "PUT", "", "&validate=" + validates + type, current, text));
                     isKept = false;
                 }
             } finally {

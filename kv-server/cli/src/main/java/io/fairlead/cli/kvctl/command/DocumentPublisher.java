@@ -62,13 +62,13 @@ final class DocumentPublisher {
         ConfigApi api = new ConfigApi(context);
         String document = name == null ? String.valueOf(file.getFileName()) : name;
         JsonNode published = api.put(
-                "/documents/" + HttpApiClient.encode(document)
-                        + location.query() + "&validate=" + !skipsValidation + queryParameter("type", type)
+                "/documents/" + HttpApiClient.urlEncode(document)
+                        + location.toQueryString() + "&validate=" + !skipsValidation + queryParameter("type", type)
                         + queryParameter("comment", comment),
                 text.getBytes(StandardCharsets.UTF_8));
-        api.reportChange(
+        api.printChangeResult(
                 published,
-                location.describe(document) + " is at version "
+                location.describeWithNamespace(document) + " is at version "
                         + published.path("version").asLong() + ".");
     }
 }

@@ -24,22 +24,22 @@ final class DocumentRef {
     @Mixin
     LocationOptions location = new LocationOptions();
 
-    String path(String suffix) {
-        return "/documents/" + AccessApi.encodePathSegment("DOCUMENT", name) + suffix + location.query();
+    String requestPath(String suffix) {
+        return "/documents/" + AccessApi.encodePathSegment("DOCUMENT", name) + suffix + location.toQueryString();
     }
 
     @Override
     public String toString() {
-        return location.describe(name);
+        return location.describeWithNamespace(name);
     }
 
     /** Fetches the document's published version and its canary release, including their content. */
-    JsonNode read(ConfigApi api) {
-        return api.get(path("") + "&format=json");
+    JsonNode fetchCurrent(ConfigApi api) {
+        return api.get(requestPath("") + "&format=json");
     }
 
-    JsonNode readVersion(ConfigApi api, long version) {
-        return api.get(path("/history/" + version) + "&format=json");
+    JsonNode fetchVersion(ConfigApi api, long version) {
+        return api.get(requestPath("/history/" + version) + "&format=json");
     }
 
     JsonNode requireCanary(JsonNode document) {
@@ -50,12 +50,14 @@ final class DocumentRef {
     }
 
     /** Prints the content unchanged, so that it can be redirected to a file. A terminal gets no control characters. */
-    void print(CommandContext context, @Nullable Long version, boolean isCanary) {
+    void printContent(CommandContext context, @Nullable Long version, boolean isCanary) {
         if (isCanary && version != null) {
             throw new CommandException(CommandException.BAD_ARGUMENTS, "use either --version or --canary");
         }
         ConfigApi api = new ConfigApi(context);
-        JsonNode found = version != null ? readVersion(api, version) : isCanary ? requireCanary(read(api)) : read(api);
+        JsonNode found = version != null
+                ? fetchVersion(api, version)
+                : isCanary ? requireCanary(fetchCurrent(api)) : fetchCurrent(api);
         if (!context.options().outputFormat.equals("simple")) {
             api.printer()
                     .printRows(
@@ -79,7 +81,7 @@ final class DocumentRef {
     }
 
     void printHistory(ConfigApi api) {
-        JsonNode found = api.get(path("/history"));
+        JsonNode found = api.get(requestPath("/history"));
         api.printer()
                 .printRows(
                         found,
@@ -120,16 +122,17 @@ final class DocumentRef {
         ConfigApi api = new ConfigApi(context);
         String diff;
         if (file == null) {
-            diff = api.getText(path("/diff") + (from == null ? "" : "&from=" + from) + (to == null ? "" : "&to=" + to));
+            diff = api.getText(
+                    requestPath("/diff") + (from == null ? "" : "&from=" + from) + (to == null ? "" : "&to=" + to));
         } else {
-            JsonNode base = from == null ? read(api) : readVersion(api, from);
-            diff = diff(base, file.toString(), DocumentPublisher.readFile(context, file, "", true));
+            JsonNode base = from == null ? fetchCurrent(api) : fetchVersion(api, from);
+            diff = unifiedDiff(base, file.toString(), DocumentPublisher.readFile(context, file, "", true));
         }
         api.printDiff(diff);
     }
 
     /** Returns the unified diff from a document version to a text, or an empty string if no line differs. */
-    String diff(JsonNode version, String textName, String text) {
+    String unifiedDiff(JsonNode version, String textName, String text) {
         List<String> before = version.path("content").asText().lines().toList();
         return String.join(
                 "\n",

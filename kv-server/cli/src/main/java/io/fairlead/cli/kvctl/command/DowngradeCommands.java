@@ -23,7 +23,7 @@ public final class DowngradeCommands {
 
     private void sendDowngradeRequest(DowngradeAction action, String version, String name) {
         DowngradeResponse response = session.client()
-                .write(
+                .callAtMostOnce(
                         "etcdserverpb.Maintenance/Downgrade",
                         DowngradeRequest.newBuilder()
                                 .setAction(action)

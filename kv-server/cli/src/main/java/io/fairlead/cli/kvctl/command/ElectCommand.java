@@ -79,13 +79,13 @@ public final class ElectCommand implements Runnable {
                                     .build(),
                             CampaignResponse.parser());
             printLeader(session.client()
-                    .read(
+                    .callIdempotent(
                             "etcdserverpb.KV/Range",
                             RangeRequest.newBuilder()
                                     .setKey(elected.getLeader().getKey())
                                     .build(),
                             RangeResponse.parser()));
-            lease.awaitLoss();
+            lease.awaitLeaseLoss();
             throw new CommandException(
                     CommandException.FAILED,
                     "elect: session expired\n  the lease has ended, so this process is no longer the leader");
@@ -99,7 +99,9 @@ public final class ElectCommand implements Runnable {
                     .setName(LosslessUtf8.encode(name))
                     .build());
             leaders.halfClose();
-            for (LeaderResponse leader = leaders.next(); leader != null; leader = leaders.next()) {
+            for (LeaderResponse leader = leaders.awaitNextResponse();
+                    leader != null;
+                    leader = leaders.awaitNextResponse()) {
                 printLeader(RangeResponse.newBuilder()
                         .setHeader(leader.getHeader())
                         .addKvs(leader.getKv())

@@ -53,17 +53,19 @@ public final class EndpointCommands {
             Endpoint endpoint, @Nullable T response, String failure) {}
 
     private <T> List<EndpointResponse<T>> queryEndpoints(Function<Endpoint, T> query) {
-        return MembershipClient.queryInParallel(new MembershipClient(session.client()).endpoints(cluster), endpoint -> {
-            try {
-                return new EndpointResponse<>(endpoint, query.apply(endpoint), "");
-            } catch (CallException e) {
-                return new EndpointResponse<T>(endpoint, null, e.reason());
-            }
-        });
+        return MembershipClient.queryInParallel(
+                new MembershipClient(session.client()).resolveEndpoints(cluster), endpoint -> {
+                    try {
+                        return new EndpointResponse<>(endpoint, query.apply(endpoint), "");
+                    } catch (CallException e) {
+                        return new EndpointResponse<T>(endpoint, null, e.reason());
+                    }
+                });
     }
 
     /** Returns the successful responses, and reports the failed endpoints on standard error. */
-    private <T> List<EndpointResponse<T>> keepSuccessful(List<EndpointResponse<T>> all, String description) {
+    private <T> List<EndpointResponse<T>> warnAndDropFailedEndpoints(
+            List<EndpointResponse<T>> all, String description) {
         for (EndpointResponse<T> result : all) {
             if (result.response == null) {
                 session.terminal()
@@ -78,9 +80,9 @@ public final class EndpointCommands {
         return responses.size() == all.size() ? 0 : CommandException.FAILED;
     }
 
-    private static <T> List<Map<String, Object>> json(List<EndpointResponse<T>> responses, String name) {
+    private static <T> List<Map<String, Object>> responsesToJson(List<EndpointResponse<T>> responses, String name) {
         return responses.stream()
-                .map(result -> GoJson.object(
+                .map(result -> GoJson.newObject(
                         "Endpoint", result.endpoint.text(), name, Objects.requireNonNull(result.response)))
                 .toList();
     }
@@ -103,8 +105,8 @@ public final class EndpointCommands {
     }
 
     private record Health(String endpoint, boolean isHealthy, String took, String error) {
-        Map<String, Object> json() {
-            Map<String, Object> json = GoJson.object("endpoint", endpoint, "health", isHealthy, "took", took);
+        Map<String, Object> toJson() {
+            Map<String, Object> json = GoJson.newObject("endpoint", endpoint, "health", isHealthy, "took", took);
             if (!error.isEmpty()) {
                 json.put("error", error);
             }
@@ -189,7 +191,7 @@ public final class EndpointCommands {
 
         @Override
         public Object toJson() {
-            return all.stream().map(Health::json).toList();
+            return all.stream().map(Health::toJson).toList();
         }
     }
 
@@ -203,7 +205,7 @@ public final class EndpointCommands {
                         "etcdserverpb.Maintenance/Status",
                         StatusRequest.getDefaultInstance(),
                         StatusResponse.parser()));
-        List<EndpointResponse<StatusResponse>> responses = keepSuccessful(all, "status");
+        List<EndpointResponse<StatusResponse>> responses = warnAndDropFailedEndpoints(all, "status");
         session.print(new StatusResult(responses));
         return exitCode(responses, all);
     }
@@ -308,7 +310,7 @@ public final class EndpointCommands {
 
         @Override
         public Object toJson() {
-            return EndpointCommands.json(responses, "Status");
+            return EndpointCommands.responsesToJson(responses, "Status");
         }
     }
 
@@ -325,7 +327,7 @@ public final class EndpointCommands {
         HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
         List<EndpointResponse<HashKVResponse>> all = queryEndpoints(endpoint -> session.client()
                 .callMember(endpoint, "etcdserverpb.Maintenance/HashKV", request, HashKVResponse.parser()));
-        List<EndpointResponse<HashKVResponse>> responses = keepSuccessful(all, "hash");
+        List<EndpointResponse<HashKVResponse>> responses = warnAndDropFailedEndpoints(all, "hash");
         session.print(new HashResult(responses));
         return exitCode(responses, all);
     }
@@ -363,7 +365,7 @@ public final class EndpointCommands {
 
         @Override
         public Object toJson() {
-            return EndpointCommands.json(responses, "HashKV");
+            return EndpointCommands.responsesToJson(responses, "HashKV");
         }
     }
 }

@@ -37,9 +37,9 @@ public final class ExplainCommand implements Callable<Integer> {
         HttpApiClient http = new HttpApiClient(session.client().config());
         List<ClusterDiagnostics.Finding> findings = ClusterDiagnostics.diagnose(
                 members,
-                getOrMissing(http, "/cluster/v1/members"),
-                getOrMissing(http, "/cluster/v1/hour"),
-                getOrMissing(http, "/cluster/v1/slow-calls"));
+                fetchJsonOrMissingNode(http, "/cluster/v1/members"),
+                fetchJsonOrMissingNode(http, "/cluster/v1/hour"),
+                fetchJsonOrMissingNode(http, "/cluster/v1/slow-calls"));
         session.print(new FindingsResult(members, findings));
         return findings.isEmpty() ? 0 : CommandException.FAILED;
     }
@@ -48,9 +48,9 @@ public final class ExplainCommand implements Callable<Integer> {
      * Fetches a diagnostic endpoint. Returns a missing node if access is denied, so that the other findings are still
      * reported.
      */
-    private static JsonNode getOrMissing(HttpApiClient http, String path) {
+    private static JsonNode fetchJsonOrMissingNode(HttpApiClient http, String path) {
         try {
-            return http.get(path).orElse(MissingNode.getInstance());
+            return http.getJsonIfSupported(path).orElse(MissingNode.getInstance());
         } catch (CallException e) {
             return MissingNode.getInstance();
         }
@@ -88,7 +88,7 @@ public final class ExplainCommand implements Callable<Integer> {
         @Override
         public Object toJson() {
             return findings.stream()
-                    .map(finding -> GoJson.object("what", finding.problem(), "cure", finding.remedy()))
+                    .map(finding -> GoJson.newObject("what", finding.problem(), "cure", finding.remedy()))
                     .toList();
         }
 

@@ -77,7 +77,7 @@ public final class ExportCommand implements Runnable {
         long leased = 0;
         try (ProgressBar progress = new ProgressBar(session.terminal(), "export", keys.count());
                 TempPath unfinished = new TempPath(draft)) {
-            try (KeyFileFormat.Sink out = KeyFileFormat.forPath(target).create(draft)) {
+            try (KeyFileFormat.Sink out = KeyFileFormat.forPath(target).openForWriting(draft)) {
                 while (keys.hasNext()) {
                     KeyValue keyValue = keys.next();
                     if (keyValue.getLease() != 0 && !includesLeased) {

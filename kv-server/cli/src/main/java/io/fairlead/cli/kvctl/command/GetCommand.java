@@ -119,16 +119,17 @@ public final class GetCommand implements Runnable {
     public void run() {
         RangeRequest request = buildRequest();
         if (onlyValues && !session.options().outputFormat.equals("simple")) {
-            throw badArguments("print-value-only is only for `--write-out=simple`");
+            throw badArgumentsException("print-value-only is only for `--write-out=simple`");
         }
-        session.print(new RangeResult(session.client().read("etcdserverpb.KV/Range", request, RangeResponse.parser())));
+        session.print(new RangeResult(
+                session.client().callIdempotent("etcdserverpb.KV/Range", request, RangeResponse.parser())));
     }
 
     /** Builds the range request from the command's arguments. */
     RangeRequest buildRequest() {
         RequestRange range = RequestRange.of(key, end, prefix, fromKey);
         if (keysOnly && countOnly) {
-            throw badArguments("`--keys-only` and `--count-only` cannot be set at the same time, choose one");
+            throw badArgumentsException("`--keys-only` and `--count-only` cannot be set at the same time, choose one");
         }
         return RangeRequest.newBuilder()
                 .setKey(range.key())
@@ -151,7 +152,7 @@ public final class GetCommand implements Runnable {
         return switch (consistency) {
             case "l" -> false;
             case "s" -> true;
-            default -> throw badOption("unknown consistency flag \"" + consistency + "\"");
+            default -> throw badOptionException("unknown consistency flag \"" + consistency + "\"");
         };
     }
 
@@ -164,7 +165,7 @@ public final class GetCommand implements Runnable {
             case "" -> sortBy.isEmpty() ? SortOrder.NONE : SortOrder.ASCEND;
             case "ASCEND" -> sortTarget() == SortTarget.KEY ? SortOrder.NONE : SortOrder.ASCEND;
             case "DESCEND" -> SortOrder.DESCEND;
-            default -> throw badOption("bad sort order " + order);
+            default -> throw badOptionException("bad sort order " + order);
         };
     }
 
@@ -175,15 +176,15 @@ public final class GetCommand implements Runnable {
             case "MODIFY" -> SortTarget.MOD;
             case "VALUE" -> SortTarget.VALUE;
             case "VERSION" -> SortTarget.VERSION;
-            default -> throw badOption("bad sort target " + sortBy);
+            default -> throw badOptionException("bad sort target " + sortBy);
         };
     }
 
-    private static CommandException badArguments(String message) {
+    private static CommandException badArgumentsException(String message) {
         return new CommandException(CommandException.BAD_ARGUMENTS, message);
     }
 
-    private static CommandException badOption(String message) {
+    private static CommandException badOptionException(String message) {
         return new CommandException(CommandException.BAD_OPTION, message);
     }
 

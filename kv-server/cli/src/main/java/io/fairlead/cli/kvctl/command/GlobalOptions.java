@@ -211,7 +211,7 @@ public final class GlobalOptions {
     private List<String> resolveEndpoints() {
         return domain == null || domain.isEmpty()
                 ? endpoints
-                : new SrvDiscovery(domain, cluster, insecureDiscovery).endpoints(SrvDiscovery.SYSTEM);
+                : new SrvDiscovery(domain, cluster, insecureDiscovery).discoverEndpoints(SrvDiscovery.SYSTEM);
     }
 
     private @Nullable String apiToken() {

@@ -53,14 +53,14 @@ public final class HashKvCommand implements Runnable {
         try {
             Path store = Files.createTempDirectory("kvctl-hashkv-");
             try (TempPath draft = new TempPath(store)) {
-                session.print(new HashResult(hash(Objects.requireNonNull(file), draft.path())));
+                session.print(new HashResult(restoreAndComputeHash(Objects.requireNonNull(file), draft.path())));
             }
         } catch (IOException e) {
             throw new CommandException(CommandException.FAILED, FileErrors.describe(e));
         }
     }
 
-    private HashKVResponse hash(Path source, Path store) throws IOException {
+    private HashKVResponse restoreAndComputeHash(Path source, Path store) throws IOException {
         KvRestore.restore(source, new KvRestore.Terms(0, 0, false), store);
         KvStateMachine machine = KvStateMachine.open(
                 store, KvOptions.forHeap(Runtime.getRuntime().maxMemory()));
@@ -76,7 +76,7 @@ public final class HashKvCommand implements Runnable {
     }
 
     /** The hash, as etcdutl prints it. */
-    private record HashResult(HashKVResponse hash) implements CommandResult {
+    private record HashResult(HashKVResponse restoreAndComputeHash) implements CommandResult {
         @Override
         public void printSimple(Terminal terminal) {
             toTable().printSimple(terminal);
@@ -86,24 +86,24 @@ public final class HashKvCommand implements Runnable {
         public Table toTable() {
             return new Table("hash", "hash revision", "compact revision")
                     .addRow(
-                            Integer.toUnsignedString(hash.getHash()),
-                            String.valueOf(hash.getHashRevision()),
-                            String.valueOf(hash.getCompactRevision()));
+                            Integer.toUnsignedString(restoreAndComputeHash.getHash()),
+                            String.valueOf(restoreAndComputeHash.getHashRevision()),
+                            String.valueOf(restoreAndComputeHash.getCompactRevision()));
         }
 
         @Override
         public void printFields(FieldPrinter fields) {
-            fields.printValue("Hash", Integer.toUnsignedString(hash.getHash()));
-            fields.printValue("Hash revision", hash.getHashRevision());
-            fields.printValue("Compact revision", hash.getCompactRevision());
+            fields.printValue("Hash", Integer.toUnsignedString(restoreAndComputeHash.getHash()));
+            fields.printValue("Hash revision", restoreAndComputeHash.getHashRevision());
+            fields.printValue("Compact revision", restoreAndComputeHash.getCompactRevision());
         }
 
         @Override
         public Object toJson() {
-            return GoJson.object(
-                    "hash", Integer.toUnsignedLong(hash.getHash()),
-                    "hashRevision", hash.getHashRevision(),
-                    "compactRevision", hash.getCompactRevision());
+            return GoJson.newObject(
+                    "hash", Integer.toUnsignedLong(restoreAndComputeHash.getHash()),
+                    "hashRevision", restoreAndComputeHash.getHashRevision(),
+                    "compactRevision", restoreAndComputeHash.getCompactRevision());
         }
     }
 }

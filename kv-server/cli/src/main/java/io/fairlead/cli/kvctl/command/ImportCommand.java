@@ -101,7 +101,7 @@ public final class ImportCommand implements Runnable {
         }
         ByteString keyPrefix = LosslessUtf8.encode(prefix);
         long changed;
-        try (PutBatchPipeline batches = new PutBatchPipeline(this::putChanged);
+        try (PutBatchPipeline batches = new PutBatchPipeline(this::putChangedKeys);
                 ProgressBar progress = new ProgressBar(session.terminal(), "import", 0)) {
             try {
                 format.read(
@@ -118,7 +118,7 @@ public final class ImportCommand implements Runnable {
                                         ? ""
                                         : "\n  changed before the error: " + Plurals.formatKeyCount(changed)));
             }
-            flush(batches);
+            submitBatch(batches);
             changed = batches.awaitAll();
         }
         session.terminal()
@@ -129,32 +129,33 @@ public final class ImportCommand implements Runnable {
     private void addToBatch(ByteString key, ByteString value, PutBatchPipeline batches) {
         long bytes = (long) key.size() + value.size();
         if (batch.size() == MAX_BATCH_KEYS || (!batch.isEmpty() && batchBytes + bytes > MAX_BATCH_BYTES)) {
-            flush(batches);
+            submitBatch(batches);
         }
         batch.put(key, PutRequest.newBuilder().setKey(key).setValue(value).build());
         batchBytes += bytes;
         keysRead++;
     }
 
-    private void flush(PutBatchPipeline batches) {
+    private void submitBatch(PutBatchPipeline batches) {
         batches.submit(new LinkedHashMap<>(batch));
         batch.clear();
         batchBytes = 0;
     }
 
     /** Writes the keys that are missing or have a different value, and returns their number. */
-    private int putChanged(Map<ByteString, PutRequest> all) {
-        List<PutRequest> puts = findChanged(all);
+    private int putChangedKeys(Map<ByteString, PutRequest> all) {
+        List<PutRequest> puts = findChangedKeys(all);
         if (!puts.isEmpty() && !isDryRun) {
             TxnRequest.Builder txn = TxnRequest.newBuilder();
             puts.forEach(put -> txn.addSuccess(RequestOp.newBuilder().setRequestPut(put)));
-            TxnResponse unused = session.client().write("etcdserverpb.KV/Txn", txn.build(), TxnResponse.parser());
+            TxnResponse unused =
+                    session.client().callAtMostOnce("etcdserverpb.KV/Txn", txn.build(), TxnResponse.parser());
         }
         return puts.size();
     }
 
     /** Returns the puts whose key is missing or currently has a different value. */
-    private List<PutRequest> findChanged(Map<ByteString, PutRequest> all) {
+    private List<PutRequest> findChangedKeys(Map<ByteString, PutRequest> all) {
         if (all.isEmpty()) {
             return List.of();
         }
@@ -162,7 +163,7 @@ public final class ImportCommand implements Runnable {
         all.keySet()
                 .forEach(key -> txn.addSuccess(RequestOp.newBuilder()
                         .setRequestRange(RangeRequest.newBuilder().setKey(key))));
-        TxnResponse present = session.client().read("etcdserverpb.KV/Txn", txn.build(), TxnResponse.parser());
+        TxnResponse present = session.client().callIdempotent("etcdserverpb.KV/Txn", txn.build(), TxnResponse.parser());
         List<PutRequest> different = new ArrayList<>();
         int position = 0;
         for (PutRequest put : all.values()) {

@@ -30,25 +30,25 @@ record KeyDifference(
      * Returns the keys of a range that differ between two revisions, in key order. Values are fetched only for modified
      * keys, and a key rewritten with the same value is omitted.
      */
-    static List<KeyDifference> between(ClusterClient client, RequestRange range, long from, long to) {
+    static List<KeyDifference> betweenRevisions(ClusterClient client, RequestRange range, long from, long to) {
         RangeIterator older = new RangeIterator(client, range, from, true);
         RangeIterator newer = new RangeIterator(client, range, to, true);
         List<KeyDifference> found = new ArrayList<>();
-        KeyValue before = next(older);
-        KeyValue after = next(newer);
+        KeyValue before = nextOrNull(older);
+        KeyValue after = nextOrNull(newer);
         while (before != null || after != null) {
             int order = compareKeys(before, after);
             KeyValue first = Objects.requireNonNull(order <= 0 ? before : after);
             if (order != 0
                     || first.getModRevision() != Objects.requireNonNull(after).getModRevision()) {
-                KeyValue old = order <= 0 ? read(client, first.getKey(), older.revision()) : null;
-                KeyValue now = order >= 0 ? read(client, first.getKey(), newer.revision()) : null;
+                KeyValue old = order <= 0 ? fetchKeyAtRevision(client, first.getKey(), older.revision()) : null;
+                KeyValue now = order >= 0 ? fetchKeyAtRevision(client, first.getKey(), newer.revision()) : null;
                 if (old == null || now == null || !old.getValue().equals(now.getValue())) {
                     found.add(new KeyDifference(first.getKey(), old, now));
                 }
             }
-            before = order <= 0 ? next(older) : before;
-            after = order >= 0 ? next(newer) : after;
+            before = order <= 0 ? nextOrNull(older) : before;
+            after = order >= 0 ? nextOrNull(newer) : after;
         }
         return found;
     }
@@ -61,14 +61,14 @@ record KeyDifference(
         return after == null ? -1 : ORDER.compare(before.getKey(), after.getKey());
     }
 
-    private static @Nullable KeyValue next(RangeIterator keys) {
+    private static @Nullable KeyValue nextOrNull(RangeIterator keys) {
         return keys.hasNext() ? keys.next() : null;
     }
 
-    private static @Nullable KeyValue read(ClusterClient client, ByteString key, long revision) {
+    private static @Nullable KeyValue fetchKeyAtRevision(ClusterClient client, ByteString key, long revision) {
         RangeRequest request =
                 RangeRequest.newBuilder().setKey(key).setRevision(revision).build();
-        List<KeyValue> found = client.read("etcdserverpb.KV/Range", request, RangeResponse.parser())
+        List<KeyValue> found = client.callIdempotent("etcdserverpb.KV/Range", request, RangeResponse.parser())
                 .getKvsList();
         return found.isEmpty() ? null : found.get(0);
     }

@@ -44,7 +44,7 @@ public final class LeaseCommands {
                                     "Time to live (TTL): the lease expires unless it is renewed within this time.")
                     long ttl) {
         LeaseGrantResponse granted = session.client()
-                .write(
+                .callAtMostOnce(
                         "etcdserverpb.Lease/LeaseGrant",
                         LeaseGrantRequest.newBuilder().setTTL(ttl).build(),
                         LeaseGrantResponse.parser());
@@ -91,7 +91,7 @@ public final class LeaseCommands {
                             description = "The lease ID, in hexadecimal.")
                     long id) {
         LeaseRevokeResponse revoked = session.client()
-                .write(
+                .callAtMostOnce(
                         "etcdserverpb.Lease/LeaseRevoke",
                         LeaseRevokeRequest.newBuilder().setID(id).build(),
                         LeaseRevokeResponse.parser());
@@ -110,7 +110,7 @@ public final class LeaseCommands {
             @Option(names = "--keys", description = "Also list the keys that are attached to the lease.")
                     boolean keys) {
         LeaseTimeToLiveResponse lease = session.client()
-                .read(
+                .callIdempotent(
                         "etcdserverpb.Lease/LeaseTimeToLive",
                         LeaseTimeToLiveRequest.newBuilder()
                                 .setID(id)
@@ -161,7 +161,7 @@ public final class LeaseCommands {
     @Command(description = "Lists the IDs of all leases.", footer = "  kvctl lease list")
     void list() {
         LeaseLeasesResponse found = session.client()
-                .read(
+                .callIdempotent(
                         "etcdserverpb.Lease/LeaseLeases",
                         LeaseLeasesRequest.getDefaultInstance(),
                         LeaseLeasesResponse.parser());

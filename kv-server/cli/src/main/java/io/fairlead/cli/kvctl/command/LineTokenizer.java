@@ -70,7 +70,7 @@ public final class LineTokenizer {
         boolean isOctal = kind >= '0' && kind <= '7';
         int from = isOctal ? at : at + 1;
         int to = from + (isOctal ? 3 : kind == 'x' ? 2 : kind == 'u' ? 4 : kind == 'U' ? 8 : 0);
-        Integer value = to < quoted.length() ? parse(quoted.substring(from, to), isOctal ? 8 : 16) : null;
+        Integer value = to < quoted.length() ? parseCodePoint(quoted.substring(from, to), isOctal ? 8 : 16) : null;
         if (value == null) {
             throw new CommandException(
                     CommandException.BAD_INPUT, quoted + " contains an invalid escape sequence: \\" + kind);
@@ -83,7 +83,7 @@ public final class LineTokenizer {
         return to - 1;
     }
 
-    private static @Nullable Integer parse(String digits, int radix) {
+    private static @Nullable Integer parseCodePoint(String digits, int radix) {
         try {
             int value = Integer.parseInt(digits, radix);
             return Character.isValidCodePoint(value) ? value : null;

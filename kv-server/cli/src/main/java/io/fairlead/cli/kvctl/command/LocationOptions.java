@@ -17,13 +17,13 @@ final class LocationOptions extends NamespaceOptions {
     }
 
     /** Returns these options as command-line text, for use in a suggested command. */
-    String arguments() {
+    String toCommandLineText() {
         return replaceControlCharacters(
                 (namespace == null ? "" : " -n " + namespace) + (group == null ? "" : " --group " + group));
     }
 
     /** Returns a name with its namespace and group, so that messages identify the environment. */
-    String describe(String name) {
+    String describeWithNamespace(String name) {
         return replaceControlCharacters(name) + " in namespace " + Objects.requireNonNullElse(namespace, "public")
                 + (group == null ? "" : " and group " + group);
     }

@@ -77,7 +77,7 @@ public final class LockCommand implements Callable<Integer> {
                         Redirect.INHERIT);
             }
             RangeResponse held = session.client()
-                    .read(
+                    .callIdempotent(
                             "etcdserverpb.KV/Range",
                             RangeRequest.newBuilder().setKey(lock.getKey()).build(),
                             RangeResponse.parser());
@@ -87,7 +87,7 @@ public final class LockCommand implements Callable<Integer> {
                         "lock lost on init\n  the key of the lock was deleted just after it was acquired");
             }
             session.print(new GetCommand(session).new RangeResult(held));
-            lease.awaitLoss();
+            lease.awaitLeaseLoss();
             throw new CommandException(
                     CommandException.FAILED, "session expired\n  the lease has ended, so the lock is no longer held");
         }

@@ -124,7 +124,7 @@ public final class MakeMirrorCommand implements Runnable {
                     "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one");
         }
         try (ClusterClient other = new ClusterClient(destinationOptions().clientConfig(session.terminal()))) {
-            mirrorChanges(other, revision > 0 ? revision : copyAll(other) + 1);
+            mirrorChanges(other, revision > 0 ? revision : copyExistingKeys(other) + 1);
         }
         throw new CommandException(
                 CommandException.FAILED,
@@ -148,13 +148,13 @@ public final class MakeMirrorCommand implements Runnable {
     }
 
     /** Copies the existing keys as of one revision, and returns that revision. */
-    private long copyAll(ClusterClient other) {
+    private long copyExistingKeys(ClusterClient other) {
         RequestRange range = RequestRange.ofPrefix(LosslessUtf8.encode(prefix));
         long asOf = 0;
         ByteString from = range.key();
         while (true) {
             RangeResponse page = session.client()
-                    .read(
+                    .callIdempotent(
                             "etcdserverpb.KV/Range",
                             RangeRequest.newBuilder()
                                     .setKey(from)
@@ -165,7 +165,8 @@ public final class MakeMirrorCommand implements Runnable {
                             RangeResponse.parser());
             asOf = asOf == 0 ? page.getHeader().getRevision() : asOf;
             for (KeyValue kv : page.getKvsList()) {
-                PutResponse unused = other.write("etcdserverpb.KV/Put", toPutRequest(kv), PutResponse.parser());
+                PutResponse unused =
+                        other.callAtMostOnce("etcdserverpb.KV/Put", toPutRequest(kv), PutResponse.parser());
                 recordCopied(1);
             }
             if (!page.getMore()) {
@@ -200,7 +201,9 @@ public final class MakeMirrorCommand implements Runnable {
                             .setRangeEnd(range.end())
                             .setStartRevision(from))
                     .build());
-            for (WatchResponse changes = watch.next(); changes != null; changes = watch.next()) {
+            for (WatchResponse changes = watch.awaitNextResponse();
+                    changes != null;
+                    changes = watch.awaitNextResponse()) {
                 if (changes.getCompactRevision() > 0) {
                     throw new CommandException(
                             CommandException.FAILED,
@@ -222,13 +225,13 @@ public final class MakeMirrorCommand implements Runnable {
         for (Event event : events) {
             long changed = event.getKv().getModRevision();
             if (batch.size() == maxTxnOps || (changed > last && !batch.isEmpty())) {
-                commit(other, batch);
+                writeBatchToDestination(other, batch);
             }
             last = changed;
             batch.add(toRequestOp(event));
         }
         if (!batch.isEmpty()) {
-            commit(other, batch);
+            writeBatchToDestination(other, batch);
         }
     }
 
@@ -243,8 +246,8 @@ public final class MakeMirrorCommand implements Runnable {
                         .build();
     }
 
-    private void commit(ClusterClient other, List<RequestOp> batch) {
-        TxnResponse unused = other.write(
+    private void writeBatchToDestination(ClusterClient other, List<RequestOp> batch) {
+        TxnResponse unused = other.callAtMostOnce(
                 "etcdserverpb.KV/Txn",
                 TxnRequest.newBuilder().addAllSuccess(batch).build(),
                 TxnResponse.parser());

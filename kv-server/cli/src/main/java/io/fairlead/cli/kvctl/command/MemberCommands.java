@@ -37,7 +37,7 @@ public final class MemberCommands {
         this.session = session;
     }
 
-    private MembershipClient members() {
+    private MembershipClient membershipClient() {
         return new MembershipClient(session.client());
     }
 
@@ -57,7 +57,8 @@ public final class MemberCommands {
                     CommandException.BAD_OPTION,
                     "unknown consistency flag \"" + consistency + "\"\n  use l (linearizable) or s (serializable)");
         }
-        session.print(new MemberListResult(members().list(consistency.equals("l")), session.options().hex));
+        session.print(
+                new MemberListResult(membershipClient().listMembers(consistency.equals("l")), session.options().hex));
     }
 
     /** The output of {@code kvctl member list}. */
@@ -102,15 +103,15 @@ public final class MemberCommands {
                 return response;
             }
             ResponseHeader header = response.getHeader();
-            return GoJson.object(
+            return GoJson.newObject(
                     "header",
-                    GoJson.object(
+                    GoJson.newObject(
                             "cluster_id", Long.toHexString(header.getClusterId()),
                             "member_id", Long.toHexString(header.getMemberId()),
                             "raft_term", header.getRaftTerm()),
                     "members",
                     response.getMembersList().stream()
-                            .map(member -> GoJson.object(
+                            .map(member -> GoJson.newObject(
                                     "ID", Long.toHexString(member.getID()),
                                     "name", member.getName(),
                                     "peerURLs", member.getPeerURLsList(),
@@ -141,7 +142,7 @@ public final class MemberCommands {
                             description = "Add the member as a learner, which does not vote until it is promoted.")
                     boolean learner) {
         MemberAddResponse added = session.client()
-                .write(
+                .callAtMostOnce(
                         "etcdserverpb.Cluster/MemberAdd",
                         MemberAddRequest.newBuilder()
                                 .addAllPeerURLs(List.of(peerUrls.split(",", -1)))
@@ -175,9 +176,9 @@ public final class MemberCommands {
             description = "Removes a member from the cluster.",
             footer = {"  kvctl member remove 8211f1d0f64f3269", "  kvctl member remove n3"})
     void remove(@Parameters(paramLabel = "MEMBER", description = MEMBER) String member) {
-        long id = members().resolveId(member);
+        long id = membershipClient().resolveId(member);
         MemberRemoveResponse removed = session.client()
-                .write(
+                .callAtMostOnce(
                         "etcdserverpb.Cluster/MemberRemove",
                         MemberRemoveRequest.newBuilder().setID(id).build(),
                         MemberRemoveResponse.parser());
@@ -196,9 +197,9 @@ public final class MemberCommands {
                             hideParamSyntax = true,
                             description = "The URLs at which the other members reach this member.")
                     String peerUrls) {
-        long id = members().resolveId(member);
+        long id = membershipClient().resolveId(member);
         MemberUpdateResponse updated = session.client()
-                .write(
+                .callAtMostOnce(
                         "etcdserverpb.Cluster/MemberUpdate",
                         MemberUpdateRequest.newBuilder()
                                 .setID(id)
@@ -210,9 +211,9 @@ public final class MemberCommands {
 
     @Command(description = "Promotes a learner to a voting member.", footer = "  kvctl member promote n4")
     void promote(@Parameters(paramLabel = "MEMBER", description = MEMBER) String member) {
-        long id = members().resolveId(member);
+        long id = membershipClient().resolveId(member);
         MemberPromoteResponse promoted = session.client()
-                .write(
+                .callAtMostOnce(
                         "etcdserverpb.Cluster/MemberPromote",
                         MemberPromoteRequest.newBuilder().setID(id).build(),
                         MemberPromoteResponse.parser());

@@ -67,7 +67,7 @@ public final class MemberReplaceCommand implements Runnable {
         ClusterClient client = session.client();
         MembershipClient members = new MembershipClient(client);
         long id = members.resolveId(old);
-        List<Member> all = members.list(true).getMembersList();
+        List<Member> all = members.listMembers(true).getMembersList();
         Member leaving = all.stream()
                 .filter(member -> member.getID() == id)
                 .findFirst()
@@ -79,23 +79,23 @@ public final class MemberReplaceCommand implements Runnable {
         NewMemberCheck.urlProblem(peerUrls, staying).ifPresent(problem -> {
             throw new CommandException(CommandException.BAD_ARGUMENTS, "nothing was changed: " + problem);
         });
-        requireMajority(client, staying);
+        requireReachableMajority(client, staying);
         Terminal terminal = session.terminal();
         ConfirmationPrompt.confirm(
                 terminal, isConfirmed, "Permanently remove " + displayName(leaving) + " and add " + name + "?");
-        MemberRemoveResponse unused = client.write(
+        MemberRemoveResponse unused = client.callAtMostOnce(
                 "etcdserverpb.Cluster/MemberRemove",
                 MemberRemoveRequest.newBuilder().setID(id).build(),
                 MemberRemoveResponse.parser());
         terminal.println("Removed " + displayName(leaving) + ".");
-        terminal.println(startInstructions(addMember(client)));
+        terminal.println(formatStartInstructions(addMember(client)));
     }
 
     private static String displayName(Member member) {
         return member.getName().isEmpty() ? Long.toHexString(member.getID()) : member.getName();
     }
 
-    private static void requireMajority(ClusterClient client, List<Member> staying) {
+    private static void requireReachableMajority(ClusterClient client, List<Member> staying) {
         List<Member> rest =
                 staying.stream().filter(member -> !member.getIsLearner()).toList();
         List<Boolean> up = MembershipClient.queryInParallel(
@@ -103,7 +103,7 @@ public final class MemberReplaceCommand implements Runnable {
                         .filter(member -> member.getClientURLsCount() > 0)
                         .map(member -> Endpoint.parse(member.getClientURLs(0)))
                         .toList(),
-                endpoint -> seesLeader(client, endpoint));
+                endpoint -> endpointHasLeader(client, endpoint));
         long reachable = up.stream().filter(isUp -> isUp).count();
         NewMemberCheck.quorumProblem(reachable, rest.size()).ifPresent(problem -> {
             throw new CommandException(
@@ -112,7 +112,7 @@ public final class MemberReplaceCommand implements Runnable {
         });
     }
 
-    private static boolean seesLeader(ClusterClient client, Endpoint endpoint) {
+    private static boolean endpointHasLeader(ClusterClient client, Endpoint endpoint) {
         try {
             return client.callMember(
                                     endpoint,
@@ -132,7 +132,7 @@ public final class MemberReplaceCommand implements Runnable {
                 .setIsLearner(isLearner)
                 .build();
         try {
-            return client.write("etcdserverpb.Cluster/MemberAdd", request, MemberAddResponse.parser());
+            return client.callAtMostOnce("etcdserverpb.Cluster/MemberAdd", request, MemberAddResponse.parser());
         } catch (CallException e) {
             throw new CommandException(
                     CommandException.FAILED,
@@ -142,7 +142,7 @@ public final class MemberReplaceCommand implements Runnable {
         }
     }
 
-    private String startInstructions(MemberAddResponse added) {
+    private String formatStartInstructions(MemberAddResponse added) {
         String cluster = added.getMembersList().stream()
                 .flatMap(member -> member.getPeerURLsList().stream()
                         .map(url ->

@@ -31,7 +31,7 @@ public final class MoveLeaderCommand implements Runnable {
     public void run() {
         MembershipClient members = new MembershipClient(session.client());
         long target = members.resolveId(member);
-        for (Endpoint endpoint : members.endpoints(true)) {
+        for (Endpoint endpoint : members.resolveEndpoints(true)) {
             long leader = idIfLeader(endpoint);
             if (leader != 0) {
                 MoveLeaderResponse moved = session.client()

@@ -1,7 +1,7 @@
 package io.fairlead.cli.kvctl.command;
 
 import static io.fairlead.cli.kvctl.command.ConfigApi.formatDocumentCount;
-import static io.fairlead.cli.kvctl.command.ConfigApi.nameOf;
+import static io.fairlead.cli.kvctl.command.ConfigApi.formatDocumentName;
 import static io.fairlead.cli.kvctl.command.ConfigApi.queryParameter;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -32,7 +32,7 @@ public final class NamespaceCommands {
         this.context = context;
     }
 
-    private static String path(String id) {
+    private static String namespacePath(String id) {
         return "/namespaces/" + AccessApi.encodePathSegment("NAMESPACE", id);
     }
 
@@ -65,10 +65,10 @@ public final class NamespaceCommands {
                         .setAll((ObjectNode) item));
         ObjectNode json = Json.MAPPER.createObjectNode();
         json.putArray("namespaces").addAll(all.values());
-        print(api, json, json.path("namespaces").valueStream(), LIST_COLUMNS);
+        printNamespaces(api, json, json.path("namespaces").valueStream(), LIST_COLUMNS);
     }
 
-    private static void print(ConfigApi api, JsonNode json, Stream<JsonNode> namespaces, String... columns) {
+    private static void printNamespaces(ConfigApi api, JsonNode json, Stream<JsonNode> namespaces, String... columns) {
         api.printer()
                 .printRows(
                         json,
@@ -88,9 +88,10 @@ public final class NamespaceCommands {
             @Option(names = "--description", paramLabel = "TEXT", description = "What the namespace is for.") @Nullable String description) {
         ConfigApi api = new ConfigApi(context);
         String changes = queryParameter("displayName", displayName) + queryParameter("description", description);
-        JsonNode found =
-                changes.isEmpty() ? api.get(path(id)) : api.printer().sendChange("PUT", path(id) + "?" + changes, null);
-        print(api, found, Stream.of(found), COLUMNS);
+        JsonNode found = changes.isEmpty()
+                ? api.get(namespacePath(id))
+                : api.printer().sendWriteRequest("PUT", namespacePath(id) + "?" + changes, null);
+        printNamespaces(api, found, Stream.of(found), COLUMNS);
     }
 
     @Command(
@@ -106,14 +107,14 @@ public final class NamespaceCommands {
                 + formatDocumentCount(result.path("documents").size());
         api.previewAndApply(
                         "DELETE",
-                        path(id) + "?",
+                        namespacePath(id) + "?",
                         new byte[0],
                         confirmation,
                         result -> api.printer()
                                 .printLines(
                                         result,
                                         result.path("documents").valueStream().toList(),
-                                        item -> "delete      " + nameOf(item),
+                                        item -> "delete      " + formatDocumentName(item),
                                         "group",
                                         "document"),
                         preview -> "Delete " + description.apply(preview) + "?")

@@ -15,7 +15,7 @@ abstract class NamespaceOptions {
 
     abstract @Nullable String group();
 
-    final String query() {
+    final String toQueryString() {
         return "?" + queryParameter("namespace", namespace) + queryParameter("group", group());
     }
 }

@@ -49,7 +49,7 @@ record PointInTime(String text) {
         }
         Instant time = toInstant(Clock.system(ZoneId.systemDefault()));
         long revision = new HttpApiClient(session.options().clientConfig(session.terminal()))
-                .get("/cluster/v1/times?at=" + time.toEpochMilli())
+                .getJsonIfSupported("/cluster/v1/times?at=" + time.toEpochMilli())
                 .orElseThrow(() -> new CommandException(
                         CommandException.FAILED,
                         "cannot look up the revision for a time in this cluster: specify a revision instead"))
@@ -80,7 +80,7 @@ record PointInTime(String text) {
                 time -> OffsetDateTime.parse(time).toInstant(),
                 time -> LocalDateTime.parse(time.replace(' ', 'T')).atZone(zone).toInstant(),
                 time -> LocalDate.parse(time).atStartOfDay(zone).toInstant(),
-                time -> lastOccurrence(LocalTime.parse(time), clock));
+                time -> mostRecentTimeOfDay(LocalTime.parse(time), clock));
         for (Function<String, Instant> form : forms) {
             try {
                 return form.apply(text.strip());
@@ -88,17 +88,17 @@ record PointInTime(String text) {
                 // Try the next format.
             }
         }
-        throw invalidPointInTime();
+        throw invalidPointInTimeException();
     }
 
     /** Returns the most recent occurrence of a time of day, which is today or yesterday. */
-    private static Instant lastOccurrence(LocalTime time, Clock clock) {
+    private static Instant mostRecentTimeOfDay(LocalTime time, Clock clock) {
         Instant today =
                 LocalDate.now(clock).atTime(time).atZone(clock.getZone()).toInstant();
         return today.isAfter(clock.instant()) ? today.minus(1, ChronoUnit.DAYS) : today;
     }
 
-    private CommandException invalidPointInTime() {
+    private CommandException invalidPointInTimeException() {
         return new CommandException(
                 CommandException.BAD_ARGUMENTS, "invalid point in time '" + text + "': use " + FORMS);
     }

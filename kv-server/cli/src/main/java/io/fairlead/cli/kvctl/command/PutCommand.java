@@ -60,8 +60,8 @@ public final class PutCommand implements Runnable {
 
     @Override
     public void run() {
-        session.print(
-                new PutResult(session.client().write("etcdserverpb.KV/Put", buildRequest(), PutResponse.parser())));
+        session.print(new PutResult(
+                session.client().callAtMostOnce("etcdserverpb.KV/Put", buildRequest(), PutResponse.parser())));
     }
 
     /** Builds the put request from the command's arguments. */

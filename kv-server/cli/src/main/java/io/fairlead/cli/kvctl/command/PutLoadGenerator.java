@@ -57,7 +57,7 @@ final class PutLoadGenerator {
                     while (due - System.nanoTime() > 0) {
                         LockSupport.parkNanos(due - System.nanoTime());
                     }
-                    put(n, Double.isInfinite(perSecond) ? System.nanoTime() : due);
+                    putAndRecordLatency(n, Double.isInfinite(perSecond) ? System.nanoTime() : due);
                 }
             });
         }
@@ -73,10 +73,10 @@ final class PutLoadGenerator {
         }
     }
 
-    private void put(long number, long since) {
+    private void putAndRecordLatency(long number, long since) {
         String error = "";
         try {
-            PutResponse unused = client.write(
+            PutResponse unused = client.callAtMostOnce(
                     "etcdserverpb.KV/Put",
                     PutRequest.newBuilder()
                             .setKey(LosslessUtf8.encode(prefix + number))
@@ -100,22 +100,22 @@ final class PutLoadGenerator {
         sumOfSquares += seconds * seconds;
     }
 
-    synchronized long writes() {
+    synchronized long successfulWriteCount() {
         return writes;
     }
 
-    synchronized double slowestSeconds() {
+    synchronized double maxLatencySeconds() {
         return slowestSeconds;
     }
 
     /** Returns the standard deviation of the latency of successful writes. */
-    synchronized double deviationSeconds() {
+    synchronized double latencyStddevSeconds() {
         double mean = sum / Math.max(1, writes);
         return Math.sqrt(Math.max(0, sumOfSquares / Math.max(1, writes) - mean * mean));
     }
 
     /** Returns the number of failures for each error message. */
-    synchronized Map<String, Integer> errors() {
+    synchronized Map<String, Integer> errorCounts() {
         return Map.copyOf(errors);
     }
 }

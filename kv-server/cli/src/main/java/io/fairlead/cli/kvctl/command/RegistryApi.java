@@ -38,7 +38,7 @@ final class RegistryApi {
         this.api = new AccessApi(context, ROOT);
     }
 
-    void list(@Nullable String text, LocationOptions location, boolean allNamespaces, boolean onlyUnhealthy) {
+    void printServices(@Nullable String text, LocationOptions location, boolean allNamespaces, boolean onlyUnhealthy) {
         JsonNode found = api.get("/summary?" + queryParameter("namespace", location.namespace)
                 + queryParameter("q", text) + (allNamespaces ? "&allNamespaces" : ""));
         List<JsonNode> services = Stream.concat(
@@ -92,7 +92,7 @@ final class RegistryApi {
 
     /** Fetches a service. Fails if it has no instances, because its name or namespace is then probably misspelled. */
     private JsonNode fetchService(ServiceRef service) {
-        JsonNode found = api.get(service.path(""));
+        JsonNode found = api.get(service.requestPath(""));
         if (found.path("instances").isEmpty()) {
             throw new CommandException(
                     CommandException.FAILED,
@@ -139,7 +139,7 @@ final class RegistryApi {
                         replaceControlCharacters(instance.at("/change/why").asText()));
     }
 
-    void printChecks(ServiceRef service) {
+    void printHealthChecks(ServiceRef service) {
         ObjectNode all = Json.MAPPER.createObjectNode();
         ArrayNode checks = all.putArray("checks");
         for (JsonNode instance : fetchService(service).path("instances")) {
@@ -149,7 +149,7 @@ final class RegistryApi {
         }
         api.printRows(
                 all,
-                checks.valueStream().map(RegistryApi::checkRow).toList(),
+                checks.valueStream().map(RegistryApi::toHealthCheckRow).toList(),
                 "instance",
                 "id",
                 "kind",
@@ -157,7 +157,7 @@ final class RegistryApi {
                 "output");
     }
 
-    private static JsonNode checkRow(JsonNode check) {
+    private static JsonNode toHealthCheckRow(JsonNode check) {
         String output = check.path("output").asText().replaceAll("\\p{Cc}+", " ");
         return ConfigCommands.printableRow(check, "instance", "id", "status")
                 .put("kind", check.at("/definition/kind").asText())
@@ -169,14 +169,16 @@ final class RegistryApi {
     /** Applies a change to each instance in turn. All IDs are checked first, so a misspelled ID changes nothing. */
     void changeInstances(ServiceRef service, List<String> ids, Change change) {
         if (ids.size() > 1) {
-            ids.forEach(id -> withIdHint(service, id, () -> api.get(service.instancePath(id, "") + "&consistent")));
+            ids.forEach(id ->
+                    callWithHintIfIdNotFound(service, id, () -> api.get(service.instancePath(id, "") + "&consistent")));
         }
         ObjectNode json = Json.MAPPER.createObjectNode();
         ArrayNode results = json.putArray("instances");
         try {
             for (String id : new LinkedHashSet<>(ids)) {
                 String path = service.instancePath(id, change.suffix) + change.parameters;
-                JsonNode result = withIdHint(service, id, () -> api.sendChange(change.method, path, change.body));
+                JsonNode result = callWithHintIfIdNotFound(
+                        service, id, () -> api.sendWriteRequest(change.method, path, change.body));
                 results.add(
                         result.isObject()
                                 ? result
@@ -203,7 +205,7 @@ final class RegistryApi {
     }
 
     /** Sends a request to one instance. If there is no such instance, the error says how to find its ID. */
-    private JsonNode withIdHint(ServiceRef service, String id, Supplier<JsonNode> request) {
+    private JsonNode callWithHintIfIdNotFound(ServiceRef service, String id, Supplier<JsonNode> request) {
         try {
             return request.get();
         } catch (CallException e) {
@@ -212,8 +214,8 @@ final class RegistryApi {
             }
             List<String> ids = findIdsByAddress(service, id);
             String hint = ids.isEmpty()
-                    ? "run 'kvctl service get " + replaceControlCharacters(service.name) + service.location.arguments()
-                            + "' to list the instance IDs"
+                    ? "run 'kvctl service get " + replaceControlCharacters(service.name)
+                            + service.location.toCommandLineText() + "' to list the instance IDs"
                     : replaceControlCharacters(
                             id + " is an address: use the instance ID instead: " + String.join(", ", ids));
             throw new CommandException(e.exitCode(), e.getMessage() + "\n  " + hint);
@@ -223,7 +225,7 @@ final class RegistryApi {
     /** Returns the IDs of the instances at an address, given as {@code host} or {@code host:port}. */
     private List<String> findIdsByAddress(ServiceRef service, String address) {
         try {
-            return api.get(service.path(""))
+            return api.get(service.requestPath(""))
                     .path("instances")
                     .valueStream()
                     .filter(item -> address.equals(addressOf(item))

@@ -46,7 +46,7 @@ final class ResourceArguments {
      * {@code grant} abbreviates {@code grant-permission}, as in etcdctl. A misspelled resource type is not treated as
      * the start of a range, which could grant far too many keys.
      */
-    boolean selectsKeys(String type, @Nullable List<String> names, Terminal terminal) {
+    boolean detectEtcdKeyRange(String type, @Nullable List<String> names, Terminal terminal) {
         if (namespace != null || group != null || (names != null && names.size() > 1)) {
             return false;
         }
@@ -118,17 +118,17 @@ final class ResourceArguments {
     }
 
     /** Returns the arguments that select a resource, quoted for a shell. */
-    static String toArguments(JsonNode resource) {
+    static String toShellArguments(JsonNode resource) {
         return resource.path("type").asText() + " "
-                + quote(resource.path("name").asText())
+                + shellQuote(resource.path("name").asText())
                 + Stream.of("namespace", "group")
                         .filter(resource::has)
-                        .map(field ->
-                                " --" + field + " " + quote(resource.get(field).asText()))
+                        .map(field -> " --" + field + " "
+                                + shellQuote(resource.get(field).asText()))
                         .collect(Collectors.joining());
     }
 
-    private static String quote(String argument) {
+    private static String shellQuote(String argument) {
         return argument.matches("[\\w./:@-]+") ? argument : "'" + argument.replace("'", "'\\''") + "'";
     }
 

@@ -53,10 +53,10 @@ final class ResumingWatch implements Runnable {
                 opened.send(WatchRequest.newBuilder()
                         .setCreateRequest(request.toBuilder().setStartRevision(nextRevision))
                         .build());
-                WatchResponse response = opened.next();
+                WatchResponse response = opened.awaitNextResponse();
                 while (response != null && (isActive = handleResponse(response))) {
                     wasCreated = true;
-                    response = opened.next();
+                    response = opened.awaitNextResponse();
                 }
             } catch (CallException e) {
                 if (!wasCreated || !e.canFailOver(true)) {
@@ -88,12 +88,12 @@ final class ResumingWatch implements Runnable {
             nextRevision = Math.max(nextRevision, response.getHeader().getRevision() + 1);
         }
         if (!command.isEmpty()) {
-            response.getEventsList().forEach(event -> runProgram(event, response));
+            response.getEventsList().forEach(event -> runProgramForEvent(event, response));
         }
         return !response.getCanceled();
     }
 
-    private void runProgram(Event event, WatchResponse response) {
+    private void runProgramForEvent(Event event, WatchResponse response) {
         int status = Subprocess.run(
                 command,
                 Map.of(
@@ -159,7 +159,7 @@ final class ResumingWatch implements Runnable {
 
         @Override
         public Object toJson() {
-            return GoJson.object(
+            return GoJson.newObject(
                     "Header", response.getHeader(),
                     "Events", GoJson.nullIfEmpty(response.getEventsList()),
                     "CompactRevision", response.getCompactRevision(),

@@ -24,7 +24,7 @@ final class RevisionTimeLookup {
         for (int from = 0; from < revisions.size(); from += BATCH_SIZE) {
             List<Long> batch = revisions.subList(from, Math.min(revisions.size(), from + BATCH_SIZE));
             String numbers = batch.stream().map(String::valueOf).collect(Collectors.joining(","));
-            Optional<JsonNode> found = http.get("/cluster/v1/times?revisions=" + numbers);
+            Optional<JsonNode> found = http.getJsonIfSupported("/cluster/v1/times?revisions=" + numbers);
             if (found.isEmpty()) {
                 return revisions.stream().map(revision -> "").toList();
             }

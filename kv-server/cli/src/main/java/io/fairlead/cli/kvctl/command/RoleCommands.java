@@ -45,7 +45,7 @@ public final class RoleCommands {
     }
 
     private <A extends Message> A sendAuthRequest(String method, Message request, Parser<A> parser) {
-        return session.client().write("etcdserverpb.Auth/" + method, request, parser);
+        return session.client().callAtMostOnce("etcdserverpb.Auth/" + method, request, parser);
     }
 
     @Command(description = "Creates a role without permissions.", footer = "  kvctl role add orders")
@@ -69,7 +69,7 @@ public final class RoleCommands {
         session.print(new PermissionsResult(
                 role,
                 session.client()
-                        .read(
+                        .callIdempotent(
                                 "etcdserverpb.Auth/RoleGet",
                                 AuthRoleGetRequest.newBuilder().setRole(role).build(),
                                 AuthRoleGetResponse.parser())));
@@ -78,7 +78,7 @@ public final class RoleCommands {
     @Command(description = "Lists all roles.", footer = "  kvctl role list")
     void list() {
         AuthRoleListResponse roles = session.client()
-                .read(
+                .callIdempotent(
                         "etcdserverpb.Auth/RoleList",
                         AuthRoleListRequest.getDefaultInstance(),
                         AuthRoleListResponse.parser());
@@ -125,15 +125,15 @@ public final class RoleCommands {
                             description = ResourceArguments.NAME)
                     @Nullable List<String> names,
             @Mixin ResourceArguments resource) {
-        if (resource.selectsKeys(type, names, session.terminal())) {
+        if (resource.detectEtcdKeyRange(type, names, session.terminal())) {
             grantPermission(
                     role, access, type, names == null ? null : names.get(0), resource.isPrefix, resource.isFromKey);
             return;
         }
         ObjectNode request = resource.toJson(type, names, "grant-permission", session.terminal());
         AccessApi api = new AccessApi(session);
-        JsonNode grant = api.sendChange("POST", grantsPath(role), request.put("access", access));
-        api.printLine(
+        JsonNode grant = api.sendWriteRequest("POST", grantsPath(role), request.put("access", access));
+        api.printSingleResult(
                 grant,
                 "Role " + role + " may " + grant.path("access").asText() + " " + ResourceArguments.describe(grant));
     }
@@ -152,7 +152,7 @@ public final class RoleCommands {
                             description = ResourceArguments.NAME)
                     @Nullable List<String> names,
             @Mixin ResourceArguments resource) {
-        if (resource.selectsKeys(type, names, session.terminal())) {
+        if (resource.detectEtcdKeyRange(type, names, session.terminal())) {
             revokePermission(role, type, names == null ? null : names.get(0), resource.isPrefix, resource.isFromKey);
             return;
         }
@@ -165,11 +165,12 @@ public final class RoleCommands {
         ObjectNode fields = resource.toJson(type, names, "revoke-permission", session.terminal());
         String query = fields.propertyStream()
                 .map(field -> field.getKey() + "="
-                        + HttpApiClient.encode(field.getValue().asText()))
+                        + HttpApiClient.urlEncode(field.getValue().asText()))
                 .collect(Collectors.joining("&"));
         AccessApi api = new AccessApi(session);
-        api.sendChange("DELETE", grantsPath(role) + "?" + query, null);
-        api.printLine(fields, "Grant of " + ResourceArguments.describe(fields) + " is revoked from role " + role);
+        api.sendWriteRequest("DELETE", grantsPath(role) + "?" + query, null);
+        api.printSingleResult(
+                fields, "Grant of " + ResourceArguments.describe(fields) + " is revoked from role " + role);
     }
 
     @Command(
@@ -181,18 +182,18 @@ public final class RoleCommands {
         JsonNode all = api.get(grantsPath(role));
         List<JsonNode> rows = Stream.concat(
                         all.path("grants").valueStream(),
-                        all.path("keyPermissions").valueStream().map(RoleCommands::keyRow))
+                        all.path("keyPermissions").valueStream().map(RoleCommands::toKeyPermissionRow))
                 .toList();
-        api.printLines(all, rows, RoleCommands::grantLine, "access", "type", "name", "namespace", "group");
+        api.printLines(all, rows, RoleCommands::formatGrantLine, "access", "type", "name", "namespace", "group");
     }
 
-    private static String grantLine(JsonNode row) {
+    private static String formatGrantLine(JsonNode row) {
         String resource =
-                row.has("key") ? "etcd keys " + row.path("name").asText() : ResourceArguments.toArguments(row);
+                row.has("key") ? "etcd keys " + row.path("name").asText() : ResourceArguments.toShellArguments(row);
         return Escapes.singleLine(LosslessUtf8.encode(row.path("access").asText() + " " + resource));
     }
 
-    private static JsonNode keyRow(JsonNode permission) {
+    private static JsonNode toKeyPermissionRow(JsonNode permission) {
         String key = permission.path("key").asText().replace("\0", "");
         String end = permission.path("rangeEnd").asText();
         String range = end.isEmpty() ? key : "[" + key + ", " + (end.equals("\0") ? "<open ended>" : end + ")");

@@ -71,11 +71,11 @@ public final class RollbackCommand implements Runnable {
         ClusterClient client = session.client();
         Terminal terminal = session.terminal();
         RequestRange range = RequestRange.of(prefix, null, true, false);
-        long currentRevision = currentRevision(client, range);
+        long currentRevision = fetchCurrentRevision(client, range);
         PointInTime pointInTime = new PointInTime(to);
         long targetRevision = pointInTime.isNow() ? currentRevision : pointInTime.resolveRevision(session);
-        List<KeyDifference> differences =
-                withoutExpiredLeases(client, KeyDifference.between(client, range, currentRevision, targetRevision));
+        List<KeyDifference> differences = withoutExpiredLeases(
+                client, KeyDifference.betweenRevisions(client, range, currentRevision, targetRevision));
         if (differences.isEmpty()) {
             terminal.println("Nothing to roll back: the keys already match revision " + targetRevision + ".");
             return;
@@ -85,7 +85,7 @@ public final class RollbackCommand implements Runnable {
             return;
         }
         ConfirmationPrompt.confirm(terminal, isConfirmed, "Change " + Plurals.formatKeyCount(differences.size()) + "?");
-        TxnResponse done = client.write(
+        TxnResponse done = client.callAtMostOnce(
                 "etcdserverpb.KV/Txn", buildTransaction(range, currentRevision, differences), TxnResponse.parser());
         if (!done.getSucceeded()) {
             throw new CommandException(
@@ -97,13 +97,13 @@ public final class RollbackCommand implements Runnable {
                 + ". The new revision is " + done.getHeader().getRevision() + ".");
     }
 
-    private static long currentRevision(ClusterClient client, RequestRange range) {
+    private static long fetchCurrentRevision(ClusterClient client, RequestRange range) {
         RangeRequest countRequest = RangeRequest.newBuilder()
                 .setKey(range.key())
                 .setRangeEnd(range.end())
                 .setCountOnly(true)
                 .build();
-        return client.read("etcdserverpb.KV/Range", countRequest, RangeResponse.parser())
+        return client.callIdempotent("etcdserverpb.KV/Range", countRequest, RangeResponse.parser())
                 .getHeader()
                 .getRevision();
     }
@@ -127,7 +127,7 @@ public final class RollbackCommand implements Runnable {
     }
 
     private static boolean isLeaseAlive(ClusterClient client, long lease) {
-        return client.read(
+        return client.callIdempotent(
                                 "etcdserverpb.Lease/LeaseTimeToLive",
                                 LeaseTimeToLiveRequest.newBuilder().setID(lease).build(),
                                 LeaseTimeToLiveResponse.parser())
@@ -155,12 +155,12 @@ public final class RollbackCommand implements Runnable {
                     .setTarget(CompareTarget.MOD)
                     .setResult(CompareResult.EQUAL)
                     .setModRevision(before == null ? 0 : before.getModRevision()));
-            txn.addSuccess(restoreOperation(difference.key(), difference));
+            txn.addSuccess(buildRestoreOperation(difference.key(), difference));
         }
         return txn.build();
     }
 
-    private static RequestOp restoreOperation(ByteString key, KeyDifference difference) {
+    private static RequestOp buildRestoreOperation(ByteString key, KeyDifference difference) {
         KeyValue target = difference.after();
         return target == null
                 ? RequestOp.newBuilder()

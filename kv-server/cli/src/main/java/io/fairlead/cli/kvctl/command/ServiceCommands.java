@@ -19,7 +19,7 @@ public final class ServiceCommands {
         this.context = context;
     }
 
-    private RegistryApi api() {
+    private RegistryApi newRegistryApi() {
         return new RegistryApi(context);
     }
 
@@ -43,26 +43,26 @@ public final class ServiceCommands {
                     boolean allNamespaces,
             @Option(names = "--unhealthy", description = "Only services that have no instances, or unavailable ones.")
                     boolean onlyUnhealthy) {
-        api().list(text, location, allNamespaces, onlyUnhealthy);
+        newRegistryApi().printServices(text, location, allNamespaces, onlyUnhealthy);
     }
 
     @Command(description = "Lists the instances of a service.", footer = "  kvctl service get orders -n prod")
     void get(@Mixin ServiceRef service) {
-        api().printInstances(service);
+        newRegistryApi().printInstances(service);
     }
 
     @Command(
             description = "Lists the health checks of a service's instances, with their results.",
             footer = "  kvctl service checks orders")
     void checks(@Mixin ServiceRef service) {
-        api().printChecks(service);
+        newRegistryApi().printHealthChecks(service);
     }
 
     @Command(
             description = "Registers an instance. Without --ttl, it stays until it is deregistered.",
             footer = "  kvctl service register redis 10.0.0.5:6379 --zone east --metadata version=7.2")
     void register(@Mixin RegisterArguments instance) {
-        instance.register(api());
+        instance.register(newRegistryApi());
     }
 
     @Command(
@@ -72,7 +72,8 @@ public final class ServiceCommands {
             @Mixin ServiceRef.Instances instances,
             @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, which the events show.")
                     @Nullable String reason) {
-        api().changeInstances(
+        newRegistryApi()
+                .changeInstances(
                         instances,
                         instances.ids,
                         new RegistryApi.Change("Deregistered", "DELETE", "", queryParameter("why", reason), null));
@@ -82,14 +83,17 @@ public final class ServiceCommands {
             description = "Stops new requests to instances. They stay registered.",
             footer = "  kvctl service drain orders orders-1 orders-2 -n prod")
     void drain(@Mixin ServiceRef.Instances instances) {
-        api().changeInstances(instances, instances.ids, new RegistryApi.Change("Drained", "POST", "/drain", "", null));
+        newRegistryApi()
+                .changeInstances(
+                        instances, instances.ids, new RegistryApi.Change("Drained", "POST", "/drain", "", null));
     }
 
     @Command(
             description = "Lets drained instances receive requests again.",
             footer = "  kvctl service undrain orders orders-1 -n prod")
     void undrain(@Mixin ServiceRef.Instances instances) {
-        api().changeInstances(
+        newRegistryApi()
+                .changeInstances(
                         instances, instances.ids, new RegistryApi.Change("Undrained", "DELETE", "/drain", "", null));
     }
 
@@ -107,7 +111,8 @@ public final class ServiceCommands {
         if (resets == (weight != null)) {
             throw new CommandException(CommandException.BAD_ARGUMENTS, "give either --to WEIGHT or --reset");
         }
-        api().changeInstances(
+        newRegistryApi()
+                .changeInstances(
                         instances,
                         instances.ids,
                         resets
@@ -138,7 +143,7 @@ public final class ServiceCommands {
                             defaultValue = "100",
                             description = "The number of newest events to show, up to 1000. Default: 100.")
                     int limit) {
-        events.list(context, since, limit);
+        events.printPastEvents(context, since, limit);
     }
 
     @Command(
@@ -146,6 +151,6 @@ public final class ServiceCommands {
                     "Prints events as they happen. After a failure it continues at another member, and misses none.",
             footer = "  kvctl service watch orders -n prod")
     void watch(@Mixin ServiceEvents events) {
-        events.watch(context);
+        events.printLiveEvents(context);
     }
 }

@@ -27,19 +27,19 @@ final class ServiceEvents {
             description = "The services of every namespace.")
     boolean allNamespaces;
 
-    private String path() {
-        return "/events" + location.query() + queryParameter("service", service)
+    private String eventsRequestPath() {
+        return "/events" + location.toQueryString() + queryParameter("service", service)
                 + (allNamespaces ? "&allNamespaces" : "");
     }
 
-    void list(CommandContext context, String since, int limit) {
+    void printPastEvents(CommandContext context, String since, int limit) {
         AccessApi api = new AccessApi(context, RegistryApi.ROOT);
-        JsonNode found = api.get(path() + queryParameter("from", since) + "&limit=" + limit);
+        JsonNode found = api.get(eventsRequestPath() + queryParameter("from", since) + "&limit=" + limit);
         api.printRows(
                 found,
                 found.path("events")
                         .valueStream()
-                        .filter(ServiceEvents::isShown)
+                        .filter(ServiceEvents::isUserVisibleEvent)
                         .map(ServiceEvents::eventRow)
                         .toList(),
                 COLUMNS);
@@ -51,19 +51,19 @@ final class ServiceEvents {
         }
     }
 
-    void watch(CommandContext context) {
+    void printLiveEvents(CommandContext context) {
         AccessApi api = new AccessApi(context, RegistryApi.ROOT);
         HttpApiClient http = new HttpApiClient(context.options().clientConfig(context.terminal()));
         long now = http.send("GET", "/cluster/v1/times", null).path("revision").asLong();
-        http.streamEvents(RegistryApi.ROOT + path(), now, event -> {
-            if (isShown(event)) {
+        http.streamEvents(RegistryApi.ROOT + eventsRequestPath(), now, event -> {
+            if (isUserVisibleEvent(event)) {
                 api.printRows(event, List.of(eventRow(event)), COLUMNS);
             }
         });
     }
 
     /** Returns false for the internal change event that precedes a deregistration and only records its reason. */
-    private static boolean isShown(JsonNode event) {
+    private static boolean isUserVisibleEvent(JsonNode event) {
         return !event.path("kind").asText().equals("changed")
                 || !event.path("why").asText().startsWith("left: ");
     }

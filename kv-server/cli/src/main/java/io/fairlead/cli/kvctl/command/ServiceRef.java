@@ -23,16 +23,16 @@ class ServiceRef {
         List<String> ids = new ArrayList<>();
     }
 
-    final String path(String suffix) {
-        return "/services/" + AccessApi.encodePathSegment("SERVICE", name) + suffix + location.query();
+    final String requestPath(String suffix) {
+        return "/services/" + AccessApi.encodePathSegment("SERVICE", name) + suffix + location.toQueryString();
     }
 
     final String instancePath(String id, String suffix) {
-        return path("/instances/" + AccessApi.encodePathSegment("ID", id) + suffix);
+        return requestPath("/instances/" + AccessApi.encodePathSegment("ID", id) + suffix);
     }
 
     @Override
     public final String toString() {
-        return location.describe(name);
+        return location.describeWithNamespace(name);
     }
 }

@@ -34,7 +34,7 @@ final class SessionLease implements AutoCloseable {
         SessionLease lease = new SessionLease(
                 session,
                 session.client()
-                        .write(
+                        .callAtMostOnce(
                                 "etcdserverpb.Lease/LeaseGrant",
                                 LeaseGrantRequest.newBuilder()
                                         .setTTL(ttlSeconds)
@@ -75,7 +75,7 @@ final class SessionLease implements AutoCloseable {
     }
 
     /** Blocks until the lease has expired or another client has revoked it. */
-    void awaitLoss() {
+    void awaitLeaseLoss() {
         try {
             lost.await();
         } catch (InterruptedException e) {
@@ -101,7 +101,7 @@ final class SessionLease implements AutoCloseable {
             revoked.countDown();
             try {
                 LeaseRevokeResponse unused = session.client()
-                        .write(
+                        .callAtMostOnce(
                                 "etcdserverpb.Lease/LeaseRevoke",
                                 LeaseRevokeRequest.newBuilder().setID(id()).build(),
                                 LeaseRevokeResponse.parser());

@@ -78,11 +78,11 @@ public final class SnapshotCommands {
                 OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), 1 << 20)) {
             parts.send(SnapshotRequest.getDefaultInstance());
             parts.halfClose();
-            SnapshotResponse part = parts.next();
+            SnapshotResponse part = parts.awaitNextResponse();
             long total =
                     part == null ? 0 : part.getRemainingBytes() + part.getBlob().size();
             try (ProgressBar progress = new ProgressBar(session.terminal(), "snapshot", total)) {
-                for (; part != null; part = parts.next()) {
+                for (; part != null; part = parts.awaitNextResponse()) {
                     version = part.getVersion().isEmpty() ? version : part.getVersion();
                     part.getBlob().writeTo(out);
                     progress.update(total - part.getRemainingBytes());
@@ -132,7 +132,7 @@ public final class SnapshotCommands {
 
         @Override
         public Object toJson() {
-            return GoJson.object(
+            return GoJson.newObject(
                     "hash", statistics.hash(),
                     "revision", statistics.revision(),
                     "totalKey", statistics.keys(),

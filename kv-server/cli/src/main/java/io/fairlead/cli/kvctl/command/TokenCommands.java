@@ -78,17 +78,17 @@ public final class TokenCommands {
                 .put("ttl", ttl)
                 .put("token", value);
         if (file != null) {
-            api.printLine(api.sendChange("POST", "/tokens", request), "Token " + name + " imported");
+            api.printSingleResult(api.sendWriteRequest("POST", "/tokens", request), "Token " + name + " imported");
             return;
         }
-        JsonNode created = api.sendChange(
+        JsonNode created = api.sendWriteRequest(
                 "POST",
                 "/tokens",
                 request,
                 "if 'kvctl token list' shows that the token is new, revoke it and create it again");
         ObjectNode result = Json.MAPPER.createObjectNode();
         created.forEachEntry(result::set);
-        api.printLine(result.put("token", value), value);
+        api.printSingleResult(result.put("token", value), value);
     }
 
     private String readTokenFile(String file) {
@@ -134,7 +134,7 @@ public final class TokenCommands {
             footer = "  kvctl token revoke orders-prod")
     void revoke(@Parameters(paramLabel = "NAME", description = "The name of the token.") String name) {
         AccessApi api = new AccessApi(context);
-        api.sendChange("DELETE", "/tokens/" + AccessApi.encodePathSegment("NAME", name), null);
-        api.printLine(Json.MAPPER.createObjectNode().put("name", name), "Token " + name + " revoked");
+        api.sendWriteRequest("DELETE", "/tokens/" + AccessApi.encodePathSegment("NAME", name), null);
+        api.printSingleResult(Json.MAPPER.createObjectNode().put("name", name), "Token " + name + " revoked");
     }
 }

@@ -55,7 +55,7 @@ public final class TopCommand implements Runnable {
     public void run() {
         Terminal terminal = session.terminal();
         if (!terminal.isStdoutTty()) {
-            draw(terminal);
+            printStatusTables(terminal);
             return;
         }
         terminal.out().print(CURSOR_HOME + CLEAR_REST);
@@ -72,15 +72,15 @@ public final class TopCommand implements Runnable {
     private String renderScreen(Terminal terminal) {
         ByteArrayOutputStream page = new ByteArrayOutputStream();
         try (PrintStream out = new PrintStream(page, false, StandardCharsets.UTF_8)) {
-            draw(new Terminal(terminal.in(), out, terminal.err(), true, false, terminal.hasColors()));
+            printStatusTables(new Terminal(terminal.in(), out, terminal.err(), true, false, terminal.hasColors()));
         }
         return page.toString(StandardCharsets.UTF_8);
     }
 
-    private void draw(Terminal terminal) {
+    private void printStatusTables(Terminal terminal) {
         HttpApiClient http = new HttpApiClient(session.client().config());
-        JsonNode states = getOrMissing(http, "/cluster/v1/members").path("members");
-        JsonNode hours = getOrMissing(
+        JsonNode states = fetchJsonOrMissingNode(http, "/cluster/v1/members").path("members");
+        JsonNode hours = fetchJsonOrMissingNode(
                         http, "/cluster/v1/hour?after=" + (Instant.now().getEpochSecond() - 60))
                 .path("members");
         Table table = new Table(
@@ -97,13 +97,13 @@ public final class TopCommand implements Runnable {
         for (MemberStatus member : StatusQueries.queryAll(session.client())) {
             JsonNode state = findMember(states, member.name());
             JsonNode hour = findMember(hours, member.name());
-            String longest = lastValue(hour.path("longestSyncMillis"), " ms");
+            String longest = formatLatestSample(hour.path("longestSyncMillis"), " ms");
             table.addRow(
                     member.name(),
-                    role(member),
+                    roleLabel(member),
                     member.isReachable() ? String.format(Locale.ROOT, "%.1f ms", member.millis()) : "",
-                    lastValue(hour.path("writes"), ""),
-                    lastValue(hour.path("syncMillis"), " ms"),
+                    formatLatestSample(hour.path("writes"), ""),
+                    formatLatestSample(hour.path("syncMillis"), " ms"),
                     longest,
                     state.path("lag").asText(),
                     member.isReachable() ? ByteSizes.format(member.status().getDbSize()) : "",
@@ -113,19 +113,20 @@ public final class TopCommand implements Runnable {
                     state.path("version").asText(member.status().getVersion()));
         }
         table.printAligned(terminal);
-        printSlowCalls(terminal, getOrMissing(http, "/cluster/v1/slow-calls").path("calls"));
+        printSlowCalls(
+                terminal, fetchJsonOrMissingNode(http, "/cluster/v1/slow-calls").path("calls"));
     }
 
-    private static String role(MemberStatus member) {
+    private static String roleLabel(MemberStatus member) {
         if (!member.isReachable()) {
             return "DOWN";
         }
         return member.isLeader() ? "leader" : member.isLearner() ? "learner" : "follower";
     }
 
-    private static JsonNode getOrMissing(HttpApiClient http, String path) {
+    private static JsonNode fetchJsonOrMissingNode(HttpApiClient http, String path) {
         try {
-            return http.get(path).orElse(MissingNode.getInstance());
+            return http.getJsonIfSupported(path).orElse(MissingNode.getInstance());
         } catch (CallException e) {
             return MissingNode.getInstance(); // The user may lack permission for this endpoint.
         }
@@ -138,7 +139,7 @@ public final class TopCommand implements Runnable {
                 .orElse(MissingNode.getInstance());
     }
 
-    private static String lastValue(JsonNode column, String unit) {
+    private static String formatLatestSample(JsonNode column, String unit) {
         return column.isEmpty() ? "" : column.get(column.size() - 1).asText() + unit;
     }
 

@@ -63,7 +63,8 @@ public final class TxnCommand implements Runnable {
                 .addAllSuccess(readSection("success requests (get, put, del):", this::parseOperation))
                 .addAllFailure(readSection("failure requests (get, put, del):", this::parseOperation))
                 .build();
-        session.print(new TxnResult(session.client().write("etcdserverpb.KV/Txn", request, TxnResponse.parser())));
+        session.print(
+                new TxnResult(session.client().callAtMostOnce("etcdserverpb.KV/Txn", request, TxnResponse.parser())));
     }
 
     private <T> List<T> readSection(String title, Function<String, T> read) {
@@ -72,7 +73,7 @@ public final class TxnCommand implements Runnable {
             session.terminal().flush();
         }
         List<T> lines = new ArrayList<>();
-        for (String line = session.requireLine(); !line.isBlank(); line = session.requireLine()) {
+        for (String line = session.readRequiredInputLine(); !line.isBlank(); line = session.readRequiredInputLine()) {
             lines.add(read.apply(line.strip()));
         }
         return lines;
@@ -81,7 +82,7 @@ public final class TxnCommand implements Runnable {
     private static Compare parseComparison(String line) {
         Matcher parts = COMPARISON.matcher(line);
         if (!parts.matches()) {
-            throw badInput("malformed comparison: " + line + "\n  example: value(\"key\") = \"text\"");
+            throw badInputException("malformed comparison: " + line + "\n  example: value(\"key\") = \"text\"");
         }
         Compare.Builder compare = Compare.newBuilder()
                 .setKey(LineTokenizer.unquote(parts.group(2)))
@@ -107,10 +108,12 @@ public final class TxnCommand implements Runnable {
                             .build();
                 case "val", "value" ->
                     compare.setTarget(CompareTarget.VALUE).setValue(value).build();
-                default -> throw badInput("malformed comparison: " + line + " (unknown target " + parts.group(1) + ")");
+                default ->
+                    throw badInputException(
+                            "malformed comparison: " + line + " (unknown target " + parts.group(1) + ")");
             };
         } catch (NumberFormatException e) {
-            throw badInput("invalid txn compare request: " + line + "\n  " + parts.group(1)
+            throw badInputException("invalid txn compare request: " + line + "\n  " + parts.group(1)
                     + " must be compared with a number");
         }
     }
@@ -147,10 +150,10 @@ public final class TxnCommand implements Runnable {
                             .setRequestDeleteRange(parseArguments(new DelCommand(session), arguments)
                                     .buildRequest())
                             .build();
-                default -> throw badInput("invalid txn request: " + line + "\n  use get, put or del");
+                default -> throw badInputException("invalid txn request: " + line + "\n  use get, put or del");
             };
         } catch (ParameterException e) {
-            throw badInput("invalid txn request: " + line + "\n  " + e.getMessage());
+            throw badInputException("invalid txn request: " + line + "\n  " + e.getMessage());
         }
     }
 
@@ -159,7 +162,7 @@ public final class TxnCommand implements Runnable {
         return command;
     }
 
-    private static CommandException badInput(String message) {
+    private static CommandException badInputException(String message) {
         return new CommandException(CommandException.BAD_INPUT, message);
     }
 

@@ -36,7 +36,7 @@ public final class UserCommands {
     }
 
     private <A extends Message> A sendAuthRequest(String method, Message request, Parser<A> parser) {
-        return session.client().write("etcdserverpb.Auth/" + method, request, parser);
+        return session.client().callAtMostOnce("etcdserverpb.Auth/" + method, request, parser);
     }
 
     @Command(
@@ -91,7 +91,7 @@ public final class UserCommands {
 
     private String readPassword(String user, boolean interactive) {
         if (!interactive) {
-            return session.requireLine().strip();
+            return session.readRequiredInputLine().strip();
         }
         String password = PasswordPrompt.read(session.terminal(), "Password of " + user + ": ");
         if (password.isEmpty()) {
@@ -119,7 +119,7 @@ public final class UserCommands {
             @Parameters(paramLabel = "NAME", description = "The name of the user.") String name,
             @Option(names = "--detail", description = "Also show the permissions of each role.") boolean detail) {
         AuthUserGetResponse user = session.client()
-                .read(
+                .callIdempotent(
                         "etcdserverpb.Auth/UserGet",
                         AuthUserGetRequest.newBuilder().setName(name).build(),
                         AuthUserGetResponse.parser());
@@ -134,7 +134,7 @@ public final class UserCommands {
             session.print(new PermissionsResult(
                     role,
                     session.client()
-                            .read(
+                            .callIdempotent(
                                     "etcdserverpb.Auth/RoleGet",
                                     AuthRoleGetRequest.newBuilder()
                                             .setRole(role)
@@ -146,7 +146,7 @@ public final class UserCommands {
     @Command(description = "Lists all users.", footer = "  kvctl user list")
     void list() {
         AuthUserListResponse users = session.client()
-                .read(
+                .callIdempotent(
                         "etcdserverpb.Auth/UserList",
                         AuthUserListRequest.getDefaultInstance(),
                         AuthUserListResponse.parser());

@@ -72,26 +72,26 @@ public final class WatchCommand implements Runnable {
     @Override
     public void run() {
         if (interactive) {
-            readCommands();
+            runInteractiveLoop();
         }
         new ResumingWatch(session, buildRequest(), command).run();
         throw new CommandException(CommandException.INTERRUPTED, "watch is canceled by the server");
     }
 
     private WatchCreateRequest buildRequest() {
-        String key = session.environment("WATCH_KEY");
+        String key = session.prefixedEnvironmentVariable("WATCH_KEY");
         if (key != null && !key.isEmpty()) {
             if (!range.isEmpty()) {
-                throw badArguments("bad number of arguments (found conflicting environment key)");
+                throw badArgumentsException("bad number of arguments (found conflicting environment key)");
             }
             range.add(key);
-            String end = session.environment("WATCH_RANGE_END");
+            String end = session.prefixedEnvironmentVariable("WATCH_RANGE_END");
             if (end != null && !end.isEmpty()) {
                 range.add(end);
             }
         }
         if (range.isEmpty()) {
-            throw badArguments("bad number of arguments: specify the key to watch");
+            throw badArgumentsException("bad number of arguments: specify the key to watch");
         }
         RequestRange keys = RequestRange.of(range.get(0), range.size() > 1 ? range.get(1) : null, prefix, false);
         return WatchCreateRequest.newBuilder()
@@ -103,14 +103,14 @@ public final class WatchCommand implements Runnable {
                 .build();
     }
 
-    private static CommandException badArguments(String message) {
+    private static CommandException badArgumentsException(String message) {
         return new CommandException(CommandException.BAD_ARGUMENTS, message);
     }
 
-    private void readCommands() {
+    private void runInteractiveLoop() {
         List<ResumingWatch> all = new CopyOnWriteArrayList<>();
         while (true) {
-            String line = session.requireLine();
+            String line = session.readRequiredInputLine();
             List<String> words = LineTokenizer.tokenize(line);
             String first = words.isEmpty() ? "" : words.get(0);
             if (first.equals("watch")) {

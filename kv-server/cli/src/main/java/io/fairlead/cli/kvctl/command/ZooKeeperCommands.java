@@ -54,7 +54,7 @@ public final class ZooKeeperCommands {
                 description = "Skip the confirmation prompt. Required when standard error is not a terminal.")
         boolean isConfirmed;
 
-        OnConflict onConflict() {
+        OnConflict parseConflictPolicy() {
             return switch (policy) {
                 case "abort" -> OnConflict.FAIL;
                 case "skip" -> OnConflict.KEEP;
@@ -99,7 +99,7 @@ public final class ZooKeeperCommands {
                     Path source,
             @Mixin ImportOptions options) {
         options.validate();
-        OnConflict policy = options.onConflict();
+        OnConflict policy = options.parseConflictPolicy();
         AccessApi printer = new AccessApi(context);
         HttpApiClient http = new HttpApiClient(context.options().clientConfig(context.terminal()));
         TreeImport transfer;
@@ -121,7 +121,7 @@ public final class ZooKeeperCommands {
             printPreview(report, options.policy);
         }
         try {
-            String outcome = apply(transfer, report, options);
+            String outcome = confirmAndImport(transfer, report, options);
             if (isSimpleFormat) {
                 context.terminal().println(outcome);
             }
@@ -132,7 +132,7 @@ public final class ZooKeeperCommands {
         }
     }
 
-    private String apply(TreeImport transfer, ObjectNode report, ImportOptions options) {
+    private String confirmAndImport(TreeImport transfer, ObjectNode report, ImportOptions options) {
         int conflicts = report.path("conflicts").size();
         if (!report.path("problems").isEmpty()) {
             throw new CommandException(
@@ -140,7 +140,7 @@ public final class ZooKeeperCommands {
                     "nothing was changed: the cluster cannot hold all znodes\n  raise the limit, change the znode in"
                             + " ZooKeeper, or leave it out with --exclude PATH");
         }
-        if (conflicts > 0 && options.onConflict() == OnConflict.FAIL) {
+        if (conflicts > 0 && options.parseConflictPolicy() == OnConflict.FAIL) {
             throw new CommandException(
                     CommandException.FAILED,
                     "nothing was changed: the cluster has " + formatZnodeCount(conflicts) + " in another state\n"
@@ -149,7 +149,8 @@ public final class ZooKeeperCommands {
         if (options.isDryRun) {
             return "Nothing was changed (dry run).";
         }
-        long written = report.path("new").asLong() + (options.onConflict() == OnConflict.REPLACE ? conflicts : 0);
+        long written =
+                report.path("new").asLong() + (options.parseConflictPolicy() == OnConflict.REPLACE ? conflicts : 0);
         ConfirmationPrompt.confirm(
                 context.terminal(), options.isConfirmed, "Import " + formatZnodeCount(written) + "?");
         transfer.apply();

@@ -58,7 +58,7 @@ public final class LosslessUtf8 {
     /**
      * Rereads the arguments from {@code /proc/self/cmdline} if the JVM could not decode them in its locale's charset.
      */
-    public static String[] recoverArguments(String... arguments) {
+    public static String[] rereadUndecodableArguments(String... arguments) {
         if (String.join("", arguments).indexOf('\uFFFD') < 0) {
             return arguments;
         }

@@ -20,7 +20,7 @@ public final class DirectoryFormat implements KeyFileFormat {
     private static final String PLAIN = "-_.,+=@~";
 
     @Override
-    public Sink create(Path target) throws IOException {
+    public Sink openForWriting(Path target) throws IOException {
         Files.createDirectories(target);
         return (key, value) -> {
             List<String> names = encodePath(key);
@@ -47,7 +47,7 @@ public final class DirectoryFormat implements KeyFileFormat {
             if (b == '/' && name.length() > 0) {
                 names.add(name.toString());
                 name.setLength(0);
-            } else if (isPlain(b) && (b != '.' || name.length() > 0)) {
+            } else if (isSafeFileNameByte(b) && (b != '.' || name.length() > 0)) {
                 name.append((char) b);
             } else {
                 name.append(String.format(Locale.ROOT, "%%%02X", b));
@@ -57,7 +57,7 @@ public final class DirectoryFormat implements KeyFileFormat {
         return names;
     }
 
-    private static boolean isPlain(int b) {
+    private static boolean isSafeFileNameByte(int b) {
         return b < 0x80 && (Character.isLetterOrDigit(b) || PLAIN.indexOf(b) >= 0);
     }
 

@@ -21,7 +21,7 @@ final class JsonLinesFormat implements KeyFileFormat {
     private static final ObjectReader LINE = Json.MAPPER.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     @Override
-    public Sink create(Path target) throws IOException {
+    public Sink openForWriting(Path target) throws IOException {
         BufferedWriter out = Files.newBufferedWriter(target);
         return new Sink() {
             @Override

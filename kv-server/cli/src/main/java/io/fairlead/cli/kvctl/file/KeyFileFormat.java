@@ -13,7 +13,7 @@ import java.util.Locale;
 /** A format that stores keys and values in a file or directory. Reading returns exactly the bytes that were written. */
 public interface KeyFileFormat {
     /** Creates the target, and returns a sink that writes keys to it. */
-    Sink create(Path target) throws IOException;
+    Sink openForWriting(Path target) throws IOException;
 
     /** Reads all keys and values from the source, and passes them to the sink. */
     void read(SourceFile source, Sink records) throws IOException;

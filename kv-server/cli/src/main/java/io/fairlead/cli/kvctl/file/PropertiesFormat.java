@@ -16,7 +16,7 @@ import java.util.TreeSet;
 /** Java properties files, written in UTF-8. They can hold only text. */
 final class PropertiesFormat implements KeyFileFormat {
     @Override
-    public Sink create(Path target) throws IOException {
+    public Sink openForWriting(Path target) throws IOException {
         BufferedWriter out = Files.newBufferedWriter(target);
         return new Sink() {
             @Override

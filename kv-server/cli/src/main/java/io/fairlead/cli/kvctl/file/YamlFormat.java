@@ -46,14 +46,14 @@ final class YamlFormat implements KeyFileFormat {
     }
 
     @Override
-    public Sink create(Path target) throws IOException {
+    public Sink openForWriting(Path target) throws IOException {
         BufferedWriter out = Files.newBufferedWriter(target);
         return new Sink() {
             @Override
             public void put(ByteString key, ByteString value) {
-                Object text = textOrBytes(value);
+                Object text = toStringIfValidUtf8(value);
                 boolean hasLines = text instanceof String string && string.contains("\n");
-                (hasLines ? blocks : lines).dump(Collections.singletonMap(textOrBytes(key), text), out);
+                (hasLines ? blocks : lines).dump(Collections.singletonMap(toStringIfValidUtf8(key), text), out);
             }
 
             @Override
@@ -63,7 +63,7 @@ final class YamlFormat implements KeyFileFormat {
         };
     }
 
-    private static Object textOrBytes(ByteString bytes) {
+    private static Object toStringIfValidUtf8(ByteString bytes) {
         return bytes.isValidUtf8() ? bytes.toStringUtf8() : bytes.toByteArray();
     }
 
@@ -118,7 +118,8 @@ final class YamlFormat implements KeyFileFormat {
 
     private static void flatten(Path source, ByteString prefix, Node node, Map<ByteString, ByteString> all)
             throws IOException {
-        for (Map.Entry<ByteString, Node> entry : entries(source, node).entrySet()) {
+        for (Map.Entry<ByteString, Node> entry :
+                resolveMappingEntries(source, node).entrySet()) {
             ByteString key = prefix.concat(entry.getKey());
             if (entry.getValue() instanceof ScalarNode value) {
                 all.put(key, scalarBytes(source, value));
@@ -132,7 +133,7 @@ final class YamlFormat implements KeyFileFormat {
      * Returns the entries of a YAML mapping with merge keys resolved. Explicit entries override merged ones, and
      * earlier merges override later ones.
      */
-    private static Map<ByteString, Node> entries(Path source, Node node) throws IOException {
+    private static Map<ByteString, Node> resolveMappingEntries(Path source, Node node) throws IOException {
         if (!(node instanceof MappingNode mapping)) {
             throw syntaxError(
                     source, node.getStartMark(), "expected a mapping of keys to values or to nested mappings");
@@ -142,7 +143,7 @@ final class YamlFormat implements KeyFileFormat {
             Node value = tuple.getValueNode();
             if (tuple.getKeyNode().getTag().equals(Tag.MERGE)) {
                 for (Node merged : value instanceof SequenceNode several ? several.getValue() : List.of(value)) {
-                    entries(source, merged).forEach(entries::putIfAbsent);
+                    resolveMappingEntries(source, merged).forEach(entries::putIfAbsent);
                 }
             } else {
                 entries.put(scalarBytes(source, tuple.getKeyNode()), value);

@@ -20,7 +20,7 @@ public interface CommandResult {
 
     /** Returns the result as a table, or throws if the command does not support that format. */
     default Table toTable() {
-        throw unsupported("table");
+        throw unsupportedFormatException("table");
     }
 
     /** Returns the result as a protobuf message, or throws if the command does not support that format. */
@@ -28,10 +28,10 @@ public interface CommandResult {
         if (toJson() instanceof Message message) {
             return message;
         }
-        throw unsupported("protobuf");
+        throw unsupportedFormatException("protobuf");
     }
 
-    private static CommandException unsupported(String form) {
+    private static CommandException unsupportedFormatException(String form) {
         return new CommandException(CommandException.BAD_OPTION, form + " not supported as output format");
     }
 

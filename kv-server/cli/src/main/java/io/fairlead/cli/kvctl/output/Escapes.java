@@ -53,7 +53,7 @@ public final class Escapes {
         CoderResult result;
         do {
             result = decoder.decode(in, out, true);
-            append(text, out.flip(), quotes);
+            appendEscaped(text, out.flip(), quotes);
             out.clear();
             for (int i = 0; result.isError() && i < result.length(); i++) {
                 text.append(hexByte(in.get()));
@@ -62,7 +62,7 @@ public final class Escapes {
         return text.toString();
     }
 
-    private static void append(StringBuilder text, CharBuffer chars, boolean quotes) {
+    private static void appendEscaped(StringBuilder text, CharBuffer chars, boolean quotes) {
         chars.codePoints().forEach(c -> {
             if (quotes && (c == '"' || c == '\\')) {
                 text.append('\\').append((char) c);

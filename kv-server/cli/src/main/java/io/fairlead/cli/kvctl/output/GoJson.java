@@ -42,7 +42,7 @@ public final class GoJson {
     }
 
     /** Builds a JSON object from alternating names and values. */
-    public static Map<String, Object> object(Object... namesAndValues) {
+    public static Map<String, Object> newObject(Object... namesAndValues) {
         Map<String, Object> members = new LinkedHashMap<>();
         for (int i = 0; i < namesAndValues.length; i += 2) {
             members.put((String) namesAndValues[i], namesAndValues[i + 1]);

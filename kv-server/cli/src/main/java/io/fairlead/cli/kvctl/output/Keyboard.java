@@ -11,12 +11,12 @@ public final class Keyboard implements AutoCloseable {
     private static final long POLL_MILLIS = 50;
 
     private final Terminal terminal;
-    private final Thread shutdownHook = new Thread(Keyboard::restore, "keyboard");
+    private final Thread shutdownHook = new Thread(Keyboard::restoreTerminalSettings, "keyboard");
 
     public Keyboard(Terminal terminal) {
         this.terminal = terminal;
         Runtime.getRuntime().addShutdownHook(shutdownHook);
-        stty("-icanon", "-echo");
+        runStty("-icanon", "-echo");
     }
 
     /**
@@ -40,13 +40,13 @@ public final class Keyboard implements AutoCloseable {
         return false;
     }
 
-    private static void restore() {
-        stty("icanon", "echo");
+    private static void restoreTerminalSettings() {
+        runStty("icanon", "echo");
     }
 
     @Override
     public void close() {
-        restore();
+        restoreTerminalSettings();
         try {
             boolean unused = Runtime.getRuntime().removeShutdownHook(shutdownHook);
         } catch (IllegalStateException e) {
@@ -55,7 +55,7 @@ public final class Keyboard implements AutoCloseable {
     }
 
     /** Runs {@code stty} on standard input. Has no effect if standard input is not a terminal. */
-    static void stty(String... settings) {
+    static void runStty(String... settings) {
         List<String> command = new ArrayList<>(List.of("stty"));
         command.addAll(List.of(settings));
         try {

@@ -7,14 +7,14 @@ public final class PasswordPrompt {
     /** Reads a password without showing it. */
     public static String read(Terminal terminal, String question) {
         terminal.out().flush();
-        Keyboard.stty("-echo"); // Disable echo before the prompt, so that early keystrokes are not shown.
+        Keyboard.runStty("-echo"); // Disable echo before the prompt, so that early keystrokes are not shown.
         terminal.err().print(question);
         terminal.err().flush();
         try {
             String line = terminal.readLine();
             return line == null ? "" : line;
         } finally {
-            Keyboard.stty("echo");
+            Keyboard.runStty("echo");
             terminal.err().println();
             terminal.err().flush();
         }

@@ -39,7 +39,7 @@ public final class Table {
         terminal.out().println(rule);
         StringBuilder line = new StringBuilder("|");
         for (int i = 0; i < widths.length; i++) {
-            String title = title(i);
+            String title = columnTitle(i);
             int left = (widths[i] - title.length()) / 2;
             line.append(' ').append(" ".repeat(left)).append(terminal.colorize(Terminal.Color.BOLD, title));
             line.append(" ".repeat(widths[i] - title.length() - left)).append(" |");
@@ -50,7 +50,7 @@ public final class Table {
             line.setLength(0);
             line.append('|');
             for (int i = 0; i < widths.length; i++) {
-                String space = " ".repeat(widths[i] - width(row.get(i)));
+                String space = " ".repeat(widths[i] - cellWidth(row.get(i)));
                 line.append(' ').append(isLeftAligned ? row.get(i) + space : space + row.get(i));
                 line.append(" |");
             }
@@ -73,7 +73,7 @@ public final class Table {
         int[] widths = columnWidths();
         StringBuilder line = new StringBuilder();
         for (int i = 0; i < widths.length; i++) {
-            line.append(padRight(title(i), widths[i]));
+            line.append(padRight(columnTitle(i), widths[i]));
         }
         terminal.out()
                 .println(terminal.colorize(Terminal.Color.BOLD, line.toString().stripTrailing()));
@@ -87,25 +87,25 @@ public final class Table {
     }
 
     private static String padRight(String cell, int width) {
-        return cell + " ".repeat(width - width(cell) + 2);
+        return cell + " ".repeat(width - cellWidth(cell) + 2);
     }
 
-    private String title(int column) {
+    private String columnTitle(int column) {
         return header.get(column).replace('_', ' ').toUpperCase(Locale.ROOT);
     }
 
     private int[] columnWidths() {
         int[] widths = new int[header.size()];
         for (int i = 0; i < widths.length; i++) {
-            widths[i] = width(header.get(i));
+            widths[i] = cellWidth(header.get(i));
             for (List<String> row : rows) {
-                widths[i] = Math.max(widths[i], width(row.get(i)));
+                widths[i] = Math.max(widths[i], cellWidth(row.get(i)));
             }
         }
         return widths;
     }
 
-    private static int width(String cell) {
+    private static int cellWidth(String cell) {
         return cell.codePointCount(0, cell.length());
     }
 }

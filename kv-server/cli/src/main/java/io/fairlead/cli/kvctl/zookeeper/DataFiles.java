@@ -34,9 +34,9 @@ public record DataFiles(Path directory, List<Path> snapshots, Path logDirectory,
         Path logs = logDirectory == null ? directory : resolveVersionDirectory(logDirectory);
         return new DataFiles(
                 directory,
-                isFile ? List.of(source) : list(directory, "snapshot."),
+                isFile ? List.of(source) : listSortedByZxid(directory, "snapshot."),
                 logs,
-                list(logs, "log."),
+                listSortedByZxid(logs, "log."),
                 Math.max(readEpoch(directory.resolve("currentEpoch")), readEpoch(directory.resolve("acceptedEpoch"))));
     }
 
@@ -66,7 +66,7 @@ public record DataFiles(Path directory, List<Path> snapshots, Path logDirectory,
         return Files.isDirectory(below) ? below : directory;
     }
 
-    private static List<Path> list(Path directory, String prefix) throws IOException {
+    private static List<Path> listSortedByZxid(Path directory, String prefix) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> String.valueOf(file.getFileName()).startsWith(prefix) && zxidOf(file) >= 0)
                     .sorted(Comparator.comparingLong(DataFiles::zxidOf))
@@ -88,7 +88,7 @@ public record DataFiles(Path directory, List<Path> snapshots, Path logDirectory,
         return name.matches() ? Long.parseUnsignedLong(name.group(1), 16) : -1;
     }
 
-    static String hex(long zxid) {
+    static String formatZxid(long zxid) {
         return "0x" + Long.toHexString(zxid);
     }
 }

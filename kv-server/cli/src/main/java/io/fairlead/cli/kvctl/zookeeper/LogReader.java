@@ -48,7 +48,7 @@ final class LogReader {
             offset += RECORD_HEADER_BYTES + length + 1;
             return record;
         }
-        if (hasValidRecordPrefix(record, expected) || !isRestEmpty()) {
+        if (hasValidRecordPrefix(record, expected) || !consumeTrailingZeros()) {
             throw corruptRecordException("data follows an incomplete record");
         }
         isTorn = expected != 0 || length != 0;
@@ -56,7 +56,7 @@ final class LogReader {
     }
 
     /** Whether the file ended with an incomplete record. */
-    boolean isTorn() {
+    boolean endedWithTornWrite() {
         return isTorn;
     }
 
@@ -75,7 +75,7 @@ final class LogReader {
         return false;
     }
 
-    private boolean isRestEmpty() throws IOException {
+    private boolean consumeTrailingZeros() throws IOException {
         byte[] zeros = new byte[64 << 10];
         byte[] chunk = new byte[zeros.length];
         for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {

@@ -1,6 +1,6 @@
 package io.fairlead.cli.kvctl.zookeeper;
 
-import static io.fairlead.cli.kvctl.zookeeper.DataFiles.hex;
+import static io.fairlead.cli.kvctl.zookeeper.DataFiles.formatZxid;
 import static io.fairlead.cli.kvctl.zookeeper.DataFiles.zxidOf;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -45,7 +45,7 @@ public final class SourceLoader {
     public Source load(boolean withLog) throws IOException {
         SourceTree tree = readNewestSnapshot(withLog);
         if (withLog) {
-            replay(tree);
+            replayTransactionLog(tree);
         } else {
             terminal.warn("Warning: the log is not read. Later writes are missing"
                     + (tree.snapshotEndZxid > tree.zxid
@@ -63,7 +63,7 @@ public final class SourceLoader {
                 .mapToLong(DataFiles::zxidOf)
                 .reduce(Math.max(tree.zxid, tree.snapshotEndZxid), Math::max);
         long epoch = Math.min(Math.max(files.epoch(), highest >>> 32) + 1, Integer.MAX_VALUE);
-        return new Source(tree, epoch << 32, description.put("lastZxid", hex(tree.zxid)));
+        return new Source(tree, epoch << 32, description.put("lastZxid", formatZxid(tree.zxid)));
     }
 
     private SourceTree readNewestSnapshot(boolean withLog) throws IOException {
@@ -74,7 +74,7 @@ public final class SourceLoader {
             if ((int) zxid != 0) {
                 reachedZxid = Math.max(reachedZxid, zxid);
             }
-            InputStream opened = open(file);
+            InputStream opened = openWithProgressBar(file);
             try (InputStream in = opened) {
                 SourceTree tree = SnapshotReader.read(in, zxid);
                 description.put("snapshot", file.toString());
@@ -87,13 +87,13 @@ public final class SourceLoader {
         long first = files.logs().isEmpty() ? 0 : zxidOf(files.logs().get(0));
         if (withLog && (first == 1 || first == (1L << 32) + 1)) {
             description.put("snapshot", "none");
-            return SourceTree.newServerTree();
+            return SourceTree.withBuiltInZnodes();
         }
         throw new IOException("no intact snapshot in " + files.directory()
                 + "\n  name ZooKeeper's dataDir, its zoo.cfg, or a snapshot file");
     }
 
-    private void replay(SourceTree tree) throws IOException {
+    private void replayTransactionLog(SourceTree tree) throws IOException {
         List<Path> logs = files.logs();
         if (logs.isEmpty()) {
             throw new IOException("no transaction log in " + files.logDirectory() + "\n  name ZooKeeper's dataLogDir"
@@ -106,31 +106,32 @@ public final class SourceLoader {
         TransactionReplay replay = new TransactionReplay(tree);
         for (int i = 0; i < logs.size(); i++) {
             if (i + 1 == logs.size() || zxidOf(logs.get(i + 1)) > tree.zxid + 1) {
-                replay(logs.get(i), replay);
+                replayTransactionLog(logs.get(i), replay);
             }
         }
         long reached = Math.max(reachedZxid, (int) tree.snapshotEndZxid == 0 ? 0 : tree.snapshotEndZxid);
         if (tree.zxid < reached) {
-            throw new IOException("the log in " + files.logDirectory() + " ends at zxid " + hex(tree.zxid)
-                    + ", but ZooKeeper had reached " + hex(reached) + REMEDY);
+            throw new IOException("the log in " + files.logDirectory() + " ends at zxid " + formatZxid(tree.zxid)
+                    + ", but ZooKeeper had reached " + formatZxid(reached) + REMEDY);
         }
-        description.put("transactions", replay.count());
-        if (replay.count() > 0) {
+        description.put("transactions", replay.appliedCount());
+        if (replay.appliedCount() > 0) {
             description.put(
-                    "lastTime", Instant.ofEpochMilli(replay.timeMillis()).toString());
+                    "lastTime",
+                    Instant.ofEpochMilli(replay.lastTransactionTimeMillis()).toString());
         }
     }
 
-    private void replay(Path file, TransactionReplay replay) throws IOException {
-        InputStream opened = open(file);
+    private void replayTransactionLog(Path file, TransactionReplay replay) throws IOException {
+        InputStream opened = openWithProgressBar(file);
         boolean isTorn;
         try (InputStream in = opened) {
-            replay.requireContinuity(zxidOf(file));
+            replay.requireNoZxidGap(zxidOf(file));
             LogReader log = new LogReader(in);
             for (byte[] record = log.next(); record != null; record = log.next()) {
                 replay.apply(record);
             }
-            isTorn = log.isTorn();
+            isTorn = log.endedWithTornWrite();
         } catch (IOException e) {
             throw new IOException(file + ": " + e.getMessage() + REMEDY, e);
         }
@@ -147,13 +148,13 @@ public final class SourceLoader {
         boolean matches = tree.recordedDigest.isPresent() && tree.recordedDigest.getAsLong() == tree.computeDigest();
         description.put("digest", tree.recordedDigest.isEmpty() ? "not recorded" : matches ? "matches" : "differs");
         if (tree.recordedDigest.isPresent() && !matches) {
-            terminal.warn("Warning: the znodes differ from ZooKeeper's digest at zxid " + hex(tree.zxid)
+            terminal.warn("Warning: the znodes differ from ZooKeeper's digest at zxid " + formatZxid(tree.zxid)
                     + ". A log file may be missing; try the files of another server.");
         }
     }
 
     /** Opens a file, and shows a progress bar until the stream is closed. */
-    private InputStream open(Path file) throws IOException {
+    private InputStream openWithProgressBar(Path file) throws IOException {
         ProgressBar progress = new ProgressBar(terminal, "read " + file.getFileName(), Files.size(file));
         return new FilterInputStream(Files.newInputStream(file)) {
             private long done;

@@ -78,7 +78,7 @@ final class SourceNode {
         return crc.getValue();
     }
 
-    TreeOp.Builder toOp(String path) {
+    TreeOp.Builder toImportOp(String path) {
         Znode.Builder node = Znode.newBuilder()
                 .addAllAcl(Objects.requireNonNullElse(acl, List.of()))
                 .setCzxid(czxid)

@@ -35,7 +35,7 @@ public final class SourceTree {
     OptionalLong recordedDigest = OptionalLong.empty();
 
     /** Creates the tree of a new ZooKeeper server, which has only the built-in znodes. */
-    static SourceTree newServerTree() {
+    static SourceTree withBuiltInZnodes() {
         SourceTree tree = new SourceTree();
         for (String path : TreePaths.BUILT_IN.keySet()) {
             SourceNode node = new SourceNode();
@@ -56,7 +56,7 @@ public final class SourceTree {
         if (node.isEphemeral()) {
             ephemerals.computeIfAbsent(node.owner, any -> new HashSet<>()).add(path);
         }
-        trackHeapUsage(sizeOf(path, node));
+        trackHeapUsage(estimateHeapBytes(path, node));
     }
 
     void remove(String path) {
@@ -64,7 +64,7 @@ public final class SourceTree {
         if (node != null) {
             ephemerals.computeIfPresent(
                     node.owner, (any, paths) -> paths.remove(path) && paths.isEmpty() ? null : paths);
-            trackHeapUsage(-sizeOf(path, node));
+            trackHeapUsage(-estimateHeapBytes(path, node));
         }
     }
 
@@ -84,7 +84,7 @@ public final class SourceTree {
                 .sum();
     }
 
-    private static long sizeOf(String path, SourceNode node) {
+    private static long estimateHeapBytes(String path, SourceNode node) {
         return NODE_BYTES + 2L * path.length() + node.dataLength();
     }
 

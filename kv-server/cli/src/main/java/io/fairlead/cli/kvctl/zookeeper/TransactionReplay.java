@@ -45,21 +45,21 @@ final class TransactionReplay {
     }
 
     /** The number of transactions that were applied. */
-    long count() {
+    long appliedCount() {
         return count;
     }
 
     /** The time of the last transaction; 0 if there was none. */
-    long timeMillis() {
+    long lastTransactionTimeMillis() {
         return timeMillis;
     }
 
     /** Throws if transactions are missing between the tree and {@code next}. Each epoch counts from 1. */
-    void requireContinuity(long next) throws IOException {
+    void requireNoZxidGap(long next) throws IOException {
         boolean startsEpoch = next >>> 32 > tree.zxid >>> 32 && (next & 0xFFFF_FFFFL) <= 1;
         if (next > tree.zxid + 1 && !startsEpoch) {
-            throw new IOException("the transactions between zxid " + DataFiles.hex(tree.zxid) + " and "
-                    + DataFiles.hex(next) + " are missing");
+            throw new IOException("the transactions between zxid " + DataFiles.formatZxid(tree.zxid) + " and "
+                    + DataFiles.formatZxid(next) + " are missing");
         }
     }
 
@@ -70,20 +70,20 @@ final class TransactionReplay {
             zxid = in.readLong();
             timeMillis = in.readLong();
             if (zxid > tree.zxid) {
-                requireContinuity(zxid);
+                requireNoZxidGap(zxid);
                 apply(in.readInt(), in);
-                tree.recordedDigest = isAtDigest(in)
+                tree.recordedDigest = hasOnlyDigestLeft(in)
                         ? OptionalLong.of(ByteBuffer.wrap(record).getLong(record.length - Long.BYTES))
                         : OptionalLong.empty();
                 tree.zxid = zxid;
                 count++;
             }
         } catch (EOFException e) {
-            throw new IOException("transaction " + DataFiles.hex(zxid) + " is too short", e);
+            throw new IOException("transaction " + DataFiles.formatZxid(zxid) + " is too short", e);
         }
     }
 
-    private static boolean isAtDigest(JuteInput in) throws IOException {
+    private static boolean hasOnlyDigestLeft(JuteInput in) throws IOException {
         in.mark(DIGEST_BYTES);
         boolean isDigest = in.available() == DIGEST_BYTES && in.readInt() == SourceTree.DIGEST_VERSION;
         in.reset();
@@ -92,19 +92,20 @@ final class TransactionReplay {
 
     private void apply(int type, JuteInput in) throws IOException {
         switch (type) {
-            case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL -> create(type, in);
-            case DELETE, DELETE_CONTAINER -> delete(in.readString());
-            case SET_DATA, RECONFIG -> setData(in);
-            case SET_ACL -> setAcl(in);
+            case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL -> applyCreate(type, in);
+            case DELETE, DELETE_CONTAINER -> applyDelete(in.readString());
+            case SET_DATA, RECONFIG -> applySetData(in);
+            case SET_ACL -> applySetAcl(in);
             case MULTI -> applyMulti(in);
-            case CLOSE_SESSION -> closeSession(in);
+            case CLOSE_SESSION -> applyCloseSession(in);
             case CREATE_SESSION, ERROR -> in.skipNBytes(Integer.BYTES);
             case CHECK -> {}
-            default -> throw new IOException("transaction " + DataFiles.hex(zxid) + " has the unknown type " + type);
+            default ->
+                throw new IOException("transaction " + DataFiles.formatZxid(zxid) + " has the unknown type " + type);
         }
     }
 
-    private void create(int type, JuteInput in) throws IOException {
+    private void applyCreate(int type, JuteInput in) throws IOException {
         String path = in.readString();
         SourceNode node = new SourceNode();
         node.data = in.readBuffer();
@@ -133,7 +134,7 @@ final class TransactionReplay {
         }
     }
 
-    private void delete(String path) {
+    private void applyDelete(String path) {
         SourceNode parent = tree.nodes().get(TreePaths.parent(path));
         if (parent != null) {
             parent.pzxid = Math.max(parent.pzxid, zxid);
@@ -141,7 +142,7 @@ final class TransactionReplay {
         tree.remove(path);
     }
 
-    private void setData(JuteInput in) throws IOException {
+    private void applySetData(JuteInput in) throws IOException {
         SourceNode node = tree.nodes().get(in.readString());
         byte[] data = in.readBuffer();
         int version = in.readInt();
@@ -153,7 +154,7 @@ final class TransactionReplay {
         }
     }
 
-    private void setAcl(JuteInput in) throws IOException {
+    private void applySetAcl(JuteInput in) throws IOException {
         SourceNode node = tree.nodes().get(in.readString());
         List<ZnodeAcl> acl = in.readAcl();
         int aversion = in.readInt();
@@ -181,12 +182,12 @@ final class TransactionReplay {
     }
 
     /** Deletes a session's ephemeral nodes. Since ZooKeeper 3.6, the transaction may list their paths. */
-    private void closeSession(JuteInput in) throws IOException {
-        if (in.available() > 0 && !isAtDigest(in)) {
+    private void applyCloseSession(JuteInput in) throws IOException {
+        if (in.available() > 0 && !hasOnlyDigestLeft(in)) {
             for (int left = in.readInt(); left > 0; left--) {
-                delete(in.readString());
+                applyDelete(in.readString());
             }
         }
-        tree.ephemeralsOf(session).forEach(this::delete);
+        tree.ephemeralsOf(session).forEach(this::applyDelete);
     }
 }

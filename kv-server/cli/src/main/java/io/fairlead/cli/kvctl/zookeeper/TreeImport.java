@@ -70,10 +70,10 @@ public final class TreeImport {
         report.set("source", source.description());
         ArrayNode conflictList = report.putArray("conflicts");
         ArrayNode problems = report.putArray("problems");
-        selectPaths(excluded, capacity, report, problems);
+        selectPathsToImport(excluded, capacity, report, problems);
         int oversized = problems.size();
         batchBytes = Math.min(BATCH_BYTES, capacity.path("requestBytes").asLong());
-        send("preview", response -> {
+        sendAllBatches("preview", response -> {
             unchanged += response.path("unchanged").asLong();
             treeBytes += response.path("treeBytes").asLong();
             heapBytes += response.path("heapBytes").asLong();
@@ -82,7 +82,7 @@ public final class TreeImport {
         });
         conflictList.forEach(conflict -> conflicts.put(conflict.path("path").asText(), conflict));
         long added = paths.size() - unchanged - conflicts.size() - (problems.size() - oversized);
-        checkCapacity(capacity, added, problems);
+        addCapacityProblems(capacity, added, problems);
         long revision = capacity.path("revision").asLong();
         return report.put("new", added)
                 .put("unchanged", unchanged)
@@ -90,7 +90,7 @@ public final class TreeImport {
                 .put("nextRevision", Math.max(revision, source.afterZxid()) + 1);
     }
 
-    private void selectPaths(List<String> excluded, JsonNode capacity, ObjectNode report, ArrayNode problems) {
+    private void selectPathsToImport(List<String> excluded, JsonNode capacity, ObjectNode report, ArrayNode problems) {
         ArrayNode ephemeral = report.putArray("ephemeral");
         ArrayNode reserved = report.putArray("reserved");
         for (String top : excluded) {
@@ -104,8 +104,8 @@ public final class TreeImport {
         List<String> all = new ArrayList<>(source.tree().nodes().keySet());
         all.sort(TreeImport::compareDepthFirst);
         for (String path : all) {
-            SourceNode node = node(path);
-            if (NodeImport.isReserved(path)) {
+            SourceNode node = sourceNodeAt(path);
+            if (NodeImport.isReservedPath(path)) {
                 if (!TreePaths.BUILT_IN.containsKey(path)) {
                     reserved.add(path);
                 }
@@ -114,7 +114,7 @@ public final class TreeImport {
             } else if (node.isEphemeral()) {
                 ephemeral.add(path);
             } else {
-                sizeProblem(path, node, capacity)
+                findSizeLimitViolation(path, node, capacity)
                         .ifPresentOrElse(
                                 reason -> problems.addObject().put("path", path).put("reason", reason),
                                 () -> paths.add(path));
@@ -123,8 +123,8 @@ public final class TreeImport {
         report.put("excluded", excludedCount);
     }
 
-    private static Optional<String> sizeProblem(String path, SourceNode node, JsonNode capacity) {
-        int bytes = node.toOp(path).build().getSerializedSize();
+    private static Optional<String> findSizeLimitViolation(String path, SourceNode node, JsonNode capacity) {
+        int bytes = node.toImportOp(path).build().getSerializedSize();
         return describeExceededLimit(node.dataLength(), capacity.path("dataBytes"), "--zookeeper-max-buffer-bytes")
                 .or(() -> describeExceededLimit(bytes, capacity.path("nodeBytes"), "the limit znodes_item"))
                 .or(() -> describeExceededLimit(bytes, capacity.path("requestBytes"), "--max-request-bytes"));
@@ -151,23 +151,23 @@ public final class TreeImport {
         return left.length() - right.length();
     }
 
-    private void checkCapacity(JsonNode capacity, long added, ArrayNode problems) {
+    private void addCapacityProblems(JsonNode capacity, long added, ArrayNode problems) {
         Consumer<String> report =
                 reason -> problems.addObject().put("path", "/").put("reason", reason);
         long nodes = capacity.path("nodes").asLong();
         if (added > Math.max(0, nodes)) {
             report.accept("the limit znodes_keys allows " + nodes + " more znodes");
         }
-        checkBytes(treeBytes, capacity.path("treeBytes"), "the limit znodes_bytes", report);
-        checkBytes(treeBytes, capacity.path("storeBytes"), "--quota-backend-bytes", report);
-        checkBytes(heapBytes, capacity.path("heapBytes"), "the member's heap (-Xmx)", report);
+        reportIfBytesExceedLimit(treeBytes, capacity.path("treeBytes"), "the limit znodes_bytes", report);
+        reportIfBytesExceedLimit(treeBytes, capacity.path("storeBytes"), "--quota-backend-bytes", report);
+        reportIfBytesExceedLimit(heapBytes, capacity.path("heapBytes"), "the member's heap (-Xmx)", report);
         if (source.afterZxid() > capacity.path("revision").asLong()
                 && RestoredRevisions.isClockBased(source.afterZxid())) {
-            report.accept("zxid " + DataFiles.hex(source.afterZxid()) + " is above the limit of 10^15");
+            report.accept("zxid " + DataFiles.formatZxid(source.afterZxid()) + " is above the limit of 10^15");
         }
     }
 
-    private static void checkBytes(long needed, JsonNode free, String limit, Consumer<String> report) {
+    private static void reportIfBytesExceedLimit(long needed, JsonNode free, String limit, Consumer<String> report) {
         long available = Math.max(0, free.asLong());
         if (needed > available) {
             report.accept("the znodes need " + ByteSizes.format(needed) + ", but " + limit + " leaves "
@@ -178,7 +178,7 @@ public final class TreeImport {
     /** Stores the znodes of the {@link #preview}. A znode that has changed since then is not replaced. */
     public void apply() {
         try {
-            send("apply", response -> {});
+            sendAllBatches("apply", response -> {});
         } catch (CallException e) {
             throw new CommandException(
                     e.exitCode(),
@@ -187,7 +187,7 @@ public final class TreeImport {
         }
     }
 
-    private void send(String step, Consumer<JsonNode> onResponse) {
+    private void sendAllBatches(String step, Consumer<JsonNode> onResponse) {
         sent = 0;
         try (ProgressBar progress = new ProgressBar(terminal, step.equals("apply") ? "import" : step, paths.size())) {
             while (sent < paths.size()) {
@@ -203,7 +203,7 @@ public final class TreeImport {
         TreeWrite.Builder batch = TreeWrite.newBuilder().setAfterZxid(source.afterZxid());
         long bytes = 0;
         for (String path : paths.subList(sent, Math.min(paths.size(), sent + BATCH_NODES))) {
-            TreeOp op = toOp(path);
+            TreeOp op = toImportOp(path);
             bytes += op.getSerializedSize() + OP_BYTES;
             if (bytes > batchBytes && batch.getOpsCount() > 0) {
                 break;
@@ -213,8 +213,8 @@ public final class TreeImport {
         return batch.build();
     }
 
-    private TreeOp toOp(String path) {
-        TreeOp.Builder op = node(path).toOp(path);
+    private TreeOp toImportOp(String path) {
+        TreeOp.Builder op = sourceNodeAt(path).toImportOp(path);
         JsonNode conflict = conflicts.get(path);
         if (conflict != null) {
             op.setMzxid(conflict.path("mzxid").asLong())
@@ -224,7 +224,7 @@ public final class TreeImport {
                 .build();
     }
 
-    private SourceNode node(String path) {
+    private SourceNode sourceNodeAt(String path) {
         return Objects.requireNonNull(source.tree().nodes().get(path));
     }
 }

@@ -33,7 +33,7 @@ class SrvDiscoveryTest {
     @BeforeEach
     void start() throws IOException {
         socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
-        server = new Thread(this::serve, "names");
+        server = new Thread(this::serveDnsQueries, "names");
         server.start();
     }
 
@@ -43,7 +43,7 @@ class SrvDiscoveryTest {
         server.join();
     }
 
-    private void serve() {
+    private void serveDnsQueries() {
         DatagramPacket packet = new DatagramPacket(new byte[512], 512);
         while (!socket.isClosed()) {
             try {
@@ -87,23 +87,23 @@ class SrvDiscoveryTest {
         return response;
     }
 
-    private String resolver() {
+    private String resolverUrl() {
         return "dns://127.0.0.1:" + socket.getLocalPort();
     }
 
     @Test
     void tls_endpoints_come_first_and_plaintext_endpoints_can_be_excluded() {
-        assertThat(new SrvDiscovery("example.org", "", true).endpoints(resolver()))
+        assertThat(new SrvDiscovery("example.org", "", true).discoverEndpoints(resolverUrl()))
                 .containsExactly("https://n1.example.org:2379", "http://n1.example.org:2380");
-        assertThat(new SrvDiscovery("example.org", "", false).endpoints(resolver()))
+        assertThat(new SrvDiscovery("example.org", "", false).discoverEndpoints(resolverUrl()))
                 .containsExactly("https://n1.example.org:2379");
     }
 
     @Test
     void srv_name_selects_a_cluster_and_missing_records_are_an_error() {
-        assertThat(new SrvDiscovery("example.org", "shop", true).endpoints(resolver()))
+        assertThat(new SrvDiscovery("example.org", "shop", true).discoverEndpoints(resolverUrl()))
                 .containsExactly("http://n1.example.org:2381");
-        assertThatThrownBy(() -> new SrvDiscovery("example.com", "", true).endpoints(resolver()))
+        assertThatThrownBy(() -> new SrvDiscovery("example.com", "", true).discoverEndpoints(resolverUrl()))
                 .hasMessageContaining("DNS SRV discovery found no members in example.com")
                 .hasMessageContaining("_etcd-client._tcp.example.com");
     }

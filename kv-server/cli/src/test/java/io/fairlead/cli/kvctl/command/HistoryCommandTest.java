@@ -31,7 +31,7 @@ class HistoryCommandTest {
         put("/shop/colour", "red"); // This first write creates revision 2.
         put("/shop/size", "10");
         put("/shop/colour", "blue");
-        assertThat(screen.call("del", "/shop/size").exitCode()).isZero();
+        assertThat(screen.runKvctl("del", "/shop/size").exitCode()).isZero();
         put("/shop/name", "corner\nshop"); // This last write creates revision 6.
     }
 
@@ -41,23 +41,23 @@ class HistoryCommandTest {
     }
 
     private void put(String key, String value) {
-        assertThat(screen.call("put", key, value).text()).isEqualTo("OK\n");
+        assertThat(screen.runKvctl("put", key, value).text()).isEqualTo("OK\n");
     }
 
-    private String outputOf(String... arguments) {
-        return screen.call(arguments).text();
+    private String runKvctlForOutput(String... arguments) {
+        return screen.runKvctl(arguments).text();
     }
 
     @Test
     void history_lists_all_changes_newest_first() {
-        assertThat(outputOf("history", "/shop/colour").lines())
+        assertThat(runKvctlForOutput("history", "/shop/colour").lines())
                 .hasSize(3)
                 .satisfiesExactly(
                         header -> assertThat(header).matches("REVISION +TIME +CHANGE +VALUE"),
                         newest -> assertThat(newest)
                                 .matches("4 +\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d +changed +blue"),
                         oldest -> assertThat(oldest).matches("2 .* created +red"));
-        assertThat(outputOf("history", "--prefix", "/shop/", "--limit", "2")
+        assertThat(runKvctlForOutput("history", "--prefix", "/shop/", "--limit", "2")
                         .lines()
                         .skip(1))
                 .satisfiesExactly(
@@ -67,25 +67,27 @@ class HistoryCommandTest {
 
     @Test
     void history_starts_at_the_compaction_revision() {
-        assertThat(screen.call("compaction", "4").exitCode()).isZero();
+        assertThat(screen.runKvctl("compaction", "4").exitCode()).isZero();
 
-        assertThat(outputOf("history", "/shop/colour").lines().skip(1))
+        assertThat(runKvctlForOutput("history", "/shop/colour").lines().skip(1))
                 .singleElement()
                 .satisfies(newest -> assertThat(newest).startsWith("4 "));
-        assertThat(screen.call("get", "/shop/colour", "--at", "3").text()).contains("compacted");
+        assertThat(screen.runKvctl("get", "/shop/colour", "--at", "3").text()).contains("compacted");
     }
 
     @Test
     void key_can_be_read_as_it_was_at_a_revision_or_a_time() {
-        assertThat(outputOf("get", "/shop/colour", "--at", "3")).isEqualTo("/shop/colour\nred\n");
-        assertThat(outputOf("get", "/shop/colour", "--at", "0 seconds ago")).isEqualTo("/shop/colour\nblue\n");
-        assertThat(outputOf("get", "/shop/colour", "--at", "2 days ago")).isEmpty();
-        assertThat(outputOf("get", "/shop/colour", "--at", "noon")).contains("invalid point in time 'noon'");
+        assertThat(runKvctlForOutput("get", "/shop/colour", "--at", "3")).isEqualTo("/shop/colour\nred\n");
+        assertThat(runKvctlForOutput("get", "/shop/colour", "--at", "0 seconds ago"))
+                .isEqualTo("/shop/colour\nblue\n");
+        assertThat(runKvctlForOutput("get", "/shop/colour", "--at", "2 days ago"))
+                .isEmpty();
+        assertThat(runKvctlForOutput("get", "/shop/colour", "--at", "noon")).contains("invalid point in time 'noon'");
     }
 
     @Test
     void diff_shows_changed_created_and_deleted_keys() {
-        assertThat(outputOf("diff", "3", "now", "/shop/")).isEqualTo("""
+        assertThat(runKvctlForOutput("diff", "3", "now", "/shop/")).isEqualTo("""
                         @@ /shop/colour
                         - red
                         + blue
@@ -94,36 +96,38 @@ class HistoryCommandTest {
                         @@ /shop/size
                         - 10
                         """);
-        assertThat(outputOf("diff", "4", "5", "/shop/c")).isEmpty();
+        assertThat(runKvctlForOutput("diff", "4", "5", "/shop/c")).isEmpty();
     }
 
     @Test
     void confirmed_rollback_restores_a_prefix_in_one_revision() {
-        assertThat(screen.call("rollback", "/shop/", "--to", "3").text()).contains("add --yes");
+        assertThat(screen.runKvctl("rollback", "/shop/", "--to", "3").text()).contains("add --yes");
         assertThat(screen.runInteractively("n", "rollback", "/shop/", "--to", "3")
                         .text())
                 .contains("Change 3 keys?", "canceled: nothing was changed");
-        assertThat(outputOf("get", "/shop/colour")).contains("blue");
+        assertThat(runKvctlForOutput("get", "/shop/colour")).contains("blue");
 
         assertThat(screen.runInteractively("y", "rollback", "/shop/", "--to", "3")
                         .text())
                 .contains("Rolled back 3 keys to revision 3. The new revision is 7.");
 
-        assertThat(outputOf("get", "--prefix", "/shop/")).isEqualTo("/shop/colour\nred\n/shop/size\n10\n");
-        assertThat(outputOf("rollback", "/shop/", "--to", "3"))
+        assertThat(runKvctlForOutput("get", "--prefix", "/shop/")).isEqualTo("/shop/colour\nred\n/shop/size\n10\n");
+        assertThat(runKvctlForOutput("rollback", "/shop/", "--to", "3"))
                 .isEqualTo("Nothing to roll back: the keys already match revision 3.\n");
     }
 
     @Test
     void rollback_skips_keys_whose_lease_has_ended() {
-        assertThat(screen.call("lease", "grant", "600", "-w", "json").exitCode())
+        assertThat(screen.runKvctl("lease", "grant", "600", "-w", "json").exitCode())
                 .isZero();
-        String lease = outputOf("lease", "list").lines().skip(1).findFirst().orElseThrow();
-        assertThat(screen.call("put", "/shop/open", "yes", "--lease", lease).exitCode())
+        String lease =
+                runKvctlForOutput("lease", "list").lines().skip(1).findFirst().orElseThrow();
+        assertThat(screen.runKvctl("put", "/shop/open", "yes", "--lease", lease).exitCode())
                 .isZero();
-        assertThat(screen.call("lease", "revoke", lease).exitCode()).isZero();
+        assertThat(screen.runKvctl("lease", "revoke", lease).exitCode()).isZero();
 
-        assertThat(outputOf("rollback", "/shop/", "--to", "7", "--yes")).isEqualTo("""
+        assertThat(runKvctlForOutput("rollback", "/shop/", "--to", "7", "--yes"))
+                .isEqualTo("""
                         skipped a key whose lease has ended: /shop/open
                         Nothing to roll back: the keys already match revision 7.
                         """);
@@ -137,18 +141,19 @@ class HistoryCommandTest {
         put("/shop/", "");
         put("/shop/colour/dark", " 08: #x\n  y\n");
         put("/shop/%é/.. /", "~");
-        assertThat(screen.call("import", "/shop/raw/", directory.toString()).text())
+        assertThat(screen.runKvctl("import", "/shop/raw/", directory.toString()).text())
                 .isEqualTo("Changed 1 of 1 key.\n");
         Files.delete(binary);
 
-        assertThat(outputOf("export", "/shop/", file)).contains("Exported 6 keys at revision 10 to " + file + ".");
-        assertThat(outputOf("import", "/copy/", file)).isEqualTo("Changed 6 of 6 keys.\n");
-        assertThat(outputOf("import", "/copy/", file)).isEqualTo("Changed 0 of 6 keys.\n");
+        assertThat(runKvctlForOutput("export", "/shop/", file))
+                .contains("Exported 6 keys at revision 10 to " + file + ".");
+        assertThat(runKvctlForOutput("import", "/copy/", file)).isEqualTo("Changed 6 of 6 keys.\n");
+        assertThat(runKvctlForOutput("import", "/copy/", file)).isEqualTo("Changed 0 of 6 keys.\n");
 
-        assertThat(outputOf("get", "--prefix", "/copy/", "-w", "fields")
+        assertThat(runKvctlForOutput("get", "--prefix", "/copy/", "-w", "fields")
                         .lines()
                         .filter(HistoryCommandTest::isKeyOrValueField))
-                .containsExactlyElementsOf(outputOf("get", "--prefix", "/shop/", "-w", "fields")
+                .containsExactlyElementsOf(runKvctlForOutput("get", "--prefix", "/shop/", "-w", "fields")
                         .lines()
                         .filter(HistoryCommandTest::isKeyOrValueField)
                         .map(line -> line.replace("/shop/", "/copy/"))
@@ -171,10 +176,11 @@ class HistoryCommandTest {
         }
         String file = Files.writeString(directory.resolve("many.jsonl"), lines).toString();
 
-        assertThat(outputOf("import", "/many/", file)).contains(" of 2000 keys.");
+        assertThat(runKvctlForOutput("import", "/many/", file)).contains(" of 2000 keys.");
 
-        assertThat(outputOf("get", "/many/0")).isEqualTo("/many/0\n1995\n");
-        assertThat(outputOf("get", "--prefix", "/many/", "--count-only")).isEqualTo("1715\n");
+        assertThat(runKvctlForOutput("get", "/many/0")).isEqualTo("/many/0\n1995\n");
+        assertThat(runKvctlForOutput("get", "--prefix", "/many/", "--count-only"))
+                .isEqualTo("1715\n");
     }
 
     @Test
@@ -183,32 +189,32 @@ class HistoryCommandTest {
         String yaml = Files.writeString(directory.resolve("list.yaml"), "colour: green\nsizes: [1, 2]\n")
                 .toString();
 
-        assertThat(screen.call("import", "/shop/", text).text())
+        assertThat(screen.runKvctl("import", "/shop/", text).text())
                 .contains("notes.txt is not a .jsonl, .yaml or .properties file or a directory", "kvctl put KEY <");
-        assertThat(screen.call("import", "/shop/", yaml).text()).contains("list.yaml, line 2: expected a mapping");
-        assertThat(screen.call(
+        assertThat(screen.runKvctl("import", "/shop/", yaml).text()).contains("list.yaml, line 2: expected a mapping");
+        assertThat(screen.runKvctl(
                                 "export",
                                 "/shop/",
                                 directory.resolve("no/where.yaml").toString())
                         .text())
                 .contains("no such directory: " + directory.resolve("no"));
 
-        assertThat(outputOf("get", "/shop/colour")).isEqualTo("/shop/colour\nblue\n");
+        assertThat(runKvctlForOutput("get", "/shop/colour")).isEqualTo("/shop/colour\nblue\n");
     }
 
     @Test
     void properties_export_rejects_binary_values_and_leaves_no_partial_file() throws IOException {
         String file = directory.resolve("shop.properties").toString();
 
-        assertThat(outputOf("export", "/shop/", file, "--at", "4"))
+        assertThat(runKvctlForOutput("export", "/shop/", file, "--at", "4"))
                 .contains("Exported 2 keys at revision 4 to " + file + ".");
         assertThat(Path.of(file)).hasContent("colour=blue\nsize=10\n");
 
         Files.write(directory.resolve("binary"), BINARY);
-        assertThat(screen.call("import", "/shop/", directory.toString()).exitCode())
+        assertThat(screen.runKvctl("import", "/shop/", directory.toString()).exitCode())
                 .isZero();
         String other = directory.resolve("other.properties").toString();
-        assertThat(outputOf("export", "/shop/", other))
+        assertThat(runKvctlForOutput("export", "/shop/", other))
                 .contains("is not valid UTF-8")
                 .contains("use .jsonl");
         try (var files = Files.list(directory)) {

@@ -24,7 +24,8 @@ class KeyFileFormatTest {
 
     private final List<String> notes = new ArrayList<>();
 
-    private Map<String, String> read(String name, byte[] bytes, String charset, boolean validates) throws IOException {
+    private Map<String, String> writeFileAndReadKeys(String name, byte[] bytes, String charset, boolean validates)
+            throws IOException {
         Path file = Files.write(directory.resolve(name), bytes);
         Map<String, String> keys = new LinkedHashMap<>();
         KeyFileFormat.forPath(file)
@@ -35,7 +36,7 @@ class KeyFileFormatTest {
     }
 
     private Map<String, String> readYaml(String text) throws IOException {
-        return read("a.yml", text.getBytes(UTF_8), "", true);
+        return writeFileAndReadKeys("a.yml", text.getBytes(UTF_8), "", true);
     }
 
     @ParameterizedTest
@@ -56,14 +57,15 @@ class KeyFileFormatTest {
                 "{\"key\":\"a\",\"value\":\"" + value + "\"}");
         for (Map.Entry<String, String> file : files.entrySet()) {
             byte[] bytes = ((hasBom ? "\uFEFF" : "") + file.getValue() + "\r\n").getBytes(Charset.forName(charset));
-            assertThat(read(file.getKey(), bytes, "", true)).containsExactly(entry("a", value));
+            assertThat(writeFileAndReadKeys(file.getKey(), bytes, "", true)).containsExactly(entry("a", value));
         }
         assertThat(notes).hasSize(charset.equals("UTF-8") ? 0 : 3);
     }
 
     @Test
     void explicit_charset_overrides_detection() throws IOException {
-        assertThat(read("a.properties", "a=Zażółć".getBytes(Charset.forName("ISO-8859-2")), "ISO-8859-2", true))
+        assertThat(writeFileAndReadKeys(
+                        "a.properties", "a=Zażółć".getBytes(Charset.forName("ISO-8859-2")), "ISO-8859-2", true))
                 .containsExactly(entry("a", "Zażółć"));
     }
 
@@ -92,7 +94,7 @@ class KeyFileFormatTest {
     }
 
     @Test
-    void tabs_separate_tokens_and_stay_in_values() throws IOException {
+    void yaml_tabs_separate_tokens_and_are_preserved_inside_values() throws IOException {
         assertThat(readYaml("a:\tx\ty\t# z\nb:\t\"x\t\ty\"\nc: |\n  x\ty\n  \tz\n---\n"))
                 .containsExactly(entry("a", "x\ty"), entry("b", "x\t\ty"), entry("c", "x\ty\n\tz\n"));
     }
@@ -102,8 +104,10 @@ class KeyFileFormatTest {
         assertThatThrownBy(() -> readYaml("a: 1\n---\nb: 2\n")).hasMessageContaining("line 3: a second document");
         assertThat(readYaml("a: 1\na: 2\n")).containsExactly(entry("a", "2"));
         assertThat(notes).anyMatch(note -> note.contains("duplicate key"));
-        assertThat(read("a.yml", "a: 1\na: 2\n".getBytes(UTF_8), "", false)).containsExactly(entry("a", "2"));
+        assertThat(writeFileAndReadKeys("a.yml", "a: 1\na: 2\n".getBytes(UTF_8), "", false))
+                .containsExactly(entry("a", "2"));
         byte[] twoOnOneLine = "{\"key\":\"a\",\"value\":\"1\"}".repeat(2).getBytes(UTF_8);
-        assertThatThrownBy(() -> read("a.jsonl", twoOnOneLine, "", true)).hasMessageContaining("one object per line");
+        assertThatThrownBy(() -> writeFileAndReadKeys("a.jsonl", twoOnOneLine, "", true))
+                .hasMessageContaining("one object per line");
     }
 }

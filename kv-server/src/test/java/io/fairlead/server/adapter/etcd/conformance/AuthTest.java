@@ -100,7 +100,7 @@ class AuthTest extends ConformanceTest {
                 SERVICE + "AuthEnable",
                 AuthEnableRequest.getDefaultInstance(),
                 AuthEnableResponse.getDefaultInstance());
-        root = authenticateAs("root");
+        root = authenticatedClientFor("root");
     }
 
     @AfterEach
@@ -140,11 +140,11 @@ class AuthTest extends ConformanceTest {
                 AuthUserDeleteResponse.getDefaultInstance());
     }
 
-    private GrpcTestClient authenticateAs(String name) {
-        return etcd.grpcClient().withToken(authenticate(name, name));
+    private GrpcTestClient authenticatedClientFor(String name) {
+        return etcd.grpcClient().withToken(fetchAuthToken(name, name));
     }
 
-    private String authenticate(String name, String password) {
+    private String fetchAuthToken(String name, String password) {
         return etcd.grpcClient()
                 .call(
                         SERVICE + "Authenticate",
@@ -163,22 +163,22 @@ class AuthTest extends ConformanceTest {
                         .setName("clerk")
                         .setPerm(Permission.newBuilder()
                                 .setPermType(type)
-                                .setKey(key(from))
-                                .setRangeEnd(to.isEmpty() ? ByteString.EMPTY : key(to)))
+                                .setKey(prefixedKey(from))
+                                .setRangeEnd(to.isEmpty() ? ByteString.EMPTY : prefixedKey(to)))
                         .build(),
                 AuthRoleGrantPermissionResponse.getDefaultInstance());
     }
 
-    private static void put(GrpcTestClient user, PutRequest.Builder request) {
+    private static void putAsUser(GrpcTestClient user, PutRequest.Builder request) {
         user.call("etcdserverpb.KV/Put", request.build(), PutResponse.getDefaultInstance());
     }
 
-    private static RangeResponse range(GrpcTestClient user, RangeRequest.Builder request) {
+    private static RangeResponse readRangeAsUser(GrpcTestClient user, RangeRequest.Builder request) {
         return user.call("etcdserverpb.KV/Range", request.build(), RangeResponse.getDefaultInstance());
     }
 
-    private RangeRequest.Builder rangeBetween(String from, String to) {
-        return RangeRequest.newBuilder().setKey(key(from)).setRangeEnd(key(to));
+    private RangeRequest.Builder rangeRequestBetween(String from, String to) {
+        return RangeRequest.newBuilder().setKey(prefixedKey(from)).setRangeEnd(prefixedKey(to));
     }
 
     private static void assertDenied(Runnable call) {
@@ -189,69 +189,69 @@ class AuthTest extends ConformanceTest {
     void requests_require_authentication_with_the_correct_password() {
         GrpcTestClient anonymous = etcd.grpcClient();
 
-        assertFails(() -> put(anonymous, putRequest("a", "1")), Code.INVALID_ARGUMENT, USER_NAME_EMPTY);
-        assertFails(() -> range(anonymous, rangeRequest("a")), Code.INVALID_ARGUMENT, USER_NAME_EMPTY);
+        assertFails(() -> putAsUser(anonymous, putRequest("a", "1")), Code.INVALID_ARGUMENT, USER_NAME_EMPTY);
+        assertFails(() -> readRangeAsUser(anonymous, rangeRequest("a")), Code.INVALID_ARGUMENT, USER_NAME_EMPTY);
         String wrong = "etcdserver: authentication failed, invalid user ID or password";
-        assertFails(() -> authenticate("ann", "bob"), Code.INVALID_ARGUMENT, wrong);
-        assertFails(() -> authenticate("ann", ""), Code.INVALID_ARGUMENT, wrong);
-        assertFails(() -> authenticate("bob", "bob"), Code.INVALID_ARGUMENT, wrong);
-        put(root, putRequest("a", "1"));
-        assertThat(range(root, rangeRequest("a")).getKvsCount()).isEqualTo(1);
+        assertFails(() -> fetchAuthToken("ann", "bob"), Code.INVALID_ARGUMENT, wrong);
+        assertFails(() -> fetchAuthToken("ann", ""), Code.INVALID_ARGUMENT, wrong);
+        assertFails(() -> fetchAuthToken("bob", "bob"), Code.INVALID_ARGUMENT, wrong);
+        putAsUser(root, putRequest("a", "1"));
+        assertThat(readRangeAsUser(root, rangeRequest("a")).getKvsCount()).isEqualTo(1);
     }
 
     @Test
     void invalid_token_is_rejected() {
-        for (String token : new String[] {"x", "byJWtJwZRrDYJkKH.42", authenticate("ann", "ann") + "x"}) {
+        for (String token : new String[] {"x", "byJWtJwZRrDYJkKH.42", fetchAuthToken("ann", "ann") + "x"}) {
             GrpcTestClient forger = etcd.grpcClient().withToken(token);
 
-            assertFails(() -> put(forger, putRequest("a", "1")), Code.UNAUTHENTICATED, INVALID_TOKEN);
-            assertFails(() -> range(forger, rangeRequest("a")), Code.UNAUTHENTICATED, INVALID_TOKEN);
+            assertFails(() -> putAsUser(forger, putRequest("a", "1")), Code.UNAUTHENTICATED, INVALID_TOKEN);
+            assertFails(() -> readRangeAsUser(forger, rangeRequest("a")), Code.UNAUTHENTICATED, INVALID_TOKEN);
         }
     }
 
     @Test
     void role_permissions_control_reads_and_writes() {
-        GrpcTestClient ann = authenticateAs("ann");
-        assertDenied(() -> put(ann, putRequest("a", "1")));
+        GrpcTestClient ann = authenticatedClientFor("ann");
+        assertDenied(() -> putAsUser(ann, putRequest("a", "1")));
 
         grantPermission(Permission.Type.WRITE, "a", "");
         grantPermission(Permission.Type.READ, "b", "d");
         grantPermission(Permission.Type.READWRITE, "d", "f");
 
-        put(ann, putRequest("a", "1"));
-        assertDenied(() -> put(ann, putRequest("a", "1").setPrevKv(true)));
-        assertDenied(() -> range(ann, rangeRequest("a")));
-        assertDenied(() -> put(ann, putRequest("b", "1")));
-        put(ann, putRequest("d", "1").setPrevKv(true));
-        assertThat(range(ann, rangeBetween("c", "e")).getKvsCount())
+        putAsUser(ann, putRequest("a", "1"));
+        assertDenied(() -> putAsUser(ann, putRequest("a", "1").setPrevKv(true)));
+        assertDenied(() -> readRangeAsUser(ann, rangeRequest("a")));
+        assertDenied(() -> putAsUser(ann, putRequest("b", "1")));
+        putAsUser(ann, putRequest("d", "1").setPrevKv(true));
+        assertThat(readRangeAsUser(ann, rangeRequestBetween("c", "e")).getKvsCount())
                 .as("two ranges that touch")
                 .isEqualTo(1);
-        assertDenied(() -> range(ann, rangeBetween("c", "g")));
-        assertDenied(() -> range(ann, rangeRequest("f")));
+        assertDenied(() -> readRangeAsUser(ann, rangeRequestBetween("c", "g")));
+        assertDenied(() -> readRangeAsUser(ann, rangeRequest("f")));
     }
 
     @Test
     void revoking_a_permission_takes_effect_immediately() {
         grantPermission(Permission.Type.READWRITE, "a", "");
-        GrpcTestClient ann = authenticateAs("ann");
-        put(ann, putRequest("a", "1"));
+        GrpcTestClient ann = authenticatedClientFor("ann");
+        putAsUser(ann, putRequest("a", "1"));
 
         root.call(
                 SERVICE + "RoleRevokePermission",
                 AuthRoleRevokePermissionRequest.newBuilder()
                         .setRole("clerk")
-                        .setKey(key("a"))
+                        .setKey(prefixedKey("a"))
                         .build(),
                 AuthRoleRevokePermissionResponse.getDefaultInstance());
 
-        assertDenied(() -> put(ann, putRequest("a", "2")));
-        assertDenied(() -> range(ann, rangeRequest("a")));
+        assertDenied(() -> putAsUser(ann, putRequest("a", "2")));
+        assertDenied(() -> readRangeAsUser(ann, rangeRequest("a")));
     }
 
     @Test
     void transaction_requires_permissions_for_both_branches() {
         grantPermission(Permission.Type.READWRITE, "a", "");
-        GrpcTestClient ann = authenticateAs("ann");
+        GrpcTestClient ann = authenticatedClientFor("ann");
         TxnRequest allowed = TxnRequest.newBuilder()
                 .addSuccess(RequestOp.newBuilder().setRequestPut(putRequest("a", "1")))
                 .build();
@@ -266,17 +266,17 @@ class AuthTest extends ConformanceTest {
     @Test
     void revoking_a_lease_requires_write_permission_on_all_its_keys() {
         grantPermission(Permission.Type.READWRITE, "a", "");
-        GrpcTestClient ann = authenticateAs("ann");
+        GrpcTestClient ann = authenticatedClientFor("ann");
         long lease = ann.call(
                         "etcdserverpb.Lease/LeaseGrant",
                         LeaseGrantRequest.newBuilder().setTTL(60).build(),
                         LeaseGrantResponse.getDefaultInstance())
                 .getID();
-        put(ann, putRequest("a", "1").setLease(lease));
-        put(root, putRequest("b", "1").setLease(lease));
+        putAsUser(ann, putRequest("a", "1").setLease(lease));
+        putAsUser(root, putRequest("b", "1").setLease(lease));
         LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
 
-        assertDenied(() -> put(ann, putRequest("a", "1").setLease(lease)));
+        assertDenied(() -> putAsUser(ann, putRequest("a", "1").setLease(lease)));
         assertDenied(
                 () -> ann.call("etcdserverpb.Lease/LeaseRevoke", revoke, LeaseRevokeResponse.getDefaultInstance()));
         root.call("etcdserverpb.Lease/LeaseRevoke", revoke, LeaseRevokeResponse.getDefaultInstance());
@@ -285,32 +285,32 @@ class AuthTest extends ConformanceTest {
     @Test
     void watch_requires_read_permission() throws InterruptedException {
         grantPermission(Permission.Type.READ, "a", "");
-        GrpcTestClient ann = authenticateAs("ann");
+        GrpcTestClient ann = authenticatedClientFor("ann");
 
-        try (TestMember.Stream<WatchRequest, WatchResponse> stream = watch(ann)) {
-            stream.send(createWatch(watchRequest("a")));
+        try (TestMember.Stream<WatchRequest, WatchResponse> stream = openWatchStream(ann)) {
+            stream.send(toWatchRequest(watchRequest("a")));
             assertThat(stream.next().getCanceled()).isFalse();
-            stream.send(createWatch(watchRequest("b")));
+            stream.send(toWatchRequest(watchRequest("b")));
             WatchResponse denied = stream.next();
             assertThat(denied.getCreated()).isTrue();
             assertThat(denied.getCanceled()).isTrue();
             assertThat(denied.getCancelReason()).isEqualTo("rpc error: code = PermissionDenied desc = " + DENIED);
 
-            put(root, putRequest("a", "1"));
+            putAsUser(root, putRequest("a", "1"));
             assertThat(stream.next().getEventsCount()).isEqualTo(1);
         }
     }
 
-    private static TestMember.Stream<WatchRequest, WatchResponse> watch(GrpcTestClient user) {
-        return user.open(
+    private static TestMember.Stream<WatchRequest, WatchResponse> openWatchStream(GrpcTestClient user) {
+        return user.openBidiStream(
                 "etcdserverpb.Watch/Watch", WatchRequest.getDefaultInstance(), WatchResponse.getDefaultInstance());
     }
 
     @Test
     void password_change_invalidates_existing_tokens() {
         grantPermission(Permission.Type.READWRITE, "a", "");
-        GrpcTestClient before = authenticateAs("ann");
-        put(before, putRequest("a", "1"));
+        GrpcTestClient before = authenticatedClientFor("ann");
+        putAsUser(before, putRequest("a", "1"));
 
         root.call(
                 SERVICE + "UserChangePassword",
@@ -320,13 +320,13 @@ class AuthTest extends ConformanceTest {
                         .build(),
                 AuthUserChangePasswordResponse.getDefaultInstance());
 
-        assertFails(() -> put(before, putRequest("a", "2")), Code.UNAUTHENTICATED, INVALID_TOKEN);
-        put(etcd.grpcClient().withToken(authenticate("ann", "new")), putRequest("a", "2"));
+        assertFails(() -> putAsUser(before, putRequest("a", "2")), Code.UNAUTHENTICATED, INVALID_TOKEN);
+        putAsUser(etcd.grpcClient().withToken(fetchAuthToken("ann", "new")), putRequest("a", "2"));
     }
 
     @Test
     void user_can_read_only_its_own_account_and_roles() {
-        GrpcTestClient ann = authenticateAs("ann");
+        GrpcTestClient ann = authenticatedClientFor("ann");
 
         assertThat(getUser(ann, "ann").getRolesList()).containsExactly("clerk");
         assertDenied(() -> getUser(ann, "root"));
@@ -366,31 +366,31 @@ class AuthTest extends ConformanceTest {
                 AuthUserAddResponse.getDefaultInstance());
 
         assertFails(
-                () -> authenticate("bob", ""),
+                () -> fetchAuthToken("bob", ""),
                 Code.UNKNOWN,
                 "auth: authentication failed, password was given for no password user");
     }
 
     @Test
     void compaction_and_alarm_changes_require_root() {
-        GrpcTestClient ann = authenticateAs("ann");
+        GrpcTestClient ann = authenticatedClientFor("ann");
         AlarmRequest deactivate = AlarmRequest.newBuilder()
                 .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
                 .build();
 
         if (etcd.serverVersion().isAtLeast("3.7.0", "3.6.9", "3.5.28", "3.4.42")) {
-            assertDenied(() -> call(
+            assertDenied(() -> callAsUser(
                     ann,
                     "KV/Compact",
                     CompactionRequest.newBuilder().setRevision(1).build(),
                     CompactionResponse.getDefaultInstance()));
-            assertDenied(() -> call(ann, "Maintenance/Alarm", deactivate, AlarmResponse.getDefaultInstance()));
+            assertDenied(() -> callAsUser(ann, "Maintenance/Alarm", deactivate, AlarmResponse.getDefaultInstance()));
         }
-        call(root, "Maintenance/Alarm", deactivate, AlarmResponse.getDefaultInstance());
-        call(ann, "Maintenance/Alarm", AlarmRequest.getDefaultInstance(), AlarmResponse.getDefaultInstance());
+        callAsUser(root, "Maintenance/Alarm", deactivate, AlarmResponse.getDefaultInstance());
+        callAsUser(ann, "Maintenance/Alarm", AlarmRequest.getDefaultInstance(), AlarmResponse.getDefaultInstance());
     }
 
-    private static <Q extends Message, A extends Message> void call(
+    private static <Q extends Message, A extends Message> void callAsUser(
             GrpcTestClient user, String method, Q request, A response) {
         user.call("etcdserverpb." + method, request, response);
     }
@@ -404,11 +404,11 @@ class AuthTest extends ConformanceTest {
         root = etcd.grpcClient();
 
         assertFails(
-                () -> authenticate("ann", "ann"),
+                () -> fetchAuthToken("ann", "ann"),
                 Code.FAILED_PRECONDITION,
                 "etcdserver: authentication is not enabled");
         if (etcd.serverVersion().isAtLeast("3.5.0")) {
-            put(etcd.grpcClient().withToken("whatever"), putRequest("a", "1"));
+            putAsUser(etcd.grpcClient().withToken("whatever"), putRequest("a", "1"));
         }
     }
 }

@@ -29,7 +29,7 @@ class CompactionTest extends ConformanceTest {
         assertFails(() -> etcd.range(allKeysRequest().setRevision(gone)), Status.Code.OUT_OF_RANGE, COMPACTED);
         assertThat(etcd.range(allKeysRequest().setRevision(kept)).getKvs(0).getValue())
                 .isEqualTo(utf8("2"));
-        assertThat(get("a").getVersion()).isEqualTo(3);
+        assertThat(fetchKeyValue("a").getVersion()).isEqualTo(3);
     }
 
     @Test
@@ -49,8 +49,8 @@ class CompactionTest extends ConformanceTest {
         long gone = put("a", "1");
         long kept = put("a", "2");
         etcd.compact(kept);
-        try (var stream = etcd.watch()) {
-            stream.send(createWatch(watchRequest("a").setStartRevision(gone)));
+        try (var stream = etcd.openWatchStream()) {
+            stream.send(toWatchRequest(watchRequest("a").setStartRevision(gone)));
 
             WatchResponse created = stream.next();
             WatchResponse cancelled = stream.next();
@@ -62,7 +62,7 @@ class CompactionTest extends ConformanceTest {
             assertThat(cancelled.getCompactRevision()).isEqualTo(kept);
             assertThat(cancelled.getCancelReason()).isEmpty();
 
-            stream.send(createWatch(watchRequest("a").setStartRevision(cancelled.getCompactRevision())));
+            stream.send(toWatchRequest(watchRequest("a").setStartRevision(cancelled.getCompactRevision())));
             assertThat(stream.next().getCreated()).isTrue();
             assertThat(stream.next().getEvents(0).getKv().getValue()).isEqualTo(utf8("2"));
         }
@@ -73,8 +73,9 @@ class CompactionTest extends ConformanceTest {
         put("a", "1");
         long second = put("a", "2");
         etcd.compact(second);
-        try (var stream = etcd.watch()) {
-            stream.send(createWatch(watchRequest("a").setStartRevision(second).setPrevKv(true)));
+        try (var stream = etcd.openWatchStream()) {
+            stream.send(
+                    toWatchRequest(watchRequest("a").setStartRevision(second).setPrevKv(true)));
             stream.next();
 
             Event event = stream.next().getEvents(0);

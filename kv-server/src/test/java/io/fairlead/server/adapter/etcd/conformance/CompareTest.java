@@ -17,8 +17,8 @@ class CompareTest extends ConformanceTest {
         super(etcd);
     }
 
-    private Compare.Builder compare(String name, CompareTarget target, CompareResult result) {
-        return Compare.newBuilder().setKey(key(name)).setTarget(target).setResult(result);
+    private Compare.Builder newComparison(String name, CompareTarget target, CompareResult result) {
+        return Compare.newBuilder().setKey(prefixedKey(name)).setTarget(target).setResult(result);
     }
 
     private boolean evaluateComparisons(Compare.Builder... comparisons) {
@@ -34,37 +34,40 @@ class CompareTest extends ConformanceTest {
         put("a", "1");
         put("a", "2");
 
-        assertThat(evaluateComparisons(
-                        compare("a", CompareTarget.VERSION, CompareResult.EQUAL).setVersion(2)))
+        assertThat(evaluateComparisons(newComparison("a", CompareTarget.VERSION, CompareResult.EQUAL)
+                        .setVersion(2)))
                 .isTrue();
-        assertThat(evaluateComparisons(compare("a", CompareTarget.VERSION, CompareResult.NOT_EQUAL)
+        assertThat(evaluateComparisons(newComparison("a", CompareTarget.VERSION, CompareResult.NOT_EQUAL)
                         .setVersion(2)))
                 .isFalse();
-        assertThat(evaluateComparisons(compare("a", CompareTarget.VERSION, CompareResult.GREATER)
+        assertThat(evaluateComparisons(newComparison("a", CompareTarget.VERSION, CompareResult.GREATER)
                         .setVersion(1)))
                 .isTrue();
-        assertThat(evaluateComparisons(compare("a", CompareTarget.VERSION, CompareResult.GREATER)
+        assertThat(evaluateComparisons(newComparison("a", CompareTarget.VERSION, CompareResult.GREATER)
                         .setVersion(2)))
                 .isFalse();
-        assertThat(evaluateComparisons(
-                        compare("a", CompareTarget.VERSION, CompareResult.LESS).setVersion(3)))
+        assertThat(evaluateComparisons(newComparison("a", CompareTarget.VERSION, CompareResult.LESS)
+                        .setVersion(3)))
                 .isTrue();
     }
 
     @Test
     void revisions_and_leases_can_be_compared() {
-        long lease = etcd.grant(0, 60).getID();
+        long lease = etcd.grantLease(0, 60).getID();
         long created = put("a", "1");
         long changed =
                 etcd.put(putRequest("a", "2").setLease(lease)).getHeader().getRevision();
 
         assertThat(evaluateComparisons(
-                        compare("a", CompareTarget.CREATE, CompareResult.EQUAL).setCreateRevision(created),
-                        compare("a", CompareTarget.MOD, CompareResult.EQUAL).setModRevision(changed),
-                        compare("a", CompareTarget.LEASE, CompareResult.EQUAL).setLease(lease)))
+                        newComparison("a", CompareTarget.CREATE, CompareResult.EQUAL)
+                                .setCreateRevision(created),
+                        newComparison("a", CompareTarget.MOD, CompareResult.EQUAL)
+                                .setModRevision(changed),
+                        newComparison("a", CompareTarget.LEASE, CompareResult.EQUAL)
+                                .setLease(lease)))
                 .isTrue();
-        assertThat(evaluateComparisons(
-                        compare("a", CompareTarget.MOD, CompareResult.LESS).setModRevision(changed)))
+        assertThat(evaluateComparisons(newComparison("a", CompareTarget.MOD, CompareResult.LESS)
+                        .setModRevision(changed)))
                 .isFalse();
     }
 
@@ -72,16 +75,16 @@ class CompareTest extends ConformanceTest {
     void values_are_compared_byte_by_byte() {
         put("a", "b");
 
-        assertThat(evaluateComparisons(
-                        compare("a", CompareTarget.VALUE, CompareResult.EQUAL).setValue(utf8("b"))))
+        assertThat(evaluateComparisons(newComparison("a", CompareTarget.VALUE, CompareResult.EQUAL)
+                        .setValue(utf8("b"))))
                 .isTrue();
-        assertThat(evaluateComparisons(
-                        compare("a", CompareTarget.VALUE, CompareResult.GREATER).setValue(utf8("aaa"))))
+        assertThat(evaluateComparisons(newComparison("a", CompareTarget.VALUE, CompareResult.GREATER)
+                        .setValue(utf8("aaa"))))
                 .isTrue();
-        assertThat(evaluateComparisons(
-                        compare("a", CompareTarget.VALUE, CompareResult.LESS).setValue(utf8("b0"))))
+        assertThat(evaluateComparisons(newComparison("a", CompareTarget.VALUE, CompareResult.LESS)
+                        .setValue(utf8("b0"))))
                 .isTrue();
-        assertThat(evaluateComparisons(compare("a", CompareTarget.VALUE, CompareResult.LESS)
+        assertThat(evaluateComparisons(newComparison("a", CompareTarget.VALUE, CompareResult.LESS)
                         .setValue(ByteString.copyFrom(new byte[] {(byte) 0xff}))))
                 .as("bytes have no sign")
                 .isTrue();
@@ -91,9 +94,9 @@ class CompareTest extends ConformanceTest {
     void transaction_succeeds_only_if_all_comparisons_are_true() {
         put("a", "1");
         Compare.Builder right =
-                compare("a", CompareTarget.VERSION, CompareResult.EQUAL).setVersion(1);
+                newComparison("a", CompareTarget.VERSION, CompareResult.EQUAL).setVersion(1);
         Compare.Builder wrong =
-                compare("a", CompareTarget.VERSION, CompareResult.EQUAL).setVersion(2);
+                newComparison("a", CompareTarget.VERSION, CompareResult.EQUAL).setVersion(2);
 
         assertThat(evaluateComparisons(right, right)).isTrue();
         assertThat(evaluateComparisons(right, wrong)).isFalse();
@@ -103,14 +106,18 @@ class CompareTest extends ConformanceTest {
     @Test
     void missing_key_compares_as_zero_and_fails_value_comparisons() {
         assertThat(evaluateComparisons(
-                        compare("a", CompareTarget.VERSION, CompareResult.EQUAL).setVersion(0),
-                        compare("a", CompareTarget.CREATE, CompareResult.EQUAL).setCreateRevision(0),
-                        compare("a", CompareTarget.MOD, CompareResult.LESS).setModRevision(1),
-                        compare("a", CompareTarget.LEASE, CompareResult.EQUAL).setLease(0)))
+                        newComparison("a", CompareTarget.VERSION, CompareResult.EQUAL)
+                                .setVersion(0),
+                        newComparison("a", CompareTarget.CREATE, CompareResult.EQUAL)
+                                .setCreateRevision(0),
+                        newComparison("a", CompareTarget.MOD, CompareResult.LESS)
+                                .setModRevision(1),
+                        newComparison("a", CompareTarget.LEASE, CompareResult.EQUAL)
+                                .setLease(0)))
                 .isTrue();
         for (CompareResult result : List.of(CompareResult.EQUAL, CompareResult.NOT_EQUAL, CompareResult.LESS)) {
             assertThat(evaluateComparisons(
-                            compare("a", CompareTarget.VALUE, result).setValue(utf8("1"))))
+                            newComparison("a", CompareTarget.VALUE, result).setValue(utf8("1"))))
                     .as(result.name())
                     .isFalse();
         }
@@ -122,11 +129,11 @@ class CompareTest extends ConformanceTest {
         put("b", "1");
         put("b", "1");
 
-        assertThat(evaluateComparisons(compare("", CompareTarget.VERSION, CompareResult.GREATER)
+        assertThat(evaluateComparisons(newComparison("", CompareTarget.VERSION, CompareResult.GREATER)
                         .setRangeEnd(prefixEnd())
                         .setVersion(0)))
                 .isTrue();
-        assertThat(evaluateComparisons(compare("", CompareTarget.VERSION, CompareResult.EQUAL)
+        assertThat(evaluateComparisons(newComparison("", CompareTarget.VERSION, CompareResult.EQUAL)
                         .setRangeEnd(prefixEnd())
                         .setVersion(1)))
                 .isFalse();
@@ -134,11 +141,11 @@ class CompareTest extends ConformanceTest {
 
     @Test
     void empty_range_compares_like_a_missing_key() {
-        assertThat(evaluateComparisons(compare("", CompareTarget.CREATE, CompareResult.EQUAL)
+        assertThat(evaluateComparisons(newComparison("", CompareTarget.CREATE, CompareResult.EQUAL)
                         .setRangeEnd(prefixEnd())
                         .setCreateRevision(0)))
                 .isTrue();
-        assertThat(evaluateComparisons(compare("", CompareTarget.CREATE, CompareResult.GREATER)
+        assertThat(evaluateComparisons(newComparison("", CompareTarget.CREATE, CompareResult.GREATER)
                         .setRangeEnd(prefixEnd())
                         .setCreateRevision(0)))
                 .isFalse();
@@ -148,10 +155,10 @@ class CompareTest extends ConformanceTest {
     void omitted_comparison_operand_defaults_to_zero() {
         put("a", "1");
 
-        assertThat(evaluateComparisons(compare("a", CompareTarget.VERSION, CompareResult.GREATER)))
+        assertThat(evaluateComparisons(newComparison("a", CompareTarget.VERSION, CompareResult.GREATER)))
                 .isTrue();
-        assertThat(evaluateComparisons(
-                        compare("a", CompareTarget.VERSION, CompareResult.EQUAL).setModRevision(1)))
+        assertThat(evaluateComparisons(newComparison("a", CompareTarget.VERSION, CompareResult.EQUAL)
+                        .setModRevision(1)))
                 .as("an operand of another target is ignored")
                 .isFalse();
     }

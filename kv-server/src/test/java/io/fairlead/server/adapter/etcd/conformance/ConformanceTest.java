@@ -50,7 +50,7 @@ abstract class ConformanceTest {
         assumeTrue(etcd.isDisposable(), "requires a dedicated test cluster: -Ddestructive=true");
     }
 
-    final ByteString key(String name) {
+    final ByteString prefixedKey(String name) {
         return utf8(prefix + name);
     }
 
@@ -60,13 +60,13 @@ abstract class ConformanceTest {
     }
 
     /** Returns the key without this test's prefix. */
-    final String keyName(KeyValue pair) {
+    final String keyWithoutPrefix(KeyValue pair) {
         String key = pair.getKey().toStringUtf8();
         return key.startsWith(prefix) ? key.substring(prefix.length()) : key;
     }
 
-    final List<String> keyNames(List<KeyValue> pairs) {
-        return pairs.stream().map(this::keyName).toList();
+    final List<String> keysWithoutPrefix(List<KeyValue> pairs) {
+        return pairs.stream().map(this::keyWithoutPrefix).toList();
     }
 
     /** Puts a value and returns the revision of the write. */
@@ -75,16 +75,16 @@ abstract class ConformanceTest {
     }
 
     final PutRequest.Builder putRequest(String name, String value) {
-        return PutRequest.newBuilder().setKey(key(name)).setValue(utf8(value));
+        return PutRequest.newBuilder().setKey(prefixedKey(name)).setValue(utf8(value));
     }
 
     final DeleteRangeRequest.Builder deleteRequest(String name) {
-        return DeleteRangeRequest.newBuilder().setKey(key(name));
+        return DeleteRangeRequest.newBuilder().setKey(prefixedKey(name));
     }
 
     /** Builds a range request for one key. */
     final RangeRequest.Builder rangeRequest(String name) {
-        return RangeRequest.newBuilder().setKey(key(name));
+        return RangeRequest.newBuilder().setKey(prefixedKey(name));
     }
 
     /** Builds a range request for all keys of this test. */
@@ -93,13 +93,13 @@ abstract class ConformanceTest {
     }
 
     /** Reads the current key-value pair of a key. */
-    final KeyValue get(String name) {
+    final KeyValue fetchKeyValue(String name) {
         return etcd.range(rangeRequest(name)).getKvs(0);
     }
 
     /** Builds a watch request for one key. */
     final WatchCreateRequest.Builder watchRequest(String name) {
-        return WatchCreateRequest.newBuilder().setKey(key(name));
+        return WatchCreateRequest.newBuilder().setKey(prefixedKey(name));
     }
 
     /** Builds a watch request for all keys of this test. */
@@ -107,7 +107,7 @@ abstract class ConformanceTest {
         return watchRequest("").setRangeEnd(prefixEnd());
     }
 
-    static WatchRequest createWatch(WatchCreateRequest.Builder watcher) {
+    static WatchRequest toWatchRequest(WatchCreateRequest.Builder watcher) {
         return WatchRequest.newBuilder().setCreateRequest(watcher).build();
     }
 
@@ -124,8 +124,8 @@ abstract class ConformanceTest {
 
     /** Waits for a put or delete event on a key after {@code revision}. The event may precede this call. */
     final void awaitChange(String name, EventType type, long revision) throws InterruptedException {
-        try (var stream = etcd.watch()) {
-            stream.send(createWatch(watchRequest(name)
+        try (var stream = etcd.openWatchStream()) {
+            stream.send(toWatchRequest(watchRequest(name)
                     .setStartRevision(revision + 1)
                     .addFilters(type == EventType.PUT ? FilterType.NODELETE : FilterType.NOPUT)));
             assertThat(stream.next().getCreated()).isTrue();

@@ -26,8 +26,8 @@ class CrossMemberTest extends ConformanceTest {
 
     @Test
     void watcher_receives_writes_made_through_another_member() throws Exception {
-        try (var stream = other.watch()) {
-            stream.send(createWatch(watchRequest("a")));
+        try (var stream = other.openWatchStream()) {
+            stream.send(toWatchRequest(watchRequest("a")));
             stream.next();
 
             long revision = put("a", "1");
@@ -38,15 +38,15 @@ class CrossMemberTest extends ConformanceTest {
 
     @Test
     void lease_can_be_renewed_and_revoked_through_another_member() throws Exception {
-        long lease = etcd.grant(0, 60).getID();
-        try (var stream = other.keepAlive()) {
+        long lease = etcd.grantLease(0, 60).getID();
+        try (var stream = other.openKeepAliveStream()) {
             stream.send(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
             assertThat(stream.next().getTTL()).isEqualTo(60);
         }
 
-        other.revoke(lease);
+        other.revokeLease(lease);
 
-        assertThat(etcd.timeToLive(lease).getTTL()).isEqualTo(-1);
+        assertThat(etcd.fetchLeaseTimeToLive(lease).getTTL()).isEqualTo(-1);
     }
 
     @Test

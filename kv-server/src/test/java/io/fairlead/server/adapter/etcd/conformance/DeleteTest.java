@@ -25,7 +25,7 @@ class DeleteTest extends ConformanceTest {
 
         assertThat(response.getDeleted()).isEqualTo(1);
         assertThat(response.getPrevKvsList()).isEmpty();
-        assertThat(keyNames(etcd.range(allKeysRequest()).getKvsList())).containsExactly("a1");
+        assertThat(keysWithoutPrefix(etcd.range(allKeysRequest()).getKvsList())).containsExactly("a1");
     }
 
     @Test
@@ -36,7 +36,7 @@ class DeleteTest extends ConformanceTest {
         List<KeyValue> before = etcd.range(allKeysRequest()).getKvsList();
 
         DeleteRangeResponse response =
-                etcd.delete(deleteRequest("a").setRangeEnd(key("c")).setPrevKv(true));
+                etcd.delete(deleteRequest("a").setRangeEnd(prefixedKey("c")).setPrevKv(true));
 
         assertThat(response.getDeleted()).isEqualTo(2);
         assertThat(response.getPrevKvsList()).isEqualTo(before.subList(0, 2));

@@ -26,15 +26,17 @@ class ElectionTest extends ConformanceTest {
     }
 
     private ListenableFuture<CampaignResponse> campaign(long lease, String value) {
-        return etcd.campaign(
-                CampaignRequest.newBuilder().setName(key("job")).setLease(lease).setValue(utf8(value)));
+        return etcd.campaign(CampaignRequest.newBuilder()
+                .setName(prefixedKey("job"))
+                .setLease(lease)
+                .setValue(utf8(value)));
     }
 
     private LeaderRequest.Builder leaderRequest() {
-        return LeaderRequest.newBuilder().setName(key("job"));
+        return LeaderRequest.newBuilder().setName(prefixedKey("job"));
     }
 
-    private LeaderKey elect(long lease, String value) throws Exception {
+    private LeaderKey campaignUntilElected(long lease, String value) throws Exception {
         return campaign(lease, value).get(TIMEOUT_SECONDS, TimeUnit.SECONDS).getLeader();
     }
 
@@ -44,13 +46,13 @@ class ElectionTest extends ConformanceTest {
 
     @Test
     void campaign_returns_the_leader_key() throws Exception {
-        long lease = etcd.grant(0, 60).getID();
+        long lease = etcd.grantLease(0, 60).getID();
 
-        LeaderKey leader = elect(lease, "one");
+        LeaderKey leader = campaignUntilElected(lease, "one");
 
-        KeyValue seen = etcd.leader(leaderRequest()).getKv();
-        assertThat(leader.getName()).isEqualTo(key("job"));
-        assertThat(leader.getKey()).isEqualTo(key("job/" + Long.toHexString(lease)));
+        KeyValue seen = etcd.fetchElectionLeader(leaderRequest()).getKv();
+        assertThat(leader.getName()).isEqualTo(prefixedKey("job"));
+        assertThat(leader.getKey()).isEqualTo(prefixedKey("job/" + Long.toHexString(lease)));
         assertThat(leader.getLease()).isEqualTo(lease);
         assertThat(leader.getRev()).isEqualTo(seen.getCreateRevision());
         assertThat(seen.getKey()).isEqualTo(leader.getKey());
@@ -59,23 +61,23 @@ class ElectionTest extends ConformanceTest {
 
     @Test
     void only_the_current_leader_can_proclaim() throws Exception {
-        LeaderKey leader = elect(etcd.grant(0, 60).getID(), "one");
+        LeaderKey leader = campaignUntilElected(etcd.grantLease(0, 60).getID(), "one");
 
         proclaim(leader, "two");
 
-        assertThat(etcd.leader(leaderRequest()).getKv().getValue()).isEqualTo(utf8("two"));
+        assertThat(etcd.fetchElectionLeader(leaderRequest()).getKv().getValue()).isEqualTo(utf8("two"));
         etcd.resign(ResignRequest.newBuilder().setLeader(leader));
         assertFails(() -> proclaim(leader, "three"), Status.Code.UNKNOWN, "election: not leader");
-        assertFails(() -> etcd.leader(leaderRequest()), Status.Code.UNKNOWN, "election: no leader");
+        assertFails(() -> etcd.fetchElectionLeader(leaderRequest()), Status.Code.UNKNOWN, "election: no leader");
     }
 
     @Test
     void observer_receives_every_leader_and_value_change() throws Exception {
-        long second = etcd.grant(0, 60).getID();
-        LeaderKey leader = elect(etcd.grant(0, 60).getID(), "one");
+        long second = etcd.grantLease(0, 60).getID();
+        LeaderKey leader = campaignUntilElected(etcd.grantLease(0, 60).getID(), "one");
         ListenableFuture<CampaignResponse> next = campaign(second, "two");
         awaitChange("job/" + Long.toHexString(second), EventType.PUT, leader.getRev());
-        try (var observed = etcd.observe()) {
+        try (var observed = etcd.openElectionObserveStream()) {
             observed.send(leaderRequest().build());
             observed.halfClose();
             assertThat(observed.next().getKv().getValue()).isEqualTo(utf8("one"));
@@ -100,18 +102,18 @@ class ElectionTest extends ConformanceTest {
 
     @Test
     void repeated_campaign_with_the_same_lease_updates_the_value() throws Exception {
-        long lease = etcd.grant(0, 60).getID();
-        LeaderKey first = elect(lease, "one");
+        long lease = etcd.grantLease(0, 60).getID();
+        LeaderKey first = campaignUntilElected(lease, "one");
 
-        LeaderKey again = elect(lease, "two");
+        LeaderKey again = campaignUntilElected(lease, "two");
 
         assertThat(again).isEqualTo(first);
-        assertThat(etcd.leader(leaderRequest()).getKv().getValue()).isEqualTo(utf8("two"));
+        assertThat(etcd.fetchElectionLeader(leaderRequest()).getKv().getValue()).isEqualTo(utf8("two"));
     }
 
     @Test
     void resigning_twice_succeeds() throws Exception {
-        LeaderKey leader = elect(etcd.grant(0, 60).getID(), "one");
+        LeaderKey leader = campaignUntilElected(etcd.grantLease(0, 60).getID(), "one");
         ResignRequest.Builder request = ResignRequest.newBuilder().setLeader(leader);
         etcd.resign(request);
 

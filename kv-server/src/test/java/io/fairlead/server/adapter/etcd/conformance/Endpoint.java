@@ -66,7 +66,7 @@ final class Endpoint implements AutoCloseable {
     private final String address;
     private final boolean isDisposable;
     private final GrpcTestClient calls;
-    private final EtcdVersion release;
+    private final EtcdVersion serverVersion;
     private Endpoint otherMember = this;
     private int tests;
 
@@ -79,7 +79,7 @@ final class Endpoint implements AutoCloseable {
         this.isDisposable = isDisposable;
         calls = new GrpcTestClient(address);
         try {
-            release = EtcdVersion.parse(status().getVersion());
+            serverVersion = EtcdVersion.parse(fetchStatus().getVersion());
         } catch (StatusRuntimeException e) {
             calls.close();
             throw e;
@@ -95,7 +95,7 @@ final class Endpoint implements AutoCloseable {
     }
 
     EtcdVersion serverVersion() {
-        return release;
+        return serverVersion;
     }
 
     GrpcTestClient grpcClient() {
@@ -109,11 +109,11 @@ final class Endpoint implements AutoCloseable {
 
     /** Selects the next endpoint in the list that belongs to the same cluster as this one. */
     void selectOtherMember(List<Endpoint> all) {
-        long cluster = status().getHeader().getClusterId();
+        long cluster = fetchStatus().getHeader().getClusterId();
         int ownIndex = all.indexOf(this);
         for (int i = 1; otherMember == this && i < all.size(); i++) {
             Endpoint other = all.get((ownIndex + i) % all.size());
-            if (other.status().getHeader().getClusterId() == cluster) {
+            if (other.fetchStatus().getHeader().getClusterId() == cluster) {
                 otherMember = other;
             }
         }
@@ -154,13 +154,13 @@ final class Endpoint implements AutoCloseable {
         return calls.call("etcdserverpb.KV/Compact", request, CompactionResponse.getDefaultInstance());
     }
 
-    TestMember.Stream<WatchRequest, WatchResponse> watch() {
-        return calls.open(
+    TestMember.Stream<WatchRequest, WatchResponse> openWatchStream() {
+        return calls.openBidiStream(
                 "etcdserverpb.Watch/Watch", WatchRequest.getDefaultInstance(), WatchResponse.getDefaultInstance());
     }
 
     /** Grants a lease, and records it for {@link #revokeGrantedLeases}. */
-    LeaseGrantResponse grant(long id, long ttl) {
+    LeaseGrantResponse grantLease(long id, long ttl) {
         LeaseGrantResponse granted = calls.call(
                 "etcdserverpb.Lease/LeaseGrant",
                 LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl).build(),
@@ -169,42 +169,42 @@ final class Endpoint implements AutoCloseable {
         return granted;
     }
 
-    LeaseRevokeResponse revoke(long id) {
+    LeaseRevokeResponse revokeLease(long id) {
         return calls.call(
                 "etcdserverpb.Lease/LeaseRevoke",
                 LeaseRevokeRequest.newBuilder().setID(id).build(),
                 LeaseRevokeResponse.getDefaultInstance());
     }
 
-    LeaseTimeToLiveResponse timeToLive(long id) {
+    LeaseTimeToLiveResponse fetchLeaseTimeToLive(long id) {
         return calls.call(
                 "etcdserverpb.Lease/LeaseTimeToLive",
                 LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build(),
                 LeaseTimeToLiveResponse.getDefaultInstance());
     }
 
-    LeaseLeasesResponse leases() {
+    LeaseLeasesResponse listLeases() {
         return calls.call(
                 "etcdserverpb.Lease/LeaseLeases",
                 LeaseLeasesRequest.getDefaultInstance(),
                 LeaseLeasesResponse.getDefaultInstance());
     }
 
-    TestMember.Stream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> keepAlive() {
-        return calls.open(
+    TestMember.Stream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> openKeepAliveStream() {
+        return calls.openBidiStream(
                 "etcdserverpb.Lease/LeaseKeepAlive",
                 LeaseKeepAliveRequest.getDefaultInstance(),
                 LeaseKeepAliveResponse.getDefaultInstance());
     }
 
-    StatusResponse status() {
+    StatusResponse fetchStatus() {
         return calls.call(
                 "etcdserverpb.Maintenance/Status",
                 StatusRequest.getDefaultInstance(),
                 StatusResponse.getDefaultInstance());
     }
 
-    AlarmResponse alarm(AlarmRequest.Builder request) {
+    AlarmResponse sendAlarmRequest(AlarmRequest.Builder request) {
         return calls.call("etcdserverpb.Maintenance/Alarm", request.build(), AlarmResponse.getDefaultInstance());
     }
 
@@ -215,14 +215,14 @@ final class Endpoint implements AutoCloseable {
                 HashKVResponse.getDefaultInstance());
     }
 
-    Iterator<SnapshotResponse> snapshot() {
-        return calls.stream(
+    Iterator<SnapshotResponse> startSnapshotDownload() {
+        return calls.callServerStreaming(
                 "etcdserverpb.Maintenance/Snapshot",
                 SnapshotRequest.getDefaultInstance(),
                 SnapshotResponse.getDefaultInstance());
     }
 
-    MemberListResponse members() {
+    MemberListResponse listMembers() {
         return calls.call(
                 "etcdserverpb.Cluster/MemberList",
                 MemberListRequest.getDefaultInstance(),
@@ -246,12 +246,12 @@ final class Endpoint implements AutoCloseable {
         return calls.call("v3electionpb.Election/Proclaim", request.build(), ProclaimResponse.getDefaultInstance());
     }
 
-    LeaderResponse leader(LeaderRequest.Builder request) {
+    LeaderResponse fetchElectionLeader(LeaderRequest.Builder request) {
         return calls.call("v3electionpb.Election/Leader", request.build(), LeaderResponse.getDefaultInstance());
     }
 
-    TestMember.Stream<LeaderRequest, LeaderResponse> observe() {
-        return calls.open(
+    TestMember.Stream<LeaderRequest, LeaderResponse> openElectionObserveStream() {
+        return calls.openBidiStream(
                 "v3electionpb.Election/Observe",
                 LeaderRequest.getDefaultInstance(),
                 LeaderResponse.getDefaultInstance());
@@ -268,7 +268,7 @@ final class Endpoint implements AutoCloseable {
 
     private void revokeIfExists(long lease) {
         try {
-            revoke(lease);
+            revokeLease(lease);
         } catch (StatusRuntimeException e) {
             if (e.getStatus().getCode() != Status.Code.NOT_FOUND) {
                 throw e;
@@ -288,6 +288,6 @@ final class Endpoint implements AutoCloseable {
     /** Returns the server's name and version for test reports. */
     @Override
     public String toString() {
-        return name + " (" + release.major() + "." + release.minor() + "." + release.patch() + ")";
+        return name + " (" + serverVersion.major() + "." + serverVersion.minor() + "." + serverVersion.patch() + ")";
     }
 }

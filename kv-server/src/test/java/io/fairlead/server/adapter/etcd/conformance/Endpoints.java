@@ -64,7 +64,7 @@ final class Endpoints implements ArgumentsProvider {
                 return;
             }
             try {
-                add(address, address, Boolean.getBoolean("destructive"));
+                addEndpoint(address, address, Boolean.getBoolean("destructive"));
             } catch (StatusRuntimeException e) {
                 Throwable reason = e.getCause() == null ? e : e.getCause();
                 connectionError = new AssertionError("cannot connect to " + address + ": " + reason.getMessage(), e);
@@ -75,17 +75,17 @@ final class Endpoints implements ArgumentsProvider {
             TestMember member = new TestMember();
             toClose.push(member::close);
             AdapterSupport.awaitReady(member.port());
-            add("local Fairlead", "127.0.0.1:" + member.port(), true);
+            addEndpoint("local Fairlead", "127.0.0.1:" + member.port(), true);
             if (EtcdProcess.isInstalled()) {
                 Path directory = Files.createTempDirectory("etcd");
                 toClose.push(() -> TestMember.deleteRecursively(directory));
                 EtcdProcess etcd = new EtcdProcess(directory.resolve("data"));
                 toClose.push(etcd::close);
-                add("local etcd", etcd.address(), true);
+                addEndpoint("local etcd", etcd.address(), true);
             }
         }
 
-        private void add(String name, String address, boolean isDisposable) {
+        private void addEndpoint(String name, String address, boolean isDisposable) {
             Endpoint endpoint = new Endpoint(name, address, isDisposable);
             toClose.push(endpoint::close);
             endpoints.add(endpoint);

@@ -24,7 +24,7 @@ class GatewayTest extends ConformanceTest {
     }
 
     /** Builds a JSON object from alternating field names and values. */
-    private static String json(Object... fields) {
+    private static String buildJsonObject(Object... fields) {
         JsonObject object = new JsonObject();
         for (int i = 0; i < fields.length; i += 2) {
             String name = (String) fields[i];
@@ -53,16 +53,17 @@ class GatewayTest extends ConformanceTest {
 
     @Test
     void keys_are_encoded_as_base64_and_int64_as_strings() throws Exception {
-        JsonObject put = postJson("/v3/kv/put", json("key", base64(key("a")), "value", base64(utf8("1"))));
-        KeyValue written = get("a");
+        JsonObject put =
+                postJson("/v3/kv/put", buildJsonObject("key", base64(prefixedKey("a")), "value", base64(utf8("1"))));
+        KeyValue written = fetchKeyValue("a");
 
-        JsonObject range = postJson("/v3/kv/range", json("key", base64(key("a"))));
+        JsonObject range = postJson("/v3/kv/range", buildJsonObject("key", base64(prefixedKey("a"))));
 
         JsonObject pair = range.getAsJsonArray("kvs").get(0).getAsJsonObject();
         assertThat(put.getAsJsonObject("header").get("revision").toString())
                 .isEqualTo("\"" + written.getModRevision() + "\"");
         assertThat(range.get("count").toString()).isEqualTo("\"1\"");
-        assertThat(pair.get("key").getAsString()).isEqualTo(base64(key("a")));
+        assertThat(pair.get("key").getAsString()).isEqualTo(base64(prefixedKey("a")));
         assertThat(pair.get("value").getAsString()).isEqualTo("MQ==");
         assertThat(pair.get("mod_revision").toString()).isEqualTo("\"" + written.getModRevision() + "\"");
         assertThat(pair.get("version").toString()).isEqualTo("\"1\"");
@@ -70,7 +71,7 @@ class GatewayTest extends ConformanceTest {
 
     @Test
     void zero_and_empty_fields_are_omitted() throws Exception {
-        JsonObject response = postJson("/v3/kv/range", json("key", base64(key("a"))));
+        JsonObject response = postJson("/v3/kv/range", buildJsonObject("key", base64(prefixedKey("a"))));
 
         assertThat(response.keySet()).containsExactly("header");
         assertThat(response.getAsJsonObject("header").keySet())
@@ -83,11 +84,27 @@ class GatewayTest extends ConformanceTest {
         put("b", "1");
 
         for (String request : List.of(
-                json("key", base64(key("")), "range_end", base64(prefixEnd()), "limit", 1, "keys_only", true),
-                json("key", base64(key("")), "rangeEnd", base64(prefixEnd()), "limit", "1", "keysOnly", true),
-                json(
+                buildJsonObject(
                         "key",
-                        base64(key("")),
+                        base64(prefixedKey("")),
+                        "range_end",
+                        base64(prefixEnd()),
+                        "limit",
+                        1,
+                        "keys_only",
+                        true),
+                buildJsonObject(
+                        "key",
+                        base64(prefixedKey("")),
+                        "rangeEnd",
+                        base64(prefixEnd()),
+                        "limit",
+                        "1",
+                        "keysOnly",
+                        true),
+                buildJsonObject(
+                        "key",
+                        base64(prefixedKey("")),
                         "range_end",
                         base64(prefixEnd()),
                         "limit",
@@ -105,8 +122,10 @@ class GatewayTest extends ConformanceTest {
 
     @Test
     void json_transaction_executes_and_returns_typed_responses() throws Exception {
-        String compare = json("key", base64(key("a")), "target", "VERSION", "result", "EQUAL", "version", "0");
-        String put = "{\"request_put\":" + json("key", base64(key("a")), "value", base64(utf8("1"))) + "}";
+        String compare = buildJsonObject(
+                "key", base64(prefixedKey("a")), "target", "VERSION", "result", "EQUAL", "version", "0");
+        String put = "{\"request_put\":" + buildJsonObject("key", base64(prefixedKey("a")), "value", base64(utf8("1")))
+                + "}";
         String request = "{\"compare\":[" + compare + "],\"success\":[" + put + "]}";
 
         JsonObject first = postJson("/v3/kv/txn", request);
@@ -121,9 +140,10 @@ class GatewayTest extends ConformanceTest {
     @Test
     void error_has_a_code_and_a_message() throws Exception {
         assertRejected("/v3/kv/range", "{}", 400, 3, "etcdserver: key is not provided");
-        assertRejected("/v3/lease/revoke", json("ID", "4711"), 404, 5, "etcdserver: requested lease not found");
+        assertRejected(
+                "/v3/lease/revoke", buildJsonObject("ID", "4711"), 404, 5, "etcdserver: requested lease not found");
         long tooLong = 9_000_000_001L;
-        assertRejected("/v3/lease/grant", json("TTL", tooLong), 400, 11, "etcdserver: too large lease TTL");
+        assertRejected("/v3/lease/grant", buildJsonObject("TTL", tooLong), 400, 11, "etcdserver: too large lease TTL");
     }
 
     private void assertRejected(String path, String request, int status, int code, String message) throws IOException {
@@ -136,9 +156,9 @@ class GatewayTest extends ConformanceTest {
 
     @Test
     void json_keep_alive_renews_a_lease() throws Exception {
-        long lease = etcd.grant(0, 60).getID();
+        long lease = etcd.grantLease(0, 60).getID();
 
-        JsonObject response = postJson("/v3/lease/keepalive", json("ID", Long.toString(lease)));
+        JsonObject response = postJson("/v3/lease/keepalive", buildJsonObject("ID", Long.toString(lease)));
 
         JsonObject result = response.getAsJsonObject("result");
         assertThat(result.get("ID").toString()).isEqualTo("\"" + lease + "\"");
@@ -147,7 +167,7 @@ class GatewayTest extends ConformanceTest {
 
     @Test
     void json_watch_sends_one_line_per_message() throws Exception {
-        String request = "{\"create_request\":" + json("key", base64(key("a"))) + "}";
+        String request = "{\"create_request\":" + buildJsonObject("key", base64(prefixedKey("a"))) + "}";
         try (BufferedReader lines = web.postForLines("/v3/watch", request)) {
             assertThat(readResultLine(lines).get("created").getAsBoolean()).isTrue();
 
@@ -155,7 +175,7 @@ class GatewayTest extends ConformanceTest {
             JsonObject event =
                     readResultLine(lines).getAsJsonArray("events").get(0).getAsJsonObject();
             assertThat(event.has("type")).as("a put is the default").isFalse();
-            assertThat(event.getAsJsonObject("kv").get("key").getAsString()).isEqualTo(base64(key("a")));
+            assertThat(event.getAsJsonObject("kv").get("key").getAsString()).isEqualTo(base64(prefixedKey("a")));
 
             etcd.delete(deleteRequest("a"));
             event = readResultLine(lines).getAsJsonArray("events").get(0).getAsJsonObject();
@@ -190,7 +210,7 @@ class GatewayTest extends ConformanceTest {
     @Test
     void unpadded_and_url_safe_base64_are_accepted() throws Exception {
         assumeTrue(etcd.serverVersion().isAtLeast("3.6.0"), "older etcd versions accept only standard base64");
-        ByteString key = key("~~~?");
+        ByteString key = prefixedKey("~~~?");
         put("~~~?", "1");
         byte[] bytes = key.toByteArray();
 
@@ -199,7 +219,7 @@ class GatewayTest extends ConformanceTest {
                 Base64.getUrlEncoder(),
                 Base64.getUrlEncoder().withoutPadding())) {
             String encoded = encoder.encodeToString(bytes);
-            assertThat(postJson("/v3/kv/range", json("key", encoded))
+            assertThat(postJson("/v3/kv/range", buildJsonObject("key", encoded))
                             .get("count")
                             .getAsString())
                     .as(encoded)
@@ -209,16 +229,21 @@ class GatewayTest extends ConformanceTest {
 
     @Test
     void lease_ttls_are_encoded_as_strings() throws Exception {
-        JsonObject granted = postJson("/v3/lease/grant", json("TTL", "60"));
+        JsonObject granted = postJson("/v3/lease/grant", buildJsonObject("TTL", "60"));
         String id = granted.get("ID").getAsString();
 
         assertThat(granted.get("TTL").toString()).isEqualTo("\"60\"");
         for (String path : List.of("/v3/lease/timetolive", "/v3/kv/lease/timetolive")) {
-            assertThat(postJson(path, json("ID", id)).get("grantedTTL").toString())
+            assertThat(postJson(path, buildJsonObject("ID", id))
+                            .get("grantedTTL")
+                            .toString())
                     .isEqualTo("\"60\"");
         }
-        assertThat(postJson("/v3/lease/revoke", json("ID", id)).keySet()).containsExactly("header");
-        assertThat(postJson("/v3/lease/timetolive", json("ID", id)).get("TTL").toString())
+        assertThat(postJson("/v3/lease/revoke", buildJsonObject("ID", id)).keySet())
+                .containsExactly("header");
+        assertThat(postJson("/v3/lease/timetolive", buildJsonObject("ID", id))
+                        .get("TTL")
+                        .toString())
                 .isEqualTo("\"-1\"");
     }
 

@@ -17,11 +17,11 @@ class HeadersTest extends ConformanceTest {
     @Test
     void response_headers_contain_member_id_cluster_id_and_term() throws Exception {
         long revision = put("a", "1");
-        ResponseHeader header = etcd.status().getHeader();
+        ResponseHeader header = etcd.fetchStatus().getHeader();
         assertThat(header.getClusterId()).isNotZero();
         assertThat(header.getMemberId()).isNotZero();
         assertThat(header.getRaftTerm()).isPositive();
-        LeaseGrantResponse lease = etcd.grant(0, 60);
+        LeaseGrantResponse lease = etcd.grantLease(0, 60);
 
         assertThat(List.of(
                         etcd.range(allKeysRequest()).getHeader(),
@@ -29,9 +29,9 @@ class HeadersTest extends ConformanceTest {
                         etcd.delete(deleteRequest("b")).getHeader(),
                         etcd.txn(TxnRequest.newBuilder()).getHeader(),
                         lease.getHeader(),
-                        etcd.timeToLive(lease.getID()).getHeader(),
-                        etcd.leases().getHeader(),
-                        etcd.revoke(lease.getID()).getHeader()))
+                        etcd.fetchLeaseTimeToLive(lease.getID()).getHeader(),
+                        etcd.listLeases().getHeader(),
+                        etcd.revokeLease(lease.getID()).getHeader()))
                 .allSatisfy(each -> {
                     assertThat(each.getClusterId()).isEqualTo(header.getClusterId());
                     assertThat(each.getMemberId()).isEqualTo(header.getMemberId());
@@ -42,9 +42,10 @@ class HeadersTest extends ConformanceTest {
 
     @Test
     void member_list_header_has_no_revision() {
-        ResponseHeader header = etcd.members().getHeader();
+        ResponseHeader header = etcd.listMembers().getHeader();
 
-        assertThat(header.getClusterId()).isEqualTo(etcd.status().getHeader().getClusterId());
+        assertThat(header.getClusterId())
+                .isEqualTo(etcd.fetchStatus().getHeader().getClusterId());
         assertThat(header.getRevision()).isZero();
     }
 }

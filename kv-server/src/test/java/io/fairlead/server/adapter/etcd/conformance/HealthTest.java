@@ -15,7 +15,7 @@ class HealthTest extends ConformanceTest {
         super(etcd);
     }
 
-    private HealthCheckResponse check(String service) {
+    private HealthCheckResponse callHealthCheck(String service) {
         return etcd.grpcClient()
                 .call(
                         "grpc.health.v1.Health/Check",
@@ -25,24 +25,25 @@ class HealthTest extends ConformanceTest {
 
     @Test
     void healthy_server_reports_serving() {
-        assertThat(check("").getStatus()).isEqualTo(ServingStatus.SERVING);
+        assertThat(callHealthCheck("").getStatus()).isEqualTo(ServingStatus.SERVING);
     }
 
     @Test
     void health_check_of_an_unknown_service_returns_not_found() {
-        assertFails(() -> check("nobody"), Status.Code.NOT_FOUND, "unknown service");
+        assertFails(() -> callHealthCheck("nobody"), Status.Code.NOT_FOUND, "unknown service");
     }
 
     @Test
     void unknown_method_returns_unimplemented_with_its_name() {
         assertFails(
-                () -> call("etcdserverpb.KV/Juggle"),
+                () -> callGrpcMethod("etcdserverpb.KV/Juggle"),
                 Status.Code.UNIMPLEMENTED,
                 "unknown method Juggle for service etcdserverpb.KV");
-        assertFails(() -> call("circus.Ring/Juggle"), Status.Code.UNIMPLEMENTED, "unknown service circus.Ring");
+        assertFails(
+                () -> callGrpcMethod("circus.Ring/Juggle"), Status.Code.UNIMPLEMENTED, "unknown service circus.Ring");
     }
 
-    private void call(String method) {
+    private void callGrpcMethod(String method) {
         etcd.grpcClient()
                 .call(method, HealthCheckRequest.getDefaultInstance(), HealthCheckResponse.getDefaultInstance());
     }

@@ -22,7 +22,7 @@ class HttpEndpointsTest extends ConformanceTest {
         assertThat(response.status()).isEqualTo(200);
         assertThat(response.type()).isEqualTo("application/json");
         assertThat(response.json().get("etcdserver").getAsString())
-                .isEqualTo(etcd.status().getVersion());
+                .isEqualTo(etcd.fetchStatus().getVersion());
         assertThat(response.json().get("etcdcluster").getAsString()).matches("3\\.\\d+\\.0");
     }
 
@@ -86,7 +86,7 @@ class HttpEndpointsTest extends ConformanceTest {
 
     @Test
     void cors_preflight_request_succeeds() throws Exception {
-        SimpleHttpClient.Response response = web.options("/v3/kv/range");
+        SimpleHttpClient.Response response = web.sendOptionsRequest("/v3/kv/range");
 
         assertThat(response.status()).isEqualTo(200);
         assertThat(response.body()).isEmpty();

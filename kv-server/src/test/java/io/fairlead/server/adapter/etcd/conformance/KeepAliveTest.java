@@ -19,11 +19,11 @@ class KeepAliveTest extends ConformanceTest {
 
     @Test
     void keep_alive_responds_in_order_and_returns_zero_for_a_revoked_lease() throws Exception {
-        long first = etcd.grant(0, 100).getID();
-        long revoked = etcd.grant(0, 100).getID();
-        long second = etcd.grant(0, 200).getID();
-        etcd.revoke(revoked);
-        try (var stream = etcd.keepAlive()) {
+        long first = etcd.grantLease(0, 100).getID();
+        long revoked = etcd.grantLease(0, 100).getID();
+        long second = etcd.grantLease(0, 200).getID();
+        etcd.revokeLease(revoked);
+        try (var stream = etcd.openKeepAliveStream()) {
             for (long lease : new long[] {first, revoked, second}) {
                 stream.send(keepAliveRequest(lease));
             }
@@ -42,13 +42,13 @@ class KeepAliveTest extends ConformanceTest {
 
     @Test
     void half_closing_a_keep_alive_stream_ends_it_with_status_ok() throws Exception {
-        try (var stream = etcd.keepAlive()) {
-            stream.send(keepAliveRequest(etcd.grant(0, 60).getID()));
+        try (var stream = etcd.openKeepAliveStream()) {
+            stream.send(keepAliveRequest(etcd.grantLease(0, 60).getID()));
             stream.next();
 
             stream.halfClose();
 
-            assertThat(stream.status().getCode()).isEqualTo(Status.Code.OK);
+            assertThat(stream.awaitStatus().getCode()).isEqualTo(Status.Code.OK);
         }
     }
 }

@@ -36,58 +36,60 @@ class LeaseTest extends ConformanceTest {
     void grant_uses_the_requested_id() {
         long id = randomLeaseId();
 
-        LeaseGrantResponse granted = etcd.grant(id, 60);
+        LeaseGrantResponse granted = etcd.grantLease(id, 60);
 
         assertThat(granted.getID()).isEqualTo(id);
         assertThat(granted.getTTL()).isEqualTo(60);
         assertThat(granted.getError()).isEmpty();
-        assertFails(() -> etcd.grant(id, 60), Status.Code.FAILED_PRECONDITION, "etcdserver: lease already exists");
+        assertFails(() -> etcd.grantLease(id, 60), Status.Code.FAILED_PRECONDITION, "etcdserver: lease already exists");
     }
 
     @Test
     void grant_without_an_id_generates_one() {
-        long first = etcd.grant(0, 60).getID();
-        long second = etcd.grant(0, 60).getID();
+        long first = etcd.grantLease(0, 60).getID();
+        long second = etcd.grantLease(0, 60).getID();
 
         assertThat(first).isPositive();
         assertThat(second).isPositive().isNotEqualTo(first);
-        assertThat(etcd.leases().getLeasesList()).extracting(LeaseStatus::getID).contains(first, second);
+        assertThat(etcd.listLeases().getLeasesList())
+                .extracting(LeaseStatus::getID)
+                .contains(first, second);
     }
 
     @Test
     void short_ttl_is_raised_to_the_minimum() {
-        assertThat(etcd.grant(0, 1).getTTL()).isGreaterThan(1);
-        assertThat(etcd.grant(0, 0).getTTL())
-                .isEqualTo(etcd.grant(0, -1).getTTL())
+        assertThat(etcd.grantLease(0, 1).getTTL()).isGreaterThan(1);
+        assertThat(etcd.grantLease(0, 0).getTTL())
+                .isEqualTo(etcd.grantLease(0, -1).getTTL())
                 .isPositive();
     }
 
     @Test
     void ttl_above_the_maximum_is_rejected() {
-        LeaseGrantResponse longest = etcd.grant(0, MAX_TTL);
-        etcd.revoke(longest.getID());
+        LeaseGrantResponse longest = etcd.grantLease(0, MAX_TTL);
+        etcd.revokeLease(longest.getID());
 
         assertThat(longest.getTTL()).isEqualTo(MAX_TTL);
-        assertFails(() -> etcd.grant(0, MAX_TTL + 1), Status.Code.OUT_OF_RANGE, "etcdserver: too large lease TTL");
+        assertFails(() -> etcd.grantLease(0, MAX_TTL + 1), Status.Code.OUT_OF_RANGE, "etcdserver: too large lease TTL");
     }
 
     @Test
     void time_to_live_returns_the_ttl_and_attached_keys() {
-        long lease = etcd.grant(0, 60).getID();
+        long lease = etcd.grantLease(0, 60).getID();
         putWithLease("b", lease);
         putWithLease("a", lease);
 
-        LeaseTimeToLiveResponse response = etcd.timeToLive(lease);
+        LeaseTimeToLiveResponse response = etcd.fetchLeaseTimeToLive(lease);
 
         assertThat(response.getID()).isEqualTo(lease);
         assertThat(response.getTTL()).isBetween(1L, 60L);
         assertThat(response.getGrantedTTL()).isEqualTo(60);
-        assertThat(response.getKeysList()).containsExactlyInAnyOrder(key("a"), key("b"));
+        assertThat(response.getKeysList()).containsExactlyInAnyOrder(prefixedKey("a"), prefixedKey("b"));
     }
 
     @Test
     void time_to_live_of_an_unknown_lease_is_minus_one() {
-        LeaseTimeToLiveResponse response = etcd.timeToLive(randomLeaseId());
+        LeaseTimeToLiveResponse response = etcd.fetchLeaseTimeToLive(randomLeaseId());
 
         assertThat(response.getTTL()).isEqualTo(-1);
         assertThat(response.getGrantedTTL()).isZero();
@@ -96,45 +98,46 @@ class LeaseTest extends ConformanceTest {
 
     @Test
     void revoke_deletes_attached_keys_in_one_revision() {
-        long lease = etcd.grant(0, 60).getID();
+        long lease = etcd.grantLease(0, 60).getID();
         putWithLease("a", lease);
         putWithLease("b", lease);
         put("c", "1");
 
-        long revision = etcd.revoke(lease).getHeader().getRevision();
+        long revision = etcd.revokeLease(lease).getHeader().getRevision();
 
-        assertThat(keyNames(etcd.range(allKeysRequest()).getKvsList())).containsExactly("c");
-        assertThat(keyNames(
+        assertThat(keysWithoutPrefix(etcd.range(allKeysRequest()).getKvsList())).containsExactly("c");
+        assertThat(keysWithoutPrefix(
                         etcd.range(allKeysRequest().setRevision(revision - 1)).getKvsList()))
                 .containsExactly("a", "b", "c");
-        assertThat(etcd.timeToLive(lease).getTTL()).isEqualTo(-1);
+        assertThat(etcd.fetchLeaseTimeToLive(lease).getTTL()).isEqualTo(-1);
     }
 
     @Test
     void revoking_an_unknown_lease_is_rejected() {
-        long lease = etcd.grant(0, 60).getID();
-        etcd.revoke(lease);
+        long lease = etcd.grantLease(0, 60).getID();
+        etcd.revokeLease(lease);
 
         for (long unknown : new long[] {lease, randomLeaseId(), 0}) {
-            assertFails(() -> etcd.revoke(unknown), Status.Code.NOT_FOUND, "etcdserver: requested lease not found");
+            assertFails(
+                    () -> etcd.revokeLease(unknown), Status.Code.NOT_FOUND, "etcdserver: requested lease not found");
         }
     }
 
     @Test
     void key_is_attached_to_the_lease_of_its_last_put() {
-        long first = etcd.grant(0, 60).getID();
-        long second = etcd.grant(0, 60).getID();
+        long first = etcd.grantLease(0, 60).getID();
+        long second = etcd.grantLease(0, 60).getID();
         putWithLease("a", first);
         putWithLease("b", first);
         putWithLease("a", second);
         putWithLease("b", 0);
 
-        assertThat(etcd.timeToLive(first).getKeysList()).isEmpty();
-        assertThat(etcd.timeToLive(second).getKeysList()).containsExactly(key("a"));
+        assertThat(etcd.fetchLeaseTimeToLive(first).getKeysList()).isEmpty();
+        assertThat(etcd.fetchLeaseTimeToLive(second).getKeysList()).containsExactly(prefixedKey("a"));
 
-        etcd.revoke(first);
+        etcd.revokeLease(first);
 
-        assertThat(keyNames(etcd.range(allKeysRequest()).getKvsList())).containsExactly("a", "b");
+        assertThat(keysWithoutPrefix(etcd.range(allKeysRequest()).getKvsList())).containsExactly("a", "b");
     }
 
     @Test
@@ -155,7 +158,7 @@ class LeaseTest extends ConformanceTest {
                 .ignoreException(StatusRuntimeException.class)
                 .until(
                         () -> {
-                            long id = etcd.grant(0, 1).getID();
+                            long id = etcd.grantLease(0, 1).getID();
                             putWithLease("a", id);
                             return id;
                         },
@@ -163,25 +166,25 @@ class LeaseTest extends ConformanceTest {
 
         awaitChange("a", EventType.DELETE, before);
 
-        assertThat(etcd.timeToLive(lease).getTTL()).isEqualTo(-1);
+        assertThat(etcd.fetchLeaseTimeToLive(lease).getTTL()).isEqualTo(-1);
     }
 
     @Test
     void revoke_produces_delete_events_in_key_order() throws Exception {
-        long lease = etcd.grant(0, 60).getID();
+        long lease = etcd.grantLease(0, 60).getID();
         for (String name : List.of("c", "a", "b")) {
             putWithLease(name, lease);
         }
-        try (var stream = etcd.watch()) {
-            stream.send(createWatch(watchAllRequest()));
+        try (var stream = etcd.openWatchStream()) {
+            stream.send(toWatchRequest(watchAllRequest()));
             stream.next();
 
-            long revision = etcd.revoke(lease).getHeader().getRevision();
+            long revision = etcd.revokeLease(lease).getHeader().getRevision();
 
             WatchResponse response = stream.next();
             assertThat(response.getHeader().getRevision()).isEqualTo(revision);
             assertThat(response.getEventsList())
-                    .extracting(event -> event.getType() + " " + keyName(event.getKv()))
+                    .extracting(event -> event.getType() + " " + keyWithoutPrefix(event.getKv()))
                     .containsExactly("DELETE a", "DELETE b", "DELETE c");
         }
     }

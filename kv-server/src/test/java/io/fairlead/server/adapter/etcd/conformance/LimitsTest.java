@@ -58,7 +58,8 @@ class LimitsTest extends ConformanceTest {
                 () -> etcd.put(putRequest("b", "x".repeat(MAX_REQUEST_BYTES))),
                 Status.Code.INVALID_ARGUMENT,
                 "etcdserver: request is too large");
-        assertThat(keyNames(etcd.range(allKeysRequest().setKeysOnly(true)).getKvsList()))
+        assertThat(keysWithoutPrefix(
+                        etcd.range(allKeysRequest().setKeysOnly(true)).getKvsList()))
                 .containsExactly("a");
     }
 

@@ -21,8 +21,8 @@ class LockTest extends ConformanceTest {
         super(etcd);
     }
 
-    private ListenableFuture<LockResponse> lock(long lease) {
-        return etcd.lock(LockRequest.newBuilder().setName(key("door")).setLease(lease));
+    private ListenableFuture<LockResponse> requestLock(long lease) {
+        return etcd.lock(LockRequest.newBuilder().setName(prefixedKey("door")).setLease(lease));
     }
 
     private static String lockKeyName(long lease) {
@@ -35,12 +35,14 @@ class LockTest extends ConformanceTest {
 
     @Test
     void lock_creates_a_key_attached_to_the_lease() throws Exception {
-        long lease = etcd.grant(0, 60).getID();
+        long lease = etcd.grantLease(0, 60).getID();
 
-        assertThat(awaitResult(lock(lease)).getKey()).isEqualTo(key(lockKeyName(lease)));
-        assertThat(awaitResult(lock(lease)).getKey()).as("the same lease again").isEqualTo(key(lockKeyName(lease)));
+        assertThat(awaitResult(requestLock(lease)).getKey()).isEqualTo(prefixedKey(lockKeyName(lease)));
+        assertThat(awaitResult(requestLock(lease)).getKey())
+                .as("the same lease again")
+                .isEqualTo(prefixedKey(lockKeyName(lease)));
 
-        KeyValue held = get(lockKeyName(lease));
+        KeyValue held = fetchKeyValue(lockKeyName(lease));
         assertThat(held.getLease()).isEqualTo(lease);
         assertThat(held.getValue()).isEmpty();
         assertThat(held.getVersion()).isEqualTo(1);
@@ -48,40 +50,40 @@ class LockTest extends ConformanceTest {
 
     @Test
     void lock_without_a_lease_gets_a_lease_of_60_seconds() throws Exception {
-        LockResponse response = awaitResult(lock(0));
+        LockResponse response = awaitResult(requestLock(0));
 
         long lease = etcd.range(allKeysRequest()).getKvs(0).getLease();
-        assertThat(response.getKey()).isEqualTo(key(lockKeyName(lease)));
-        assertThat(etcd.timeToLive(lease).getGrantedTTL()).isEqualTo(60);
-        etcd.revoke(lease);
+        assertThat(response.getKey()).isEqualTo(prefixedKey(lockKeyName(lease)));
+        assertThat(etcd.fetchLeaseTimeToLive(lease).getGrantedTTL()).isEqualTo(60);
+        etcd.revokeLease(lease);
     }
 
     @Test
     void lock_is_granted_in_request_order() throws Exception {
-        long first = etcd.grant(0, 60).getID();
-        long second = etcd.grant(0, 60).getID();
-        long third = etcd.grant(0, 60).getID();
-        long start = awaitResult(lock(first)).getHeader().getRevision();
-        ListenableFuture<LockResponse> next = lock(second);
+        long first = etcd.grantLease(0, 60).getID();
+        long second = etcd.grantLease(0, 60).getID();
+        long third = etcd.grantLease(0, 60).getID();
+        long start = awaitResult(requestLock(first)).getHeader().getRevision();
+        ListenableFuture<LockResponse> next = requestLock(second);
         awaitChange(lockKeyName(second), EventType.PUT, start);
-        ListenableFuture<LockResponse> last = lock(third);
+        ListenableFuture<LockResponse> last = requestLock(third);
         awaitChange(lockKeyName(third), EventType.PUT, start);
         assertThat(next.isDone()).isFalse();
 
-        etcd.unlock(UnlockRequest.newBuilder().setKey(key(lockKeyName(first))));
+        etcd.unlock(UnlockRequest.newBuilder().setKey(prefixedKey(lockKeyName(first))));
 
-        assertThat(awaitResult(next).getKey()).isEqualTo(key(lockKeyName(second)));
+        assertThat(awaitResult(next).getKey()).isEqualTo(prefixedKey(lockKeyName(second)));
         assertThat(last.isDone()).isFalse();
-        etcd.revoke(second);
-        assertThat(awaitResult(last).getKey()).isEqualTo(key(lockKeyName(third)));
+        etcd.revokeLease(second);
+        assertThat(awaitResult(last).getKey()).isEqualTo(prefixedKey(lockKeyName(third)));
     }
 
     @Test
     void cancelled_lock_request_leaves_the_queue() throws Exception {
-        long holder = etcd.grant(0, 60).getID();
-        long waiting = etcd.grant(0, 60).getID();
-        long start = awaitResult(lock(holder)).getHeader().getRevision();
-        ListenableFuture<LockResponse> response = lock(waiting);
+        long holder = etcd.grantLease(0, 60).getID();
+        long waiting = etcd.grantLease(0, 60).getID();
+        long start = awaitResult(requestLock(holder)).getHeader().getRevision();
+        ListenableFuture<LockResponse> response = requestLock(waiting);
         awaitChange(lockKeyName(waiting), EventType.PUT, start);
 
         response.cancel(true);
@@ -91,13 +93,14 @@ class LockTest extends ConformanceTest {
 
     @Test
     void lock_with_an_unknown_lease_is_rejected() {
-        assertThatThrownBy(() -> awaitResult(lock(4711)))
+        assertThatThrownBy(() -> awaitResult(requestLock(4711)))
                 .hasRootCauseMessage("UNKNOWN: etcdserver: requested lease not found");
     }
 
     @Test
     void unlocking_a_lock_that_is_not_held_succeeds() {
-        assertThat(etcd.unlock(UnlockRequest.newBuilder().setKey(key("door/1"))).hasHeader())
+        assertThat(etcd.unlock(UnlockRequest.newBuilder().setKey(prefixedKey("door/1")))
+                        .hasHeader())
                 .isTrue();
     }
 
@@ -106,14 +109,14 @@ class LockTest extends ConformanceTest {
         assumeTrue(
                 etcd.serverVersion().isAtLeast("3.5.0"),
                 "older etcd versions grant the lock despite the revoked lease");
-        long holder = etcd.grant(0, 60).getID();
-        long late = etcd.grant(0, 60).getID();
-        long start = awaitResult(lock(holder)).getHeader().getRevision();
-        ListenableFuture<LockResponse> response = lock(late);
+        long holder = etcd.grantLease(0, 60).getID();
+        long late = etcd.grantLease(0, 60).getID();
+        long start = awaitResult(requestLock(holder)).getHeader().getRevision();
+        ListenableFuture<LockResponse> response = requestLock(late);
         awaitChange(lockKeyName(late), EventType.PUT, start);
 
-        etcd.revoke(late);
-        etcd.revoke(holder);
+        etcd.revokeLease(late);
+        etcd.revokeLease(holder);
 
         assertThatThrownBy(() -> awaitResult(response)).hasRootCauseMessage("UNKNOWN: mutex: session is expired");
     }

@@ -26,11 +26,11 @@ class MaintenanceTest extends ConformanceTest {
         super(etcd);
     }
 
-    private AlarmResponse alarm(AlarmAction action, AlarmType type) {
-        return etcd.alarm(AlarmRequest.newBuilder()
+    private AlarmResponse sendAlarmRequest(AlarmAction action, AlarmType type) {
+        return etcd.sendAlarmRequest(AlarmRequest.newBuilder()
                 .setAction(action)
                 .setAlarm(type)
-                .setMemberID(etcd.status().getHeader().getMemberId()));
+                .setMemberID(etcd.fetchStatus().getHeader().getMemberId()));
     }
 
     private MoveLeaderResponse moveLeader(long target) {
@@ -43,7 +43,7 @@ class MaintenanceTest extends ConformanceTest {
 
     @Test
     void healthy_cluster_has_no_alarms() {
-        AlarmResponse alarms = alarm(AlarmAction.GET, AlarmType.NONE);
+        AlarmResponse alarms = sendAlarmRequest(AlarmAction.GET, AlarmType.NONE);
 
         assertThat(alarms.getAlarmsList()).isEmpty();
     }
@@ -53,23 +53,28 @@ class MaintenanceTest extends ConformanceTest {
         assumeDedicatedCluster();
         put("a", "1");
         AlarmMember raised = AlarmMember.newBuilder()
-                .setMemberID(etcd.status().getHeader().getMemberId())
+                .setMemberID(etcd.fetchStatus().getHeader().getMemberId())
                 .setAlarm(AlarmType.CORRUPT)
                 .build();
         try {
-            assertThat(alarm(AlarmAction.ACTIVATE, AlarmType.CORRUPT).getAlarmsList())
+            assertThat(sendAlarmRequest(AlarmAction.ACTIVATE, AlarmType.CORRUPT).getAlarmsList())
                     .containsExactly(raised);
 
-            assertThat(alarm(AlarmAction.GET, AlarmType.NONE).getAlarmsList()).containsExactly(raised);
+            assertThat(sendAlarmRequest(AlarmAction.GET, AlarmType.NONE).getAlarmsList())
+                    .containsExactly(raised);
             assertFails(() -> put("a", "2"), Status.Code.DATA_LOSS, "etcdserver: corrupt cluster");
             assertFails(() -> etcd.delete(deleteRequest("a")), Status.Code.DATA_LOSS, "etcdserver: corrupt cluster");
-            assertThat(get("a").getVersion()).isEqualTo(1);
-            assertThat(etcd.status().getErrorsList()).singleElement().asString().contains("alarm:CORRUPT");
+            assertThat(fetchKeyValue("a").getVersion()).isEqualTo(1);
+            assertThat(etcd.fetchStatus().getErrorsList())
+                    .singleElement()
+                    .asString()
+                    .contains("alarm:CORRUPT");
         } finally {
-            assertThat(alarm(AlarmAction.DEACTIVATE, AlarmType.CORRUPT).getAlarmsList())
+            assertThat(sendAlarmRequest(AlarmAction.DEACTIVATE, AlarmType.CORRUPT)
+                            .getAlarmsList())
                     .containsExactly(raised);
         }
-        assertThat(alarm(AlarmAction.DEACTIVATE, AlarmType.CORRUPT).getAlarmsList())
+        assertThat(sendAlarmRequest(AlarmAction.DEACTIVATE, AlarmType.CORRUPT).getAlarmsList())
                 .isEmpty();
         put("a", "2");
     }
@@ -90,7 +95,7 @@ class MaintenanceTest extends ConformanceTest {
     @Test
     void leadership_transfer_to_an_unknown_member_is_rejected() {
         assumeDedicatedCluster();
-        StatusResponse status = etcd.status();
+        StatusResponse status = etcd.fetchStatus();
         assumeTrue(status.getLeader() == status.getHeader().getMemberId(), "this member is not the leader");
 
         assertFails(() -> moveLeader(4711), Status.Code.FAILED_PRECONDITION, "etcdserver: bad leader transferee");

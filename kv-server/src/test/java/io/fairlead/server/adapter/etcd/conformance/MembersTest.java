@@ -40,7 +40,7 @@ class MembersTest extends ConformanceTest {
                         MemberAddResponse.getDefaultInstance());
     }
 
-    private MemberRemoveResponse remove(long id) {
+    private MemberRemoveResponse removeMember(long id) {
         return etcd.grpcClient()
                 .call(
                         "etcdserverpb.Cluster/MemberRemove",
@@ -48,7 +48,7 @@ class MembersTest extends ConformanceTest {
                         MemberRemoveResponse.getDefaultInstance());
     }
 
-    private MemberPromoteResponse promote(long id) {
+    private MemberPromoteResponse promoteMember(long id) {
         return etcd.grpcClient()
                 .call(
                         "etcdserverpb.Cluster/MemberPromote",
@@ -56,7 +56,7 @@ class MembersTest extends ConformanceTest {
                         MemberPromoteResponse.getDefaultInstance());
     }
 
-    private MemberUpdateResponse update(long id, String peerUrl) {
+    private MemberUpdateResponse updatePeerUrl(long id, String peerUrl) {
         return etcd.grpcClient()
                 .call(
                         "etcdserverpb.Cluster/MemberUpdate",
@@ -69,7 +69,7 @@ class MembersTest extends ConformanceTest {
 
     @Test
     void running_member_is_listed_with_its_name_and_urls() {
-        MemberListResponse response = etcd.members();
+        MemberListResponse response = etcd.listMembers();
 
         assertThat(response.getMembersList())
                 .filteredOn(member -> member.getID() == response.getHeader().getMemberId())
@@ -83,7 +83,7 @@ class MembersTest extends ConformanceTest {
 
     @Test
     void members_are_listed_in_the_order_of_their_ids() {
-        assertThat(etcd.members().getMembersList())
+        assertThat(etcd.listMembers().getMembersList())
                 .extracting(Member::getID)
                 .isSortedAccordingTo(Long::compareUnsigned);
     }
@@ -91,7 +91,7 @@ class MembersTest extends ConformanceTest {
     @Test
     void unstarted_learner_has_only_a_peer_url_and_cannot_be_promoted() {
         assumeDedicatedCluster();
-        List<Member> before = etcd.members().getMembersList();
+        List<Member> before = etcd.listMembers().getMembersList();
 
         MemberAddResponse added = addLearner(peerUrl);
 
@@ -105,15 +105,15 @@ class MembersTest extends ConformanceTest {
                         .build());
         assertThat(added.getMembersList()).hasSize(before.size() + 1).contains(learner);
         assertFails(
-                () -> promote(learner.getID()),
+                () -> promoteMember(learner.getID()),
                 Status.Code.FAILED_PRECONDITION,
                 "etcdserver: can only promote a learner member which is in sync with leader");
         assertFails(
                 () -> addLearner(before.get(0).getPeerURLs(0)),
                 Status.Code.FAILED_PRECONDITION,
                 "etcdserver: Peer URLs already exists");
-        assertThat(remove(learner.getID()).getMembersList()).isEqualTo(before);
-        assertFails(() -> remove(learner.getID()), Status.Code.NOT_FOUND, "etcdserver: member not found");
+        assertThat(removeMember(learner.getID()).getMembersList()).isEqualTo(before);
+        assertFails(() -> removeMember(learner.getID()), Status.Code.NOT_FOUND, "etcdserver: member not found");
     }
 
     @Test
@@ -121,18 +121,18 @@ class MembersTest extends ConformanceTest {
         assumeDedicatedCluster();
         String reason = "etcdserver: member not found";
 
-        assertFails(() -> remove(UNKNOWN_MEMBER_ID), Status.Code.NOT_FOUND, reason);
-        assertFails(() -> update(UNKNOWN_MEMBER_ID, peerUrl), Status.Code.NOT_FOUND, reason);
-        assertFails(() -> promote(UNKNOWN_MEMBER_ID), Status.Code.NOT_FOUND, reason);
+        assertFails(() -> removeMember(UNKNOWN_MEMBER_ID), Status.Code.NOT_FOUND, reason);
+        assertFails(() -> updatePeerUrl(UNKNOWN_MEMBER_ID, peerUrl), Status.Code.NOT_FOUND, reason);
+        assertFails(() -> promoteMember(UNKNOWN_MEMBER_ID), Status.Code.NOT_FOUND, reason);
     }
 
     @Test
     void promoting_a_voter_is_rejected() {
         assumeDedicatedCluster();
-        long leader = etcd.status().getLeader();
+        long leader = etcd.fetchStatus().getLeader();
 
         assertFails(
-                () -> promote(leader),
+                () -> promoteMember(leader),
                 Status.Code.FAILED_PRECONDITION,
                 "etcdserver: can only promote a learner member");
     }

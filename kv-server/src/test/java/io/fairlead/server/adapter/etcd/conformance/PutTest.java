@@ -19,7 +19,7 @@ class PutTest extends ConformanceTest {
     void new_key_starts_at_version_1() {
         long revision = put("a", "1");
 
-        KeyValue pair = get("a");
+        KeyValue pair = fetchKeyValue("a");
 
         assertThat(pair.getVersion()).isEqualTo(1);
         assertThat(pair.getCreateRevision()).isEqualTo(revision);
@@ -33,7 +33,7 @@ class PutTest extends ConformanceTest {
         long first = put("a", "1");
         long second = put("a", "1");
 
-        KeyValue pair = get("a");
+        KeyValue pair = fetchKeyValue("a");
 
         assertThat(second).isGreaterThan(first);
         assertThat(pair.getVersion()).isEqualTo(2);
@@ -49,8 +49,8 @@ class PutTest extends ConformanceTest {
 
         long again = put("a", "3");
 
-        assertThat(get("a").getVersion()).isEqualTo(1);
-        assertThat(get("a").getCreateRevision()).isEqualTo(again);
+        assertThat(fetchKeyValue("a").getVersion()).isEqualTo(1);
+        assertThat(fetchKeyValue("a").getCreateRevision()).isEqualTo(again);
     }
 
     @Test
@@ -58,13 +58,13 @@ class PutTest extends ConformanceTest {
         put("a", "");
 
         assertThat(etcd.range(rangeRequest("a")).getCount()).isEqualTo(1);
-        assertThat(get("a").getValue()).isEmpty();
+        assertThat(fetchKeyValue("a").getValue()).isEmpty();
     }
 
     @Test
     void put_with_prev_kv_returns_the_previous_pair() {
         assertThat(etcd.put(putRequest("a", "1").setPrevKv(true)).hasPrevKv()).isFalse();
-        KeyValue first = get("a");
+        KeyValue first = fetchKeyValue("a");
 
         assertThat(etcd.put(putRequest("a", "2").setPrevKv(true)).getPrevKv()).isEqualTo(first);
         assertThat(etcd.put(putRequest("a", "3")).hasPrevKv()).isFalse();
@@ -72,27 +72,27 @@ class PutTest extends ConformanceTest {
 
     @Test
     void ignore_value_keeps_the_value_and_changes_the_lease() {
-        long lease = etcd.grant(0, 60).getID();
+        long lease = etcd.grantLease(0, 60).getID();
         put("a", "1");
 
         etcd.put(putRequest("a", "").setIgnoreValue(true).setLease(lease));
 
-        assertThat(get("a").getValue()).isEqualTo(utf8("1"));
-        assertThat(get("a").getLease()).isEqualTo(lease);
-        assertThat(get("a").getVersion()).isEqualTo(2);
+        assertThat(fetchKeyValue("a").getValue()).isEqualTo(utf8("1"));
+        assertThat(fetchKeyValue("a").getLease()).isEqualTo(lease);
+        assertThat(fetchKeyValue("a").getVersion()).isEqualTo(2);
     }
 
     @Test
     void ignore_lease_keeps_the_lease_and_changes_the_value() {
-        long lease = etcd.grant(0, 60).getID();
+        long lease = etcd.grantLease(0, 60).getID();
         etcd.put(putRequest("a", "1").setLease(lease));
 
         etcd.put(putRequest("a", "2").setIgnoreLease(true));
 
-        assertThat(get("a").getValue()).isEqualTo(utf8("2"));
-        assertThat(get("a").getLease()).isEqualTo(lease);
+        assertThat(fetchKeyValue("a").getValue()).isEqualTo(utf8("2"));
+        assertThat(fetchKeyValue("a").getLease()).isEqualTo(lease);
         etcd.put(putRequest("a", "3"));
-        assertThat(get("a").getLease()).isZero();
+        assertThat(fetchKeyValue("a").getLease()).isZero();
     }
 
     @Test
@@ -120,7 +120,7 @@ class PutTest extends ConformanceTest {
                 () -> etcd.put(putRequest("a", "2").setIgnoreLease(true).setLease(1)),
                 Status.Code.INVALID_ARGUMENT,
                 "etcdserver: lease is provided");
-        assertThat(get("a").getVersion()).isEqualTo(1);
+        assertThat(fetchKeyValue("a").getVersion()).isEqualTo(1);
     }
 
     @Test

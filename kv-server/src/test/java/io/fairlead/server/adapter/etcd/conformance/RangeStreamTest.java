@@ -23,14 +23,15 @@ class RangeStreamTest extends ConformanceTest {
                 "there is no RangeStream before 3.7");
     }
 
-    private Iterator<RangeStreamResponse> stream(RangeRequest.Builder request) {
-        return etcd.grpcClient().stream(
-                "etcdserverpb.KV/RangeStream", request.build(), RangeStreamResponse.getDefaultInstance());
+    private Iterator<RangeStreamResponse> callRangeStream(RangeRequest.Builder request) {
+        return etcd.grpcClient()
+                .callServerStreaming(
+                        "etcdserverpb.KV/RangeStream", request.build(), RangeStreamResponse.getDefaultInstance());
     }
 
     private boolean isRangeStreamSupported() {
         try {
-            return stream(rangeRequest("")).hasNext();
+            return callRangeStream(rangeRequest("")).hasNext();
         } catch (StatusRuntimeException e) {
             return false;
         }
@@ -47,7 +48,7 @@ class RangeStreamTest extends ConformanceTest {
                 allKeysRequest().setLimit(20),
                 allKeysRequest().setCountOnly(true))) {
             RangeResponse.Builder merged = RangeResponse.newBuilder();
-            Iterator<RangeStreamResponse> parts = stream(request);
+            Iterator<RangeStreamResponse> parts = callRangeStream(request);
             while (parts.hasNext()) {
                 assertThat(merged.hasHeader())
                         .as("only the last part has a header")
@@ -64,7 +65,8 @@ class RangeStreamTest extends ConformanceTest {
     @Test
     void range_stream_rejects_a_custom_sort_order() {
         assertFails(
-                () -> stream(allKeysRequest().setSortOrder(SortOrder.DESCEND)).next(),
+                () -> callRangeStream(allKeysRequest().setSortOrder(SortOrder.DESCEND))
+                        .next(),
                 Status.Code.UNIMPLEMENTED,
                 "RangeStream does not support custom sort orders");
     }

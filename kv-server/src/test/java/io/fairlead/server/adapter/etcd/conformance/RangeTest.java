@@ -43,9 +43,9 @@ class RangeTest extends ConformanceTest {
     void range_includes_its_start_and_excludes_its_end() {
         putAll("a", "b", "b1", "c");
 
-        RangeResponse response = etcd.range(rangeRequest("a").setRangeEnd(key("c")));
+        RangeResponse response = etcd.range(rangeRequest("a").setRangeEnd(prefixedKey("c")));
 
-        assertThat(keyNames(response.getKvsList())).containsExactly("a", "b", "b1");
+        assertThat(keysWithoutPrefix(response.getKvsList())).containsExactly("a", "b", "b1");
         assertThat(response.getCount()).isEqualTo(3);
     }
 
@@ -53,9 +53,9 @@ class RangeTest extends ConformanceTest {
     void range_that_ends_before_it_begins_is_empty() {
         putAll("a", "b", "c");
 
-        assertThat(etcd.range(rangeRequest("c").setRangeEnd(key("a"))).getCount())
+        assertThat(etcd.range(rangeRequest("c").setRangeEnd(prefixedKey("a"))).getCount())
                 .isZero();
-        assertThat(etcd.range(rangeRequest("b").setRangeEnd(key("b"))).getCount())
+        assertThat(etcd.range(rangeRequest("b").setRangeEnd(prefixedKey("b"))).getCount())
                 .isZero();
     }
 
@@ -66,13 +66,13 @@ class RangeTest extends ConformanceTest {
         RangeResponse response = etcd.range(
                 rangeRequest("b").setRangeEnd(ByteString.copyFrom(new byte[1])).setLimit(2));
 
-        assertThat(keyNames(response.getKvsList())).containsExactly("b", "c");
+        assertThat(keysWithoutPrefix(response.getKvsList())).containsExactly("b", "c");
     }
 
     @Test
     void keys_are_ordered_as_unsigned_bytes() {
         List<ByteString> keys = Stream.of(0x00, 0x7f, 0x80, 0xff)
-                .map(last -> key("").concat(ByteString.copyFrom(new byte[] {last.byteValue()})))
+                .map(last -> prefixedKey("").concat(ByteString.copyFrom(new byte[] {last.byteValue()})))
                 .toList();
         for (int i = keys.size() - 1; i >= 0; i--) {
             etcd.put(PutRequest.newBuilder().setKey(keys.get(i)));
@@ -90,10 +90,10 @@ class RangeTest extends ConformanceTest {
         RangeResponse two = etcd.range(allKeysRequest().setLimit(2));
         RangeResponse three = etcd.range(allKeysRequest().setLimit(3));
 
-        assertThat(keyNames(two.getKvsList())).containsExactly("a", "b");
+        assertThat(keysWithoutPrefix(two.getKvsList())).containsExactly("a", "b");
         assertThat(two.getMore()).isTrue();
         assertThat(two.getCount()).isEqualTo(3);
-        assertThat(keyNames(three.getKvsList())).containsExactly("a", "b", "c");
+        assertThat(keysWithoutPrefix(three.getKvsList())).containsExactly("a", "b", "c");
         assertThat(three.getMore()).isFalse();
     }
 
@@ -110,13 +110,13 @@ class RangeTest extends ConformanceTest {
 
     @Test
     void keys_only_leaves_out_values() {
-        long lease = etcd.grant(0, 60).getID();
+        long lease = etcd.grantLease(0, 60).getID();
         long revision =
                 etcd.put(putRequest("a", "1").setLease(lease)).getHeader().getRevision();
 
         KeyValue pair = etcd.range(allKeysRequest().setKeysOnly(true)).getKvs(0);
 
-        assertThat(keyName(pair)).isEqualTo("a");
+        assertThat(keyWithoutPrefix(pair)).isEqualTo("a");
         assertThat(pair.getValue()).isEmpty();
         assertThat(pair.getVersion()).isEqualTo(1);
         assertThat(pair.getModRevision()).isEqualTo(revision);
@@ -142,8 +142,9 @@ class RangeTest extends ConformanceTest {
     }
 
     private List<String> readSortedKeys(SortTarget target, SortOrder order) {
-        return keyNames(etcd.range(allKeysRequest().setSortTarget(target).setSortOrder(order))
-                .getKvsList());
+        return keysWithoutPrefix(
+                etcd.range(allKeysRequest().setSortTarget(target).setSortOrder(order))
+                        .getKvsList());
     }
 
     @Test
@@ -157,7 +158,7 @@ class RangeTest extends ConformanceTest {
                 .setSortOrder(SortOrder.DESCEND)
                 .setLimit(1));
 
-        assertThat(keyNames(response.getKvsList())).containsExactly("b");
+        assertThat(keysWithoutPrefix(response.getKvsList())).containsExactly("b");
         assertThat(response.getMore()).isTrue();
     }
 
@@ -171,7 +172,7 @@ class RangeTest extends ConformanceTest {
                 .setSortOrder(SortOrder.ASCEND)
                 .setKeysOnly(true));
 
-        assertThat(keyNames(response.getKvsList())).containsExactly("b", "a");
+        assertThat(keysWithoutPrefix(response.getKvsList())).containsExactly("b", "a");
         assertThat(response.getKvs(0).getValue()).isEmpty();
     }
 
@@ -194,7 +195,7 @@ class RangeTest extends ConformanceTest {
     private List<String> readFilteredKeys(RangeRequest.Builder request) {
         RangeResponse response = etcd.range(request);
         assertThat(response.getCount()).isEqualTo(2);
-        return keyNames(response.getKvsList());
+        return keysWithoutPrefix(response.getKvsList());
     }
 
     @Test
@@ -279,7 +280,9 @@ class RangeTest extends ConformanceTest {
         RangeResponse response =
                 etcd.range(allKeysRequest().setSortTarget(SortTarget.VALUE).setLimit(1));
 
-        assertThat(keyNames(response.getKvsList())).as("c is never looked at").containsExactly("b");
+        assertThat(keysWithoutPrefix(response.getKvsList()))
+                .as("c is never looked at")
+                .containsExactly("b");
         assertThat(response.getMore()).isTrue();
     }
 
@@ -299,7 +302,7 @@ class RangeTest extends ConformanceTest {
         RangeResponse response =
                 etcd.range(allKeysRequest().setMaxModRevision(first).setLimit(1));
 
-        assertThat(keyNames(response.getKvsList())).containsExactly("a");
+        assertThat(keysWithoutPrefix(response.getKvsList())).containsExactly("a");
         assertThat(response.getMore()).isFalse();
         assertThat(response.getCount()).isEqualTo(2);
     }

@@ -49,13 +49,13 @@ class RevisionsTest extends ConformanceTest {
     @Test
     void lease_operations_increment_the_revision_only_when_they_delete_keys() {
         long before = currentRevision();
-        long free = etcd.grant(0, 60).getID();
-        long bound = etcd.grant(0, 60).getID();
-        etcd.revoke(free);
+        long free = etcd.grantLease(0, 60).getID();
+        long bound = etcd.grantLease(0, 60).getID();
+        etcd.revokeLease(free);
         assertThat(currentRevision()).isEqualTo(before);
         etcd.put(putRequest("a", "1").setLease(bound));
         etcd.put(putRequest("b", "1").setLease(bound));
 
-        assertThat(etcd.revoke(bound).getHeader().getRevision()).isEqualTo(before + 3);
+        assertThat(etcd.revokeLease(bound).getHeader().getRevision()).isEqualTo(before + 3);
     }
 }

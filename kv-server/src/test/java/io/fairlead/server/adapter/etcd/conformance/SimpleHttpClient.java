@@ -22,15 +22,15 @@ record SimpleHttpClient(String address) {
     }
 
     Response get(String path) throws IOException {
-        return readResponse(open("GET", path));
+        return readResponse(openConnection("GET", path));
     }
 
     Response post(String path, String body) throws IOException {
         return readResponse(openPost(path, body));
     }
 
-    Response options(String path) throws IOException {
-        return readResponse(open("OPTIONS", path));
+    Response sendOptionsRequest(String path) throws IOException {
+        return readResponse(openConnection("OPTIONS", path));
     }
 
     /** Sends a POST request and returns a reader for the streamed response. Closing the reader ends the call. */
@@ -39,14 +39,14 @@ record SimpleHttpClient(String address) {
     }
 
     private HttpURLConnection openPost(String path, String body) throws IOException {
-        HttpURLConnection connection = open("POST", path);
+        HttpURLConnection connection = openConnection("POST", path);
         connection.setDoOutput(true);
         connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
         return connection;
     }
 
     /** Opens an {@code HttpURLConnection}, because the JDK's {@code HttpClient} fails on etcd's HTTP trailers. */
-    private HttpURLConnection open(String method, String path) throws IOException {
+    private HttpURLConnection openConnection(String method, String path) throws IOException {
         HttpURLConnection connection = (HttpURLConnection)
                 URI.create("http://" + address + path).toURL().openConnection();
         connection.setRequestMethod(method);

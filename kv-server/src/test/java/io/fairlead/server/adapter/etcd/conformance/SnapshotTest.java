@@ -33,14 +33,14 @@ class SnapshotTest extends ConformanceTest {
 
     SnapshotTest(Endpoint etcd) {
         super(etcd);
-        assumeTrue(etcd.status().getDbSize() <= MAX_STORE_BYTES, "would read a store of more than 64 MiB");
+        assumeTrue(etcd.fetchStatus().getDbSize() <= MAX_STORE_BYTES, "would read a store of more than 64 MiB");
     }
 
     @Test
     void snapshot_is_streamed_in_chunks_followed_by_its_digest() throws Exception {
         MessageDigest digest = MessageDigest.getInstance("SHA-256");
         long length = 0;
-        Iterator<SnapshotResponse> messages = etcd.snapshot();
+        Iterator<SnapshotResponse> messages = etcd.startSnapshotDownload();
         SnapshotResponse message = messages.next();
         long total = message.getBlob().size() + message.getRemainingBytes();
         while (messages.hasNext()) {
@@ -73,7 +73,7 @@ class SnapshotTest extends ConformanceTest {
         CRC32C hash = new CRC32C();
         hash.update("key".getBytes(StandardCharsets.US_ASCII));
         try (BoltFile file = BoltFile.open(fetchSnapshot())) {
-            file.read("key", (revision, pair) -> {
+            file.visitBucket("key", (revision, pair) -> {
                 boolean isDeletion = revision.length > 17;
                 if (!isDeletion || ByteBuffer.wrap(revision).getLong() > response.getCompactRevision()) {
                     hash.update(revision);
@@ -88,7 +88,7 @@ class SnapshotTest extends ConformanceTest {
     private Path fetchSnapshot() throws IOException {
         Path path = Objects.requireNonNull(directory).resolve("snapshot.db");
         try (OutputStream out = Files.newOutputStream(path)) {
-            Iterator<SnapshotResponse> messages = etcd.snapshot();
+            Iterator<SnapshotResponse> messages = etcd.startSnapshotDownload();
             while (messages.hasNext()) {
                 messages.next().getBlob().writeTo(out);
             }

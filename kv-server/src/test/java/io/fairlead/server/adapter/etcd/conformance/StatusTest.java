@@ -15,10 +15,12 @@ class StatusTest extends ConformanceTest {
 
     @Test
     void status_reports_version_leader_and_database_size() {
-        StatusResponse status = etcd.status();
+        StatusResponse status = etcd.fetchStatus();
 
         assertThat(status.getVersion()).matches("3\\.\\d+\\.\\d+.*");
-        assertThat(etcd.members().getMembersList()).extracting(Member::getID).contains(status.getLeader());
+        assertThat(etcd.listMembers().getMembersList())
+                .extracting(Member::getID)
+                .contains(status.getLeader());
         assertThat(status.getRaftTerm()).isEqualTo(status.getHeader().getRaftTerm());
         assertThat(status.getRaftIndex()).isPositive();
         assertThat(status.getRaftAppliedIndex()).isPositive();
@@ -30,7 +32,7 @@ class StatusTest extends ConformanceTest {
     @Test
     void status_reports_storage_version_and_quota() {
         assumeTrue(etcd.serverVersion().isAtLeast("3.6.0"), "since 3.6");
-        StatusResponse status = etcd.status();
+        StatusResponse status = etcd.fetchStatus();
 
         assertThat(status.getStorageVersion()).matches("3\\.\\d+\\.0");
         assertThat(status.getDbSizeQuota()).isNotZero();

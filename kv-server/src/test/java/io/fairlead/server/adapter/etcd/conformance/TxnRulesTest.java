@@ -24,49 +24,50 @@ class TxnRulesTest extends ConformanceTest {
         assertThat(etcd.range(allKeysRequest()).getCount()).isZero();
     }
 
-    private RequestOp put(String name) {
+    private RequestOp putOp(String name) {
         return TxnTest.toRequestOp(putRequest(name, "1"));
     }
 
-    private RequestOp delete(String name, String end) {
-        return TxnTest.toRequestOp(deleteRequest(name).setRangeEnd(key(end)));
+    private RequestOp deleteRangeOp(String name, String end) {
+        return TxnTest.toRequestOp(deleteRequest(name).setRangeEnd(prefixedKey(end)));
     }
 
     @Test
     void transaction_that_puts_a_key_twice_is_rejected() {
-        assertRejected(TxnRequest.newBuilder().addSuccess(put("a")).addSuccess(put("a")), DUPLICATE);
-        assertRejected(TxnRequest.newBuilder().addFailure(put("a")).addFailure(put("a")), DUPLICATE);
+        assertRejected(TxnRequest.newBuilder().addSuccess(putOp("a")).addSuccess(putOp("a")), DUPLICATE);
+        assertRejected(TxnRequest.newBuilder().addFailure(putOp("a")).addFailure(putOp("a")), DUPLICATE);
     }
 
     @Test
     void transaction_that_puts_and_deletes_the_same_key_is_rejected() {
-        assertRejected(TxnRequest.newBuilder().addSuccess(put("b")).addSuccess(delete("a", "c")), DUPLICATE);
-        assertRejected(TxnRequest.newBuilder().addSuccess(delete("a", "c")).addSuccess(put("b")), DUPLICATE);
+        assertRejected(TxnRequest.newBuilder().addSuccess(putOp("b")).addSuccess(deleteRangeOp("a", "c")), DUPLICATE);
+        assertRejected(
+                TxnRequest.newBuilder().addSuccess(deleteRangeOp("a", "c")).addSuccess(putOp("b")), DUPLICATE);
     }
 
     @Test
     void duplicate_put_in_a_nested_transaction_is_rejected() {
-        RequestOp inner = TxnTest.toRequestOp(TxnRequest.newBuilder().addFailure(put("a")));
+        RequestOp inner = TxnTest.toRequestOp(TxnRequest.newBuilder().addFailure(putOp("a")));
 
-        assertRejected(TxnRequest.newBuilder().addSuccess(put("a")).addSuccess(inner), DUPLICATE);
+        assertRejected(TxnRequest.newBuilder().addSuccess(putOp("a")).addSuccess(inner), DUPLICATE);
     }
 
     @Test
     void mutually_exclusive_branches_may_put_the_same_key() {
-        RequestOp inner =
-                TxnTest.toRequestOp(TxnRequest.newBuilder().addSuccess(put("a")).addFailure(put("a")));
+        RequestOp inner = TxnTest.toRequestOp(
+                TxnRequest.newBuilder().addSuccess(putOp("a")).addFailure(putOp("a")));
 
-        etcd.txn(TxnRequest.newBuilder().addSuccess(inner).addFailure(put("a")));
+        etcd.txn(TxnRequest.newBuilder().addSuccess(inner).addFailure(putOp("a")));
 
-        assertThat(get("a").getVersion()).isEqualTo(1);
+        assertThat(fetchKeyValue("a").getVersion()).isEqualTo(1);
     }
 
     @Test
     void overlapping_deletes_in_a_transaction_are_allowed() {
         super.put("b", "1");
 
-        TxnResponse response =
-                etcd.txn(TxnRequest.newBuilder().addSuccess(delete("a", "c")).addSuccess(delete("b", "d")));
+        TxnResponse response = etcd.txn(
+                TxnRequest.newBuilder().addSuccess(deleteRangeOp("a", "c")).addSuccess(deleteRangeOp("b", "d")));
 
         assertThat(response.getResponses(0).getResponseDeleteRange().getDeleted())
                 .isEqualTo(1);

@@ -39,9 +39,9 @@ class TxnTest extends ConformanceTest {
         return RequestOp.newBuilder().setRequestTxn(txn).build();
     }
 
-    private Compare.Builder compareVersion(String name, long version) {
+    private Compare.Builder versionComparison(String name, long version) {
         return Compare.newBuilder()
-                .setKey(key(name))
+                .setKey(prefixedKey(name))
                 .setTarget(CompareTarget.VERSION)
                 .setVersion(version);
     }
@@ -49,18 +49,18 @@ class TxnTest extends ConformanceTest {
     @Test
     void transaction_executes_only_the_selected_branch() {
         TxnRequest.Builder request = TxnRequest.newBuilder()
-                .addCompare(compareVersion("a", 0))
+                .addCompare(versionComparison("a", 0))
                 .addSuccess(toRequestOp(putRequest("a", "new")))
                 .addFailure(toRequestOp(putRequest("a", "old")));
 
         TxnResponse first = etcd.txn(request);
-        assertThat(get("a").getValue()).isEqualTo(utf8("new"));
+        assertThat(fetchKeyValue("a").getValue()).isEqualTo(utf8("new"));
         TxnResponse second = etcd.txn(request);
 
         assertThat(first.getSucceeded()).isTrue();
         assertThat(second.getSucceeded()).isFalse();
         assertThat(second.getResponsesList()).hasSize(1);
-        assertThat(get("a").getValue()).isEqualTo(utf8("old"));
+        assertThat(fetchKeyValue("a").getValue()).isEqualTo(utf8("old"));
     }
 
     @Test
@@ -73,7 +73,7 @@ class TxnTest extends ConformanceTest {
                 .addSuccess(toRequestOp(deleteRequest("b").setPrevKv(true)))
                 .addSuccess(toRequestOp(allKeysRequest())));
 
-        assertThat(keyNames(response.getResponses(1).getResponseRange().getKvsList()))
+        assertThat(keysWithoutPrefix(response.getResponses(1).getResponseRange().getKvsList()))
                 .containsExactly("a", "b");
         assertThat(response.getResponses(2).getResponseDeleteRange().getDeleted())
                 .isEqualTo(1);
@@ -82,7 +82,7 @@ class TxnTest extends ConformanceTest {
                         .getPrevKvs(0)
                         .getValue())
                 .isEqualTo(utf8("0"));
-        assertThat(keyNames(response.getResponses(3).getResponseRange().getKvsList()))
+        assertThat(keysWithoutPrefix(response.getResponses(3).getResponseRange().getKvsList()))
                 .containsExactly("a");
     }
 
@@ -96,8 +96,8 @@ class TxnTest extends ConformanceTest {
                 .addSuccess(toRequestOp(deleteRequest("c"))));
 
         long revision = response.getHeader().getRevision();
-        assertThat(get("a").getModRevision()).isEqualTo(revision);
-        assertThat(get("b").getCreateRevision()).isEqualTo(revision);
+        assertThat(fetchKeyValue("a").getModRevision()).isEqualTo(revision);
+        assertThat(fetchKeyValue("b").getCreateRevision()).isEqualTo(revision);
         assertThat(etcd.range(rangeRequest("c").setRevision(revision)).getCount())
                 .isZero();
         assertThat(etcd.range(rangeRequest("c").setRevision(revision - 1)).getCount())
@@ -125,7 +125,7 @@ class TxnTest extends ConformanceTest {
     @Test
     void nested_comparison_uses_the_state_before_the_outer_transaction() {
         TxnRequest.Builder inner = TxnRequest.newBuilder()
-                .addCompare(compareVersion("a", 0))
+                .addCompare(versionComparison("a", 0))
                 .addSuccess(toRequestOp(putRequest("b", "as before")))
                 .addFailure(toRequestOp(putRequest("b", "as after")));
 
@@ -134,8 +134,9 @@ class TxnTest extends ConformanceTest {
                 .addSuccess(toRequestOp(inner)));
 
         assertThat(response.getResponses(1).getResponseTxn().getSucceeded()).isTrue();
-        assertThat(get("b").getValue()).isEqualTo(utf8("as before"));
-        assertThat(get("b").getModRevision()).isEqualTo(get("a").getModRevision());
+        assertThat(fetchKeyValue("b").getValue()).isEqualTo(utf8("as before"));
+        assertThat(fetchKeyValue("b").getModRevision())
+                .isEqualTo(fetchKeyValue("a").getModRevision());
     }
 
     @Test
@@ -157,7 +158,7 @@ class TxnTest extends ConformanceTest {
     @Test
     void transaction_with_a_failing_read_applies_no_writes() {
         assumeDedicatedCluster();
-        assumeTrue(etcd.members().getMembersCount() == 1, "would make the members of an etcd differ");
+        assumeTrue(etcd.listMembers().getMembersCount() == 1, "would make the members of an etcd differ");
 
         assertFails(
                 () -> etcd.txn(TxnRequest.newBuilder()
@@ -199,7 +200,7 @@ class TxnTest extends ConformanceTest {
         put("a", "1");
 
         etcd.txn(TxnRequest.newBuilder()
-                .addCompare(compareVersion("a", 1))
+                .addCompare(versionComparison("a", 1))
                 .addSuccess(toRequestOp(deleteRequest("a")))
                 .addFailure(toRequestOp(putRequest("a", "2"))));
 

@@ -21,14 +21,16 @@ class WatchStartTest extends ConformanceTest {
         long first = put("a", "1");
         put("b", "2");
         etcd.delete(deleteRequest("a"));
-        try (var stream = etcd.watch()) {
-            stream.send(createWatch(watchAllRequest().setStartRevision(first)));
+        try (var stream = etcd.openWatchStream()) {
+            stream.send(toWatchRequest(watchAllRequest().setStartRevision(first)));
             assertThat(stream.next().getCreated()).isTrue();
             put("c", "3");
 
             List<Event> events = awaitEvents(stream, 4);
 
-            assertThat(events).extracting(event -> keyName(event.getKv())).containsExactly("a", "b", "a", "c");
+            assertThat(events)
+                    .extracting(event -> keyWithoutPrefix(event.getKv()))
+                    .containsExactly("a", "b", "a", "c");
             assertThat(events.get(0).getKv().getModRevision()).isEqualTo(first);
             assertThat(events.get(2).getType()).isEqualTo(EventType.DELETE);
             assertThat(events)
@@ -40,8 +42,8 @@ class WatchStartTest extends ConformanceTest {
     @Test
     void watcher_from_a_future_revision_receives_no_earlier_events() throws Exception {
         long start = put("a", "0") + 3;
-        try (var stream = etcd.watch()) {
-            stream.send(createWatch(watchRequest("a").setStartRevision(start)));
+        try (var stream = etcd.openWatchStream()) {
+            stream.send(toWatchRequest(watchRequest("a").setStartRevision(start)));
             assertThat(stream.next().getCreated()).isTrue();
 
             long revision = 0;
@@ -58,8 +60,8 @@ class WatchStartTest extends ConformanceTest {
         assumeTrue(
                 etcd.serverVersion().isAtLeast("3.7.0", "3.6.6", "3.5.24"),
                 "older etcd versions accept a negative revision");
-        try (var stream = etcd.watch()) {
-            stream.send(createWatch(watchRequest("a").setStartRevision(-1)));
+        try (var stream = etcd.openWatchStream()) {
+            stream.send(toWatchRequest(watchRequest("a").setStartRevision(-1)));
 
             WatchResponse rejected = stream.next();
 

@@ -31,10 +31,10 @@ class WatchStreamTest extends ConformanceTest {
 
     @Test
     void watch_ids_start_at_zero_and_skip_ids_in_use() throws Exception {
-        try (var stream = etcd.watch()) {
-            stream.send(createWatch(watchRequest("a").setWatchId(1)));
-            stream.send(createWatch(watchRequest("a")));
-            stream.send(createWatch(watchRequest("a")));
+        try (var stream = etcd.openWatchStream()) {
+            stream.send(toWatchRequest(watchRequest("a").setWatchId(1)));
+            stream.send(toWatchRequest(watchRequest("a")));
+            stream.send(toWatchRequest(watchRequest("a")));
 
             assertThat(stream.next().getWatchId()).isEqualTo(1);
             assertThat(stream.next().getWatchId()).isZero();
@@ -44,14 +44,14 @@ class WatchStreamTest extends ConformanceTest {
 
     @Test
     void invalid_watch_is_reported_as_created_and_cancelled() throws Exception {
-        try (var stream = etcd.watch()) {
-            stream.send(createWatch(watchRequest("a").setWatchId(5)));
+        try (var stream = etcd.openWatchStream()) {
+            stream.send(toWatchRequest(watchRequest("a").setWatchId(5)));
             assertThat(stream.next().getWatchId()).isEqualTo(5);
 
-            stream.send(createWatch(watchRequest("a").setWatchId(5)));
+            stream.send(toWatchRequest(watchRequest("a").setWatchId(5)));
             assertRejected(stream.next(), "mvcc: duplicate watch ID provided on the WatchStream");
 
-            stream.send(createWatch(watchRequest("b").setRangeEnd(key("a"))));
+            stream.send(toWatchRequest(watchRequest("b").setRangeEnd(prefixedKey("a"))));
             assertRejected(stream.next(), "mvcc: watcher range is empty");
         }
     }
@@ -65,10 +65,10 @@ class WatchStreamTest extends ConformanceTest {
 
     @Test
     void cancelled_watcher_receives_no_events() throws Exception {
-        try (var stream = etcd.watch()) {
-            stream.send(createWatch(watchRequest("a")));
+        try (var stream = etcd.openWatchStream()) {
+            stream.send(toWatchRequest(watchRequest("a")));
             stream.next();
-            stream.send(createWatch(watchRequest("a")));
+            stream.send(toWatchRequest(watchRequest("a")));
             stream.next();
 
             stream.send(cancelRequest(0));
@@ -87,9 +87,9 @@ class WatchStreamTest extends ConformanceTest {
 
     @Test
     void cancelling_an_unknown_watcher_gets_no_response() throws Exception {
-        try (var stream = etcd.watch()) {
+        try (var stream = etcd.openWatchStream()) {
             stream.send(cancelRequest(7));
-            stream.send(createWatch(watchRequest("a")));
+            stream.send(toWatchRequest(watchRequest("a")));
 
             assertThat(stream.next().getCreated()).isTrue();
         }
@@ -97,10 +97,10 @@ class WatchStreamTest extends ConformanceTest {
 
     @Test
     void every_watcher_of_a_key_receives_the_event() throws Exception {
-        try (var stream = etcd.watch()) {
-            stream.send(createWatch(watchRequest("a")));
+        try (var stream = etcd.openWatchStream()) {
+            stream.send(toWatchRequest(watchRequest("a")));
             stream.next();
-            stream.send(createWatch(watchAllRequest()));
+            stream.send(toWatchRequest(watchAllRequest()));
             stream.next();
 
             long revision = put("a", "1");
@@ -115,8 +115,8 @@ class WatchStreamTest extends ConformanceTest {
 
     @Test
     void progress_request_returns_the_current_revision() throws Exception {
-        try (var stream = etcd.watch()) {
-            stream.send(createWatch(watchRequest("a")));
+        try (var stream = etcd.openWatchStream()) {
+            stream.send(toWatchRequest(watchRequest("a")));
             stream.next();
             long revision = put("b", "1");
 
@@ -132,8 +132,8 @@ class WatchStreamTest extends ConformanceTest {
     @Test
     void watch_with_an_empty_key_starts_at_the_lowest_key() throws Exception {
         long revision = put("a", "1");
-        try (var stream = etcd.watch()) {
-            stream.send(createWatch(
+        try (var stream = etcd.openWatchStream()) {
+            stream.send(toWatchRequest(
                     WatchCreateRequest.newBuilder().setRangeEnd(prefixEnd()).setStartRevision(revision)));
             assertThat(stream.next().getCreated()).isTrue();
 
@@ -143,8 +143,8 @@ class WatchStreamTest extends ConformanceTest {
 
     @Test
     void half_closed_watch_stream_still_receives_events() throws Exception {
-        try (var stream = etcd.watch()) {
-            stream.send(createWatch(watchRequest("a")));
+        try (var stream = etcd.openWatchStream()) {
+            stream.send(toWatchRequest(watchRequest("a")));
             stream.halfClose();
             stream.next();
 
@@ -157,9 +157,9 @@ class WatchStreamTest extends ConformanceTest {
     @Test
     void progress_request_without_watchers_gets_no_response() throws Exception {
         assumeTrue(etcd.serverVersion().isAtLeast("3.6.0", "3.5.8", "3.4.25"), "older etcd versions respond");
-        try (var stream = etcd.watch()) {
+        try (var stream = etcd.openWatchStream()) {
             stream.send(progressRequest());
-            stream.send(createWatch(watchRequest("a")));
+            stream.send(toWatchRequest(watchRequest("a")));
 
             assertThat(stream.next().getCreated()).isTrue();
         }
@@ -169,11 +169,11 @@ class WatchStreamTest extends ConformanceTest {
     void watcher_from_a_future_revision_suppresses_progress_responses() throws Exception {
         assumeTrue(etcd.serverVersion().isAtLeast("3.6.0", "3.5.8", "3.4.25"), "older etcd versions respond");
         long revision = put("a", "1");
-        try (var stream = etcd.watch()) {
-            stream.send(createWatch(watchRequest("a").setStartRevision(revision + 1_000_000_000)));
+        try (var stream = etcd.openWatchStream()) {
+            stream.send(toWatchRequest(watchRequest("a").setStartRevision(revision + 1_000_000_000)));
             stream.next();
             stream.send(progressRequest());
-            stream.send(createWatch(watchRequest("a")));
+            stream.send(toWatchRequest(watchRequest("a")));
 
             assertThat(stream.next().getCreated()).isTrue();
         }

@@ -21,8 +21,8 @@ class WatchTest extends ConformanceTest {
     @Test
     void watcher_receives_events_after_its_creation() throws Exception {
         long before = put("a", "1");
-        try (var stream = etcd.watch()) {
-            stream.send(createWatch(watchAllRequest()));
+        try (var stream = etcd.openWatchStream()) {
+            stream.send(toWatchRequest(watchAllRequest()));
             WatchResponse created = stream.next();
             assertThat(created.getCreated()).isTrue();
             assertThat(created.getEventsList()).isEmpty();
@@ -34,15 +34,16 @@ class WatchTest extends ConformanceTest {
             assertThat(response.getWatchId()).isEqualTo(created.getWatchId());
             assertThat(response.getHeader().getRevision()).isEqualTo(changed);
             assertThat(response.getEventsList())
-                    .containsExactly(Event.newBuilder().setKv(get("a")).build());
+                    .containsExactly(
+                            Event.newBuilder().setKv(fetchKeyValue("a")).build());
         }
     }
 
     @Test
     void delete_event_contains_only_the_key_and_revision() throws Exception {
         put("a", "1");
-        try (var stream = etcd.watch()) {
-            stream.send(createWatch(watchRequest("a")));
+        try (var stream = etcd.openWatchStream()) {
+            stream.send(toWatchRequest(watchRequest("a")));
             stream.next();
 
             long revision = etcd.delete(deleteRequest("a")).getHeader().getRevision();
@@ -51,7 +52,7 @@ class WatchTest extends ConformanceTest {
             assertThat(event.getType()).isEqualTo(EventType.DELETE);
             assertThat(event.getKv())
                     .isEqualTo(KeyValue.newBuilder()
-                            .setKey(key("a"))
+                            .setKey(prefixedKey("a"))
                             .setModRevision(revision)
                             .build());
         }
@@ -59,13 +60,13 @@ class WatchTest extends ConformanceTest {
 
     @Test
     void watch_with_prev_kv_includes_previous_values() throws Exception {
-        try (var stream = etcd.watch()) {
-            stream.send(createWatch(watchRequest("a").setPrevKv(true)));
+        try (var stream = etcd.openWatchStream()) {
+            stream.send(toWatchRequest(watchRequest("a").setPrevKv(true)));
             stream.next();
             put("a", "1");
-            KeyValue first = get("a");
+            KeyValue first = fetchKeyValue("a");
             put("a", "2");
-            KeyValue second = get("a");
+            KeyValue second = fetchKeyValue("a");
             etcd.delete(deleteRequest("a"));
 
             List<Event> events = awaitEvents(stream, 3);
@@ -77,10 +78,10 @@ class WatchTest extends ConformanceTest {
 
     @Test
     void filtered_event_types_are_not_delivered() throws Exception {
-        try (var stream = etcd.watch()) {
-            stream.send(createWatch(watchRequest("a").setWatchId(1).addFilters(FilterType.NOPUT)));
+        try (var stream = etcd.openWatchStream()) {
+            stream.send(toWatchRequest(watchRequest("a").setWatchId(1).addFilters(FilterType.NOPUT)));
             stream.next();
-            stream.send(createWatch(watchRequest("a").setWatchId(2).addFilters(FilterType.NODELETE)));
+            stream.send(toWatchRequest(watchRequest("a").setWatchId(2).addFilters(FilterType.NODELETE)));
             stream.next();
             put("a", "1");
             assertSingleEvent(stream.next(), 2, EventType.PUT);
@@ -101,8 +102,8 @@ class WatchTest extends ConformanceTest {
     @Test
     void events_of_one_revision_arrive_in_order_in_one_message() throws Exception {
         put("c", "0");
-        try (var stream = etcd.watch()) {
-            stream.send(createWatch(watchAllRequest()));
+        try (var stream = etcd.openWatchStream()) {
+            stream.send(toWatchRequest(watchAllRequest()));
             stream.next();
 
             etcd.txn(TxnRequest.newBuilder()
@@ -111,7 +112,7 @@ class WatchTest extends ConformanceTest {
                     .addSuccess(TxnTest.toRequestOp(putRequest("a", "1"))));
 
             assertThat(stream.next().getEventsList())
-                    .extracting(event -> keyName(event.getKv()))
+                    .extracting(event -> keyWithoutPrefix(event.getKv()))
                     .containsExactly("b", "c", "a");
         }
     }
@@ -122,8 +123,8 @@ class WatchTest extends ConformanceTest {
         for (String name : List.of("a", "b", "c")) {
             put(name, large);
         }
-        try (var stream = etcd.watch()) {
-            stream.send(createWatch(watchAllRequest().setPrevKv(true).setFragment(true)));
+        try (var stream = etcd.openWatchStream()) {
+            stream.send(toWatchRequest(watchAllRequest().setPrevKv(true).setFragment(true)));
             stream.next();
             long revision = etcd.delete(deleteRequest("").setRangeEnd(prefixEnd()))
                     .getHeader()
@@ -134,10 +135,10 @@ class WatchTest extends ConformanceTest {
             assertThat(part.getFragment()).isTrue();
             while (part.getFragment()) {
                 assertThat(part.getHeader().getRevision()).isEqualTo(revision);
-                part.getEventsList().forEach(event -> names.add(keyName(event.getKv())));
+                part.getEventsList().forEach(event -> names.add(keyWithoutPrefix(event.getKv())));
                 part = stream.next();
             }
-            part.getEventsList().forEach(event -> names.add(keyName(event.getKv())));
+            part.getEventsList().forEach(event -> names.add(keyWithoutPrefix(event.getKv())));
             assertThat(names).containsExactly("a", "b", "c");
         }
     }

@@ -50,15 +50,15 @@ class ConversionQueueTest {
         }
     }
 
-    private void convert(String message) {
+    private void queueConversion(String message) {
         conversions.run(LARGE_MESSAGE_BYTES, () -> message, text -> sent.add(text.result()));
     }
 
     @Test
     void fast_conversion_does_not_overtake_an_earlier_message() {
-        convert("first");
+        queueConversion("first");
         workers.completesImmediately = true;
-        convert("second");
+        queueConversion("second");
 
         workers.deferredTasks.forEach(Runnable::run);
 
@@ -68,7 +68,7 @@ class ConversionQueueTest {
 
     @Test
     void end_of_stream_does_not_overtake_the_last_message() {
-        convert("last");
+        queueConversion("last");
         workers.completesImmediately = true;
         conversions.afterPending(() -> sent.add("end"));
 
@@ -80,11 +80,11 @@ class ConversionQueueTest {
     @Test
     void conversion_started_by_a_callback_runs_after_all_queued_conversions() {
         conversions.run(LARGE_MESSAGE_BYTES, () -> "first", text -> {
-            convert("third");
+            queueConversion("third");
             sent.add(text.result());
         });
         workers.completesImmediately = true;
-        convert("second");
+        queueConversion("second");
 
         workers.deferredTasks.forEach(Runnable::run);
 

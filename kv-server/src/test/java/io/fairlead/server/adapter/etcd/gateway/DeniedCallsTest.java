@@ -135,18 +135,18 @@ class DeniedCallsTest {
         member = new TestMember();
         calls = new GrpcTestClient("127.0.0.1:" + member.port());
         methods = listMethods();
-        call(
+        callAsUser(
                 calls,
                 "Lease/LeaseGrant",
                 LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(600).build(),
                 LeaseGrantResponse.getDefaultInstance());
-        call(
+        callAsUser(
                 calls,
                 "KV/Put",
                 PutRequest.newBuilder().setKey(utf8("x")).setLease(LEASE).build(),
                 PutResponse.getDefaultInstance());
         for (String name : new String[] {"root", "small"}) {
-            call(
+            callAsUser(
                     calls,
                     "Auth/UserAdd",
                     AuthUserAddRequest.newBuilder()
@@ -155,7 +155,7 @@ class DeniedCallsTest {
                             .build(),
                     AuthUserAddResponse.getDefaultInstance());
         }
-        call(
+        callAsUser(
                 calls,
                 "Auth/UserGrantRole",
                 AuthUserGrantRoleRequest.newBuilder()
@@ -163,9 +163,13 @@ class DeniedCallsTest {
                         .setRole("root")
                         .build(),
                 AuthUserGrantRoleResponse.getDefaultInstance());
-        call(calls, "Auth/AuthEnable", AuthEnableRequest.getDefaultInstance(), AuthEnableResponse.getDefaultInstance());
-        root = calls.withToken(authenticateAs("root"));
-        unprivilegedToken = authenticateAs("small");
+        callAsUser(
+                calls,
+                "Auth/AuthEnable",
+                AuthEnableRequest.getDefaultInstance(),
+                AuthEnableResponse.getDefaultInstance());
+        root = calls.withToken(fetchAuthToken("root"));
+        unprivilegedToken = fetchAuthToken("small");
     }
 
     @AfterAll
@@ -174,13 +178,13 @@ class DeniedCallsTest {
         member.close();
     }
 
-    private static <Q extends Message, A extends Message> A call(
+    private static <Q extends Message, A extends Message> A callAsUser(
             GrpcTestClient user, String method, Q request, A response) {
         return user.call("etcdserverpb." + method, request, response);
     }
 
-    private static String authenticateAs(String name) {
-        return call(
+    private static String fetchAuthToken(String name) {
+        return callAsUser(
                         calls,
                         "Auth/Authenticate",
                         AuthenticateRequest.newBuilder()
@@ -213,7 +217,7 @@ class DeniedCallsTest {
                 .setPackage("grpc.reflection.v1alpha")
                 .build();
         Map<String, MethodDescriptor> found = new TreeMap<>();
-        try (TestMember.Stream<ServerReflectionRequest, ServerReflectionResponse> stream = calls.open(
+        try (TestMember.Stream<ServerReflectionRequest, ServerReflectionResponse> stream = calls.openBidiStream(
                 "grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
                 ServerReflectionRequest.getDefaultInstance(),
                 ServerReflectionResponse.getDefaultInstance())) {
@@ -266,14 +270,14 @@ class DeniedCallsTest {
         Message response = DynamicMessage.getDefaultInstance(method.getOutputType());
         try {
             if (method.isClientStreaming()) {
-                try (TestMember.Stream<Message, Message> stream = user.open(name, request, response)) {
+                try (TestMember.Stream<Message, Message> stream = user.openBidiStream(name, request, response)) {
                     stream.send(request);
                     stream.halfClose();
-                    return String.valueOf(stream.firstResponseOrStatus());
+                    return String.valueOf(stream.awaitFirstResponseOrStatus());
                 }
             }
             if (method.isServerStreaming()) {
-                Iterator<Message> responses = user.stream(name, request, response);
+                Iterator<Message> responses = user.callServerStreaming(name, request, response);
                 return String.valueOf(responses.next());
             }
             return String.valueOf(user.call(name, request, response));
@@ -290,7 +294,7 @@ class DeniedCallsTest {
     }
 
     /** Calls every method, and returns the names of those that do not fail with the expected error. */
-    private static Set<String> methodsNotRejected(GrpcTestClient user, String expectedError) {
+    private static Set<String> findMethodsNotRejected(GrpcTestClient user, String expectedError) {
         Set<String> open = new TreeSet<>();
         methods.forEach((name, method) -> {
             if (!callAndDescribe(user, name, method).contains(expectedError)) {
@@ -310,14 +314,14 @@ class DeniedCallsTest {
 
     @Test
     void non_public_methods_reject_unauthenticated_calls() {
-        assertThat(methodsNotRejected(calls, USER_NAME_EMPTY)).isEqualTo(methodsListedIn(OPEN_TO_ALL, Map.of()));
+        assertThat(findMethodsNotRejected(calls, USER_NAME_EMPTY)).isEqualTo(methodsListedIn(OPEN_TO_ALL, Map.of()));
     }
 
     @Test
     void non_public_methods_reject_a_truncated_token() {
         GrpcTestClient forger = calls.withToken(unprivilegedToken.substring(0, unprivilegedToken.length() / 2));
 
-        assertThat(methodsNotRejected(forger, INVALID_TOKEN)).isEqualTo(methodsListedIn(OPEN_TO_ALL, Map.of()));
+        assertThat(findMethodsNotRejected(forger, INVALID_TOKEN)).isEqualTo(methodsListedIn(OPEN_TO_ALL, Map.of()));
     }
 
     @Test
@@ -326,13 +330,14 @@ class DeniedCallsTest {
                 GrpcTestClient anonymous = new GrpcTestClient("127.0.0.1:" + shortTtlMember.port())) {
             HttpTester http = new HttpTester(shortTtlMember.port());
             AdapterSupport.enableAuthentication(http);
-            String token = AdapterSupport.expiredToken(http);
-            assertThat(methodsNotRejected(anonymous.withToken(token), INVALID_TOKEN))
+            String token = AdapterSupport.awaitExpiredRootToken(http);
+            assertThat(findMethodsNotRejected(anonymous.withToken(token), INVALID_TOKEN))
                     .isEqualTo(methodsListedIn(OPEN_TO_ALL, Map.of()));
             for (Map.Entry<String, String> route : GatewayRoutes.all().entrySet()) {
                 String body = JsonFormat.printer()
                         .print(sampleRequest(route.getValue(), requireNonNull(methods.get(route.getValue()))));
-                assertThat(post(shortTtlMember, route.getKey(), body, token).contains(INVALID_TOKEN))
+                assertThat(postToGateway(shortTtlMember, route.getKey(), body, token)
+                                .contains(INVALID_TOKEN))
                         .as(route.getKey())
                         .isNotEqualTo(isListed(OPEN_TO_ALL, route.getValue()));
             }
@@ -341,7 +346,7 @@ class DeniedCallsTest {
 
     @Test
     void restricted_methods_reject_a_user_without_roles() {
-        assertThat(methodsNotRejected(calls.withToken(unprivilegedToken), DENIED))
+        assertThat(findMethodsNotRejected(calls.withToken(unprivilegedToken), DENIED))
                 .isEqualTo(methodsListedIn(OPEN_TO_ALL, OPEN_TO_USERS));
     }
 
@@ -353,10 +358,10 @@ class DeniedCallsTest {
             assertThat(method).as(route.getKey()).isNotNull();
             if (method != null) {
                 String body = JsonFormat.printer().print(sampleRequest(route.getValue(), method));
-                if (!post(member, route.getKey(), body, null).contains(USER_NAME_EMPTY)
-                        || !post(member, route.getKey(), body, unprivilegedToken + "x")
+                if (!postToGateway(member, route.getKey(), body, null).contains(USER_NAME_EMPTY)
+                        || !postToGateway(member, route.getKey(), body, unprivilegedToken + "x")
                                 .contains(INVALID_TOKEN)
-                        || !post(member, route.getKey(), body, unprivilegedToken)
+                        || !postToGateway(member, route.getKey(), body, unprivilegedToken)
                                 .contains(DENIED)) {
                     open.add(route.getValue());
                 }
@@ -374,7 +379,7 @@ class DeniedCallsTest {
     /** Browsers cannot set WebSocket headers, so they send the token as a subprotocol. */
     @Test
     void web_socket_authenticates_with_a_token_in_the_subprotocol() throws Exception {
-        assertThat(watchOverWebSocket(authenticateAs("root")))
+        assertThat(watchOverWebSocket(fetchAuthToken("root")))
                 .contains("\"created\":true")
                 .doesNotContain("canceled");
         assertThat(watchOverWebSocket(unprivilegedToken)).contains("canceled").contains(DENIED);
@@ -399,7 +404,8 @@ class DeniedCallsTest {
         return response;
     }
 
-    private static String post(TestMember member, String path, String body, @Nullable String token) throws Exception {
+    private static String postToGateway(TestMember member, String path, String body, @Nullable String token)
+            throws Exception {
         HttpRequest.Builder request = HttpRequest.newBuilder(
                         URI.create("http://127.0.0.1:" + member.port() + "/v3/" + path))
                 .POST(HttpRequest.BodyPublishers.ofString(body))
