@@ -93,7 +93,7 @@ final class Link {
         }
         dropMessage(outgoing, DropCause.BUFFER_FULL);
         if (!overflowing.getAndSet(true) && lane != Lane.URGENT) {
-            loop.execute(() -> peer.onLinkFailure(lane, "the send buffer is full", true));
+            loop.execute(() -> peer.onSendBufferFull(lane));
         }
     }
 

@@ -182,11 +182,21 @@ final class Peer {
         warned = false;
     }
 
-    /** Handles a lost connection, a failed attempt or a full send buffer. Logs one warning if failures persist. */
+    /** Reports that messages were dropped. The connection stays open. */
+    void onSendBufferFull(Lane lane) {
+        recordFailure(lane, "the send buffer is full", true);
+    }
+
+    /** Handles a lost connection or a failed attempt. */
     void onLinkFailure(Lane lane, String cause, boolean lostMessages) {
         if (lane == Lane.ENTRIES) {
             counters.setConnected(false);
         }
+        recordFailure(lane, cause, lostMessages);
+    }
+
+    /** Reports lost messages to the receiver, and logs one warning if failures persist. */
+    private void recordFailure(Lane lane, String cause, boolean lostMessages) {
         long now = System.nanoTime();
         if (failures == 0) {
             failingSinceNanos = now;

@@ -355,6 +355,7 @@ class NettyTransportTest {
                 int expected = RawPeer.encode(heartbeatMessage(1, 2, 1)).length;
                 Nodes.awaitCondition("the heartbeat", () -> stalled.urgentBytesReceived() == expected);
                 assertThat(node1.unreachable.take()).as("the loss is reported").isEqualTo(2L);
+                assertThat(node1.transport.peerStats().values()).singleElement().matches(PeerStats::isConnected);
             }
         }
 
