@@ -12,7 +12,6 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -93,9 +92,9 @@ record PointInTime(String text) {
 
     /** Returns the most recent occurrence of a time of day, which is today or yesterday. */
     private static Instant mostRecentTimeOfDay(LocalTime time, Clock clock) {
-        Instant today =
-                LocalDate.now(clock).atTime(time).atZone(clock.getZone()).toInstant();
-        return today.isAfter(clock.instant()) ? today.minus(1, ChronoUnit.DAYS) : today;
+        LocalDateTime today = LocalDate.now(clock).atTime(time);
+        boolean isInFuture = today.atZone(clock.getZone()).toInstant().isAfter(clock.instant());
+        return today.minusDays(isInFuture ? 1 : 0).atZone(clock.getZone()).toInstant();
     }
 
     private CommandException invalidPointInTimeException() {

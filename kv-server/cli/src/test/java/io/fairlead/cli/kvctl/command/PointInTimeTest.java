@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,13 @@ class PointInTimeTest {
     })
     void absolute_and_relative_times_are_parsed(String text, Instant expected) {
         assertThat(new PointInTime(text).toInstant(CLOCK)).isEqualTo(expected);
+    }
+
+    @Test
+    void time_of_yesterday_is_local_time_across_a_daylight_saving_change() {
+        Clock afterChange = Clock.fixed(Instant.parse("2026-03-29T10:00:00Z"), CLOCK.getZone());
+
+        assertThat(new PointInTime("14:30").toInstant(afterChange)).isEqualTo("2026-03-28T13:30:00Z");
     }
 
     @ParameterizedTest
