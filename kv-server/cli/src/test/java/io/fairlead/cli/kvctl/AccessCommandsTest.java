@@ -133,7 +133,7 @@ class AccessCommandsTest {
         assertThat(runKvctlExpectingSuccess("token list"))
                 .contains("ci, reader, , ")
                 .doesNotContain(printed.strip());
-        assertThat(runKvctl("new\n", "user passwd token:ci --interactive=false").err())
+        assertThat(runKvctl("new", "user passwd token:ci --interactive=false").err())
                 .contains("have no password");
         runKvctlExpectingSuccess("token revoke ci");
         assertThat(runKvctl("", "get app/a" + token).err()).contains("invalid auth token", "revoked");

@@ -74,7 +74,7 @@ public record Terminal(
         return isStdoutTty && hasColors ? color.escapeCode + text + "\u001b[0m" : text;
     }
 
-    /** Reads a line from standard input. Returns null if the input ends before a newline. */
+    /** Reads a line from standard input. The last line needs no newline. Returns null at the end of the input. */
     public @Nullable String readLine() {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         try {
@@ -82,7 +82,7 @@ public record Terminal(
             for (; next >= 0 && next != '\n'; next = in.read()) {
                 line.write(next);
             }
-            return next < 0 ? null : LosslessUtf8.decode(ByteString.copyFrom(line.toByteArray()));
+            return next < 0 && line.size() == 0 ? null : LosslessUtf8.decode(ByteString.copyFrom(line.toByteArray()));
         } catch (IOException e) {
             return null;
         }
