@@ -128,7 +128,7 @@ final class AbstractRaft extends Invariant
         requireLegalStep(
                 term > before.currentTerm || before.votedFor == 0,
                 view,
-                () -> "HandleRequestVote: this term's vote was already granted to " + before.votedFor + "'s");
+                () -> "HandleRequestVote: this term's vote was already granted to " + before.votedFor);
         if (vote == view.id() || Objects.equals(leaders.get(term), vote)) {
             return; // A member that leaves repair mode uses up its vote, on itself or on the term's elected leader.
         }

@@ -88,7 +88,7 @@ final class SimWorker implements Worker {
         spins = delayNanos <= 0 ? spins + 1 : 0;
         if (spins == MAX_SPINS) {
             workers.reportFailure(new AssertionError(
-                    "L6 no busy loops: " + this + " scheduled a task without delay " + MAX_SPINS + " times in a row"));
+                    "L10 no busy loops: " + this + " scheduled a task without delay " + MAX_SPINS + " times in a row"));
         }
         TimerTask timer = new TimerTask(task);
         workers.scheduler.scheduleAt(

@@ -200,7 +200,7 @@ public final class MvccWriter implements KeySpace {
             if (!get(range.from(), 0, false, found)) {
                 return 0;
             }
-            deleteExistingKeys(range.from());
+            deleteExistingKey(range.from());
             return 1;
         }
         long deleted = 0;
@@ -227,11 +227,11 @@ public final class MvccWriter implements KeySpace {
     /** Deletes keys that are live, one change each in the given order. */
     public void deleteExistingKeys(List<byte[]> keys) {
         for (byte[] key : keys) {
-            deleteExistingKeys(key);
+            deleteExistingKey(key);
         }
     }
 
-    private void deleteExistingKeys(byte[] key) {
+    private void deleteExistingKey(byte[] key) {
         if (usageTracker.isTracked(key) && get(key, 0, true, found)) {
             usageTracker.onDelete(key, found.valueLength());
         }

@@ -154,7 +154,7 @@ final class LeaderRequests {
         }
     }
 
-    /** Handles an {@code askLeader} request or response. Returns false for any other message. */
+    /** Handles a {@link LeaderQuestion} or its response. Returns false for any other message. */
     boolean tryHandleMessage(RaftMessage message, boolean isLeader, long now) {
         if (message instanceof LeaderQuestion request) {
             onRequest(request, isLeader, now);

@@ -131,13 +131,13 @@ final class LogWriter {
                 }));
     }
 
-    @SuppressWarnings("CatchingUnchecked") // Any failure must stop this group, but not the shared worker.
     /**
      * Appends the batches, syncs them, and only then sends their messages and reports to the loop (figure 2,
      * dissertation §3.8). If a vote were sent before the sync, the member could crash, forget it, and elect a second
      * leader in the same term. If entries were acknowledged before the sync, a crash could lose entries that count as
      * committed.
      */
+    @SuppressWarnings("CatchingUnchecked") // Any failure must stop this group, but not the shared worker.
     private void writeAndSyncBatches(List<PersistBatch> batches) {
         assert workers.logWriter().isCurrent() || workers.loop().isCurrent();
         if (failed) {

@@ -153,13 +153,9 @@ public final class SegmentedLog implements LogStore {
         CorruptionMarker.delete(disk, directory);
     }
 
-    private Segment currentSegment() {
-        return Objects.requireNonNull(current);
-    }
-
     /** Returns the segment that receives new writes. */
     Segment activeSegment() {
-        return currentSegment();
+        return Objects.requireNonNull(current);
     }
 
     private List<Segment> segments() {
@@ -190,8 +186,8 @@ public final class SegmentedLog implements LogStore {
     }
 
     private boolean fitsInSegment(int length) {
-        int footer = (currentSegment().sparseIndex().markCount() + 2) * 16 + SegmentFooter.TRAILER_BYTES;
-        return position + length + footer <= currentSegment().header.fileBytes();
+        int footer = (activeSegment().sparseIndex().markCount() + 2) * 16 + SegmentFooter.TRAILER_BYTES;
+        return position + length + footer <= activeSegment().header.fileBytes();
     }
 
     private void writeBatch(Write write, int length, boolean closing) throws IOException {
@@ -200,9 +196,9 @@ public final class SegmentedLog implements LogStore {
             buffer = ByteBuffer.allocateDirect(Math.max(length + padding, buffer.capacity() * 2));
         }
         Batch.Header header = Batch.encode(
-                write, closing, lastBatch + 1, syncedBatch, currentSegment().checksumSalt(), position, buffer);
+                write, closing, lastBatch + 1, syncedBatch, activeSegment().checksumSalt(), position, buffer);
         buffer.limit(length + padding).put(length, ZEROS, 0, padding);
-        currentSegment().file.write(buffer, position);
+        activeSegment().file.write(buffer, position);
         lastBatch++;
         applyWriteToMetadata(write, position + header.entriesOffset(), position + length);
         position += length;
@@ -219,7 +215,7 @@ public final class SegmentedLog implements LogStore {
         long end = position + length;
         long blockEnd = (end + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
         boolean beginsBlock = blockEnd - BLOCK_BYTES >= position;
-        return beginsBlock && blockEnd <= currentSegment().header.fileBytes() ? (int) (blockEnd - end) : 0;
+        return beginsBlock && blockEnd <= activeSegment().header.fileBytes() ? (int) (blockEnd - end) : 0;
     }
 
     private void applyWriteToMetadata(Write write, long offset, long end) {
@@ -233,7 +229,7 @@ public final class SegmentedLog implements LogStore {
         if (write.truncateFrom() != 0) {
             syncedIndex = Math.min(syncedIndex, write.truncateFrom() - 1);
         }
-        LogRecovery.updateSegmentIndexes(write, currentSegment(), offset, end, segments());
+        LogRecovery.updateSegmentIndexes(write, activeSegment(), offset, end, segments());
     }
 
     private void advanceLogStart(EntryId id) {
@@ -245,8 +241,8 @@ public final class SegmentedLog implements LogStore {
      * and lose the end of the old one, leaving a gap in the log.
      */
     private void rollSegment(int length) throws IOException {
-        currentSegment().seal(lastBatch, state.lastEntryId(), position);
-        currentSegment().file.sync();
+        activeSegment().seal(lastBatch, state.lastEntryId(), position);
+        activeSegment().file.sync();
         markSynced();
         beginSegment(length);
     }
@@ -279,7 +275,7 @@ public final class SegmentedLog implements LogStore {
         // Never retry a failed sync. The kernel may have dropped the dirty pages, so a retry could report success for
         // data that is lost.
         failed = true;
-        currentSegment().file.sync();
+        activeSegment().file.sync();
         markSynced();
         failed = false;
     }
@@ -291,7 +287,7 @@ public final class SegmentedLog implements LogStore {
 
     @Override
     public boolean needsNextSegment() {
-        return position >= currentSegment().header.fileBytes() / 2 && !files.hasSpareFile();
+        return position >= activeSegment().header.fileBytes() / 2 && !files.hasSpareFile();
     }
 
     @Override
@@ -371,11 +367,11 @@ public final class SegmentedLog implements LogStore {
             if (!failed) {
                 failed = true;
                 if (syncedBatch < lastBatch) {
-                    currentSegment().file.sync();
+                    activeSegment().file.sync();
                     markSynced();
                 }
                 writeBatch(new Write(null, 0, List.of(), null), Batch.HEADER_BYTES, true);
-                currentSegment().file.sync();
+                activeSegment().file.sync();
             }
         } finally {
             closeFiles();

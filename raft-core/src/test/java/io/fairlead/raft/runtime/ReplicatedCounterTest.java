@@ -320,10 +320,8 @@ class ReplicatedCounterTest {
             CompletionStage<Long> lost = cluster.group(leader).propose(incrementCommand(1));
             assertThatThrownBy(() -> awaitResult(cluster.group(leader).stopped()))
                     .hasMessageContaining("the disk is gone");
-            assertThat(lost.toCompletableFuture()
-                            .handle((result, failure) -> failure != null)
-                            .join())
-                    .isNotNull();
+            // The followers may still commit the entry, but this member never applies it.
+            assertThat(lost).failsWithin(Duration.ofSeconds(60));
             long other = cluster.anyFollowerId();
             awaitResult(cluster.group(other == leader ? 1 + leader % 3 : other).propose(incrementCommand(1)));
         }

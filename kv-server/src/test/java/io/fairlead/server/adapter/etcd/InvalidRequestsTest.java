@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests that invalid requests fail with exactly etcd's status codes and messages, because clients compare them. */
@@ -63,7 +64,7 @@ class InvalidRequestsTest {
     private static int port;
     private static TestMember member;
     private static ManagedChannel channel;
-    private final KVGrpc.KVBlockingStub kv = member.kvStub();
+    private KVGrpc.KVBlockingStub kv;
 
     @BeforeAll
     static void start() throws IOException {
@@ -72,6 +73,12 @@ class InvalidRequestsTest {
         AdapterSupport.awaitReady(port);
         channel = Grpc.newChannelBuilderForAddress("127.0.0.1", port, InsecureChannelCredentials.create())
                 .build();
+    }
+
+    /** Each test gets its own stub, because the deadline starts when a stub is created. */
+    @BeforeEach
+    void createStub() {
+        kv = member.kvStub();
     }
 
     @AfterAll
