@@ -19,8 +19,8 @@ import io.fairlead.kv.table.MemberTable;
 import java.util.List;
 
 /**
- * Holds all state that commands change: the keys and the unversioned tables. Each {@link #writeBatch} writes the pending
- * changes and the applied index as one RocksDB batch, and creates a new read view.
+ * Holds all state that commands change: the keys and the unversioned tables. Each {@link #writeBatch} writes the
+ * pending changes and the applied index as one RocksDB batch, and creates a new read view.
  *
  * <p><b>Threads:</b> the applier thread only.
  */

@@ -23,7 +23,10 @@ public final class TokenKeys {
         return ByteString.copyFrom(key);
     }
 
-    /** Returns whether the cluster-wide key for login tokens still has to be set with a {@link #buildSetTokenKeyRequest}. */
+    /**
+     * Returns whether the cluster-wide key for login tokens still has to be set with a
+     * {@link #buildSetTokenKeyRequest}.
+     */
     public static boolean needsSharedKey(KvStore store) {
         AuthState state = store.accounts().state();
         return state.getEnabled() && !state.getTokenKeyShared() && store.supports(Feature.SHARED_TOKEN_KEY);

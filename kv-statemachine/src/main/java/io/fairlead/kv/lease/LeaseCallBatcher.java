@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * calls that arrive meanwhile are batched into the next. Calls are safe to repeat, so they are retried until they time
  * out.
  *
- * <p><b>Threads:</b> any thread may use {@link #enqueueCall} and {@link #close}; everything else runs on the lease worker
- * thread.
+ * <p><b>Threads:</b> any thread may use {@link #enqueueCall} and {@link #close}; everything else runs on the lease
+ * worker thread.
  */
 final class LeaseCallBatcher {
     /**

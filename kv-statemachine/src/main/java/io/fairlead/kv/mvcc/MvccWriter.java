@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksIterator;
 
 /**
- * Writes keys. All changes between two calls of {@link #finishBatchAndCreateView} form one RocksDB batch, and are visible only
- * through this writer until then. The changes between {@link #beginWrite} and {@link #endWrite} share one revision.
+ * Writes keys. All changes between two calls of {@link #finishBatchAndCreateView} form one RocksDB batch, and are
+ * visible only through this writer until then. The changes between {@link #beginWrite} and {@link #endWrite} share one
+ * revision.
  *
  * <p>A large write is flushed to the database in several batches. Readers see none of them until the last is published.
  * After a crash, the partial write is {@linkplain #rollBackUnfinishedWrite rolled back}, so that the command can be
@@ -442,7 +443,10 @@ public final class MvccWriter implements KeySpace {
         compactedRevision = newCompactedRevision;
     }
 
-    /** Returns and clears the key changes since the last call. Call this method right after {@link #finishBatchAndCreateView}. */
+    /**
+     * Returns and clears the key changes since the last call. Call this method right after
+     * {@link #finishBatchAndCreateView}.
+     */
     public ChangeBatch takeChanges() {
         ChangeBatch taken = changeBatch;
         changeBatch = new ChangeBatch(revision);

@@ -128,8 +128,8 @@ public final class LeaseTable implements LeaseAttachmentListener {
     }
 
     /**
-     * Returns whether the pending RocksDB batch attaches keys to a lease or detaches any. {@link #readAttachedKeys} does not see
-     * such changes.
+     * Returns whether the pending RocksDB batch attaches keys to a lease or detaches any. {@link #readAttachedKeys}
+     * does not see such changes.
      */
     public boolean hasPendingKeyChanges(long id) {
         return withChangedKeys.contains(id);
@@ -137,7 +137,8 @@ public final class LeaseTable implements LeaseAttachmentListener {
 
     /**
      * Returns the first keys of a lease from RocksDB, stopping at {@code maxKeys} or once they total {@code maxBytes}.
-     * The scan resumes after {@link #markKeysDeletedUpTo}, so that RocksDB does not skip the same tombstones on every call.
+     * The scan resumes after {@link #markKeysDeletedUpTo}, so that RocksDB does not skip the same tombstones on every
+     * call.
      */
     public KeyPage readAttachedKeys(long id, int maxKeys, int maxBytes) {
         byte[] from = id == resumeLease ? resumeKey : NOTHING;

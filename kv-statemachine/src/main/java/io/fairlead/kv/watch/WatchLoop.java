@@ -19,7 +19,10 @@ import java.util.function.Consumer;
  * <p><b>Threads:</b> the watch worker thread only.
  */
 final class WatchLoop {
-    /** The interval for counting messages to large groups of watchers. Batched events are sent at its end. */
+    /**
+     * Once large groups of watchers have received enough messages within this interval, their further events are
+     * batched until it ends.
+     */
     static final long BATCHING_INTERVAL_NANOS = 10_000_000;
 
     private static final int MAX_LINEAR_GROUPS = 8;

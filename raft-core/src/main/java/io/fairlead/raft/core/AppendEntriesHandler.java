@@ -169,6 +169,7 @@ final class AppendEntriesHandler {
         }
         pendingAcknowledgment = null;
         if (reply.term() != server.term()) {
+            // A newer leader may have replaced the entries, so the old leader must not count them (§5.3).
             return;
         }
         if (reply.index() <= log.durableIndex()) {

@@ -72,7 +72,7 @@ final class ElectionTimer {
 
     /**
      * Restarts the election timer with a random timeout. With equal timeouts, candidates could split the vote forever
-     * (§5.2). A member that may not campaign has no deadline, except to confirm its own removal.
+     * (§5.2). A member that is not eligible for leadership has no deadline, except to confirm its own removal.
      */
     void reset(long now) {
         if (suspended) {

@@ -117,6 +117,7 @@ final class Elections {
             return Refusal.IN_REPAIR;
         }
         if (server.disk.isStalled()) {
+            // This member could not sync its vote, so the candidate would increment its term without getting it.
             return Refusal.SICK_DISK;
         }
         if (server.eligibility.isLeaderSticky(now) && request.from() != server.leader()) {

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class Leadership {
     /**
      * The number of minimum election timeouts without a quorum after which the leader steps down. It equals a
-     * follower's longest timeout, so that a pause of the whole machine does not depose a leader that no follower would
-     * replace.
+     * follower's longest regular timeout, so that a pause of the whole machine does not depose a leader that no
+     * follower would replace.
      */
     private static final int CHECK_QUORUM_TIMEOUTS = 2;
 
@@ -198,6 +198,7 @@ final class Leadership {
      * leader would keep its clients waiting for writes that it can never commit (dissertation §6.2).
      */
     void onHeartbeatTimeout(long now) {
+        // A late timer means that this process was paused, and responses may still be waiting in its queue.
         boolean late = now - heartbeatDeadline > settings.electionTimeoutNanos() / 2;
         heartbeatDeadline = nextHeartbeatNanos(now);
         long overdue = quorumOverdueNanos(now);
@@ -322,6 +323,8 @@ final class Leadership {
 
     void onAppendEntriesReply(AppendEntriesReply reply, long now) {
         Progress progress = progressOf(reply.from());
+        // This leader never sent an index beyond its log. Recording one would count future entries as replicated
+        // (§5.3).
         if (progress == null || reply.index() > log.lastIndex()) {
             return;
         }

@@ -76,6 +76,9 @@ final class LogReplicator {
                 && progress.canSendAppend()
                 && log.termAt(from - 1) != TermIndex.UNKNOWN
                 && log.contains(entries.get(entries.size() - 1).id())) {
+            // The peer or the log may have changed during the read. Entries that do not follow nextIndex - 1 in the
+            // current log
+            // would break Log Matching (§5.3).
             sendEntries(progress, entries, now);
         }
     }

@@ -39,7 +39,8 @@ public interface Outbox {
     void readEntries(long peer, long from, long to, int maxBytes);
 
     /**
-     * Reports that a read from {@link RaftServer#requestReadIndex} may be served once this member has applied {@code index}.
+     * Reports that a read from {@link RaftServer#requestReadIndex} may be served once this member has applied
+     * {@code index}.
      */
     void onReadReady(long readId, long index);
 

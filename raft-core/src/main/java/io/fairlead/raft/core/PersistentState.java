@@ -56,8 +56,8 @@ final class PersistentState {
     }
 
     /**
-     * Advances to {@code term} if it is higher, and then sets the vote to {@code vote} (0 for none). Lowering the term,
-     * or clearing the vote within a term, would allow a second vote in that term (§5.1, §5.2).
+     * Advances to {@code term} with the vote {@code vote} (0 for none). Does nothing if that is the current term.
+     * Lowering the term, or clearing the vote within a term, would allow a second vote in that term (§5.1, §5.2).
      */
     void enterTerm(long term, long vote) {
         checkAtMost("current term", currentTerm, "new term", term);
@@ -129,6 +129,7 @@ final class PersistentState {
                 ? List.of()
                 : log.tail().entries(firstUnsubmittedIndex, Integer.MAX_VALUE);
         boolean termOrVoteChanged = currentTerm != lastWritten.term() || votedFor != lastWritten.votedFor();
+        // A new commit index alone needs no write: a restarted member learns it from the leader (dissertation §3.8).
         boolean mustSync = termOrVoteChanged
                 || !entries.isEmpty()
                 || pendingTruncate != 0

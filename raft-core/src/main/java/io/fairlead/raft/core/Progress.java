@@ -167,7 +167,11 @@ final class Progress {
         }
     }
 
-    /** Resets the match index and probes again, because the peer has lost entries that it had acknowledged. */
+    /**
+     * Resets the match index and probes again, because the peer has lost entries that it had acknowledged. Those
+     * acknowledgments still count toward a commit. That is safe because {@link RepairMode#mayVoteFor} keeps the peer
+     * from voting for a candidate that lacks the entries (§5.4.1, ADR 0008).
+     */
     void onEntriesLost(long rejected) {
         matchIndex = 0;
         reset(State.PROBE);

@@ -56,7 +56,8 @@ public final class RaftServer {
     /**
      * Creates a follower from the state that was recovered from disk.
      *
-     * @param seed the seed for election timeouts and process run IDs; must be different on every start
+     * @param seed the seed for election timeouts and process run IDs; must be different on every start, or a delayed
+     *     response to an earlier run could be taken for a current one
      * @param now the monotonic time in nanoseconds, as in all other methods
      */
     public RaftServer(ServerSettings settings, RestoredState restored, long seed, long now, Outbox outbox) {
@@ -305,6 +306,7 @@ public final class RaftServer {
         forwarder.flush();
         appendHandler.flush();
         persistent.persist();
+        // The snapshot replaces the state. Entries that were applied after it could take effect twice (§7).
         if (!snapshotHandler.isInstalling()) {
             log.applyCommitted(settings.maxApplyBytes(), outbox);
         }
@@ -427,12 +429,12 @@ public final class RaftServer {
         return log.appliedIndex();
     }
 
-    /** Term and index of an entry; term -1 if it is not in the log. */
+    /** Returns the ID of an entry, with the term from {@link #termAt}. */
     public EntryId entryId(long index) {
         return new EntryId(log.termAt(index), index);
     }
 
-    /** The term of an entry; -1 if it is not in the log. */
+    /** Returns the term of an entry in the log or of the last compacted entry, and otherwise -1. */
     public long termAt(long index) {
         return log.termAt(index);
     }

@@ -118,7 +118,9 @@ final class ReplicatedLog {
         return tail;
     }
 
-    /** Returns the term of an entry, or {@link TermIndex#UNKNOWN} if it is compacted or after the end of the log. */
+    /**
+     * Returns the term of an entry in the log or of the last compacted entry, and otherwise {@link TermIndex#UNKNOWN}.
+     */
     long termAt(long index) {
         return index > lastIndex() || index < beforeFirst.index() ? TermIndex.UNKNOWN : terms.termAt(index);
     }
@@ -297,7 +299,7 @@ final class ReplicatedLog {
     /**
      * Evicts durable, applied entries from the cache.
      *
-     * @param neededFrom the first index that a peer still needs
+     * @param neededFrom the first index that a peer still needs; those entries are evicted only if the cache is full
      */
     void evictCachedEntries(long neededFrom) {
         tail.evict(Math.min(durableIndex, Math.min(applyingIndex, appliedIndex)), neededFrom);

@@ -13,9 +13,13 @@
  *
  * <ol>
  *   <li>State: {@link RaftServer}, {@link Outbox}, {@link PersistentState} and {@link RoleTransitions}.
- *   <li>Leader election (§5.2): {@link Elections}, {@link ElectionTimer} and {@link Quorum}.
+ *       {@link MessageDispatcher} checks the terms of responses (§5.1).
+ *   <li>Leader election (§5.2): {@link Elections}, {@link ElectionTimer}, {@link ElectionEligibility} and
+ *       {@link Quorum}.
  *   <li>Log replication (§5.3, §5.4): {@link Leadership}, {@link LogReplicator} and {@link Progress} on the leader,
- *       {@link AppendEntriesHandler} on a follower, and {@link ReplicatedLog} on both. This completes basic Raft.
+ *       {@link AppendEntriesHandler} on a follower, and {@link ReplicatedLog} and {@link LogEditor} on both. This
+ *       completes basic Raft. So far, assume that every {@code Standing} is {@code WHOLE}, which means that the member
+ *       has lost no data.
  *   <li>Membership changes (§6): {@link ConfigurationSteps} and {@link MembershipChange}.
  *   <li>Snapshots (§7): {@link SnapshotOffers} and {@link InstallSnapshotHandler}.
  *   <li>Linearizable reads (§8): {@link ReadRounds}, {@link LeaderReads} and {@link LeaderLease}.
@@ -35,8 +39,8 @@
  *   <li>In {@link Elections#onRequestVote}, each voter checks that it has not voted for another candidate in this term
  *       and that the candidate's log is up to date. It syncs its vote, and then responds.
  *   <li>{@link Elections#onRequestVoteReply} counts the votes. With a majority, {@link RoleTransitions#becomeLeader}
- *       creates a {@link Leadership}, which appends a no-op entry. Committing that entry also commits all entries that
- *       the leader has from earlier terms.
+ *       creates a {@link Leadership}, which appends a no-op entry, or the initial configuration in a new group.
+ *       Committing that entry also commits all entries that the leader has from earlier terms.
  * </ol>
  *
  * <h2>One write</h2>

@@ -19,8 +19,8 @@ import java.util.function.Supplier;
  * <p>A heartbeat is sent only after every loop has run since the previous one, so that the other loops cannot mask a
  * hung one.
  *
- * <p><b>Threads:</b> the first loop owns all state. Any thread may call {@link #onHeartbeat}, {@link #sendNodeStatusesToGroup}
- * and {@link #renewProcessRunId}.
+ * <p><b>Threads:</b> the first loop owns all state. Any thread may call {@link #onHeartbeat},
+ * {@link #sendNodeStatusesToGroup} and {@link #renewProcessRunId}.
  */
 final class NodeHeartbeat {
     private final long self;

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * operation, and no allocation if the item extends {@link Queued}.
  *
  * <p><b>Threads:</b> any thread may add items. Batches run one at a time on the worker, or on another one with
- * {@link #tryScheduleOnWorker}. A stage that is scheduled or running is not scheduled again, so a busy stage needs no wake-ups.
+ * {@link #tryScheduleOnWorker}. A stage that is scheduled or running is not scheduled again, so a busy stage needs no
+ * wake-ups.
  *
  * <p><b>Memory:</b> the queue has no limit of its own. Each user limits its items in flight.
  */

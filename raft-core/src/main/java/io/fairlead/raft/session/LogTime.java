@@ -42,7 +42,7 @@ final class LogTime {
         return readingNanos;
     }
 
-    /** Returns the log time, in nanoseconds since the first clock reading. */
+    /** Returns the log time in nanoseconds: the sum of the intervals between each leader's clock readings. */
     long nowNanos() {
         return nowNanos;
     }

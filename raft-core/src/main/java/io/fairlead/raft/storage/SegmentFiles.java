@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Creates, preallocates and recycles segment files. A file is renamed to a segment name only after its header and space
  * are durable. Otherwise recovery could not distinguish a half-created file from a corrupt segment.
  *
- * <p><b>Threads:</b> only the log writer calls {@link #createSegment} and {@link #replaceWithSyncedCopy}; any thread may call the other
- * methods. One thread at a time claims the spare file.
+ * <p><b>Threads:</b> only the log writer calls {@link #createSegment} and {@link #replaceWithSyncedCopy}; any thread
+ * may call the other methods. One thread at a time claims the spare file.
  */
 final class SegmentFiles implements AutoCloseable {
     private static final String SPARE = "spare";

@@ -118,8 +118,8 @@ final class Link {
     }
 
     /**
-     * Accepts a message from the send queue. Returns true for the first message since the last {@link #writeQueuedMessages}; the
-     * caller must then call that method.
+     * Accepts a message from the send queue. Returns true for the first message since the last
+     * {@link #writeQueuedMessages}; the caller must then call that method.
      */
     boolean enqueueForWrite(OutboundMessage outgoing) {
         assert loop.inEventLoop();

@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The outbound connections to another member: one link per lane, all on the same event loop.
  *
- * <p><b>Threads:</b> any thread may call {@link #linkForLane} and {@link #handshakeError}; all other methods run on the event
- * loop.
+ * <p><b>Threads:</b> any thread may call {@link #linkForLane} and {@link #handshakeError}; all other methods run on the
+ * event loop.
  */
 final class Peer {
     private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
@@ -27,7 +27,7 @@ final class Peer {
     private final EventLoop loop;
     private final Map<Lane, Link> links = new EnumMap<>(Lane.class);
     private final PeerCounters counters = new PeerCounters();
-    /** All addresses of the member, in the order in which they are tried. */
+    /** The configured addresses. Connection attempts alternate between these and the fallback addresses. */
     private List<Address> addresses;
     /** The addresses that the member advertised in its handshake, if any. */
     private List<Address> advertisedAddresses = List.of();

@@ -144,7 +144,7 @@ public final class Tls {
         }
         String message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
         if (message.startsWith(PLAIN_ALERT)) {
-            // The alert cannot be read. A peer that times out during the handshake sends one too.
+            // The JDK cannot decode this alert, so a rejected certificate and a timeout look the same.
             return "the remote side aborted the handshake: it has timed out, or rejected the certificate of this member";
         }
         if (message.contains("Empty client certificate chain")) {
@@ -162,7 +162,7 @@ public final class Tls {
      * Checks whether a handshake failed because the remote side rejected this side's certificate.
      *
      * @param failure the exception from Netty or the JDK
-     * @return whether the remote side reported that it rejected the certificate
+     * @return whether the remote side rejected the certificate, or sent an unreadable alert that may mean so
      */
     public static boolean isRefusedCertificate(Throwable failure) {
         String message = String.valueOf(unwrapDecoderException(failure).getMessage());

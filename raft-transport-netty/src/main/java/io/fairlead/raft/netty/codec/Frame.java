@@ -3,7 +3,8 @@ package io.fairlead.raft.netty.codec;
 /**
  * The body of one frame. The object is reused, so it is valid only during the callback that receives it.
  *
- * <p>The decoder may keep the backing array, unless the array is {@linkplain #usesReusedArray() reused for the next frame}.
+ * <p>The decoder may keep the backing array, unless the array is {@linkplain #usesReusedArray() reused for the next
+ * frame}.
  */
 public final class Frame {
     private byte[] array = new byte[0];

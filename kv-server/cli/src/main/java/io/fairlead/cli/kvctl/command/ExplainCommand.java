@@ -45,7 +45,7 @@ public final class ExplainCommand implements Callable<Integer> {
     }
 
     /**
-     * Fetches a diagnostic endpoint. Returns a missing node if access is denied, so that the other findings are still
+     * Fetches a diagnostic endpoint. Returns a missing node if the request fails, so that the other findings are still
      * reported.
      */
     private static JsonNode fetchJsonOrMissingNode(HttpApiClient http, String path) {
