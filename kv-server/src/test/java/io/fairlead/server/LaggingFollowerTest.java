@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * a request to a follower that has not received the change.
  *
  * <p>Requests are written as "METHOD path body". In them, {@code $name} is a name that is unique to the test, and
- * {@code $key} is that name in Base64.
+ * {@code $key} is that name in Base64. {@code $id} is a unique number.
  */
 class LaggingFollowerTest {
     /** A single run can miss a stale read; see {@link LaggingCluster#callWhileLagging}. */
@@ -209,6 +209,31 @@ class LaggingFollowerTest {
 
         assertThat(response.status()).as(response.body()).isBetween(200, 204);
         assertThat(response.status() + " " + response.body()).as(label).contains(fillPlaceholders(expected));
+    }
+
+    static Stream<Arguments> readsOfChangedState() {
+        String registerClient = NACOS_REGISTER.replace("port=80", "port=$id");
+        return repeatCases(
+                Arguments.of("revision_at_time", ETCD_PUT, "GET /cluster/v1/times?at=" + Long.MAX_VALUE, "/revision"),
+                Arguments.of("nacos_client_list", registerClient, "GET /nacos/v2/ns/client/list", "/data"),
+                Arguments.of(
+                        "nacos_client",
+                        registerClient,
+                        "GET /nacos/v2/ns/client?clientId=192.0.2.1:$id%23true",
+                        "/data/clientId"),
+                Arguments.of("nacos_service_count", NACOS_REGISTER, "GET /nacos/v1/ns/health/server", "/msg"));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("readsOfChangedState")
+    void lagging_follower_does_not_return_the_state_before_a_change(
+            String label, String change, String request, String field) throws Throwable {
+        JsonNode before = send(leader, request).json().at(field);
+
+        HttpResult response = sendWhileLagging(change, request);
+
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        assertThat(response.json().at(field)).as(label).isNotEqualTo(before);
     }
 
     static Stream<Arguments> repeatedWrites() {
@@ -377,6 +402,50 @@ class LaggingFollowerTest {
     }
 
     @RepeatedTest(RUNS)
+    void config_stream_resumes_at_revision_that_follower_has_not_applied() throws Throwable {
+        CompletableFuture<String> revision = new CompletableFuture<>();
+
+        HttpTester.Event first = CLUSTER.callWhileLagging(
+                () -> revision.complete(sendAndAssertSuccess(leader, ETCD_PUT)
+                        .json()
+                        .at("/header/revision")
+                        .asText()),
+                () -> {
+                    try (HttpTester.EventStream events =
+                            follower.http().openEventStream("/config/v1/events?after=" + revision.join())) {
+                        return events.next();
+                    }
+                });
+
+        assertThat(first.id()).isEqualTo(revision.join());
+    }
+
+    @RepeatedTest(RUNS)
+    void nacos_service_whose_last_instance_has_left_can_be_deleted() throws Throwable {
+        CLUSTER.callWhileLagging(
+                () -> {
+                    sendAndAssertSuccess(leader, REGISTER);
+                    sendAndAssertSuccess(leader, "DELETE " + INSTANCE);
+                },
+                () -> sendAndAssertSuccess(follower, "DELETE /nacos/v3/admin/ns/service?serviceName=$name"));
+    }
+
+    @RepeatedTest(RUNS)
+    void linearizable_member_list_sees_acknowledged_update() throws Throwable {
+        String list = "POST /v3/cluster/member/list {'linearizable':true}";
+        JsonNode member = sendAndAssertSuccess(leader, list).json().at("/members/0");
+        String url = member.at("/peerURLs/0").asText();
+        String alias = url.replace("127.0.0.1", "localhost");
+        String update = "POST /v3/cluster/member/update {'ID':" + member.path("ID") + ",'peerURLs':['" + url;
+        try {
+            assertThat(sendWhileLagging(update + "','" + alias + "']}", list).body())
+                    .contains(alias);
+        } finally {
+            sendAndAssertSuccess(leader, update + "']}");
+        }
+    }
+
+    @RepeatedTest(RUNS)
     void subscription_starts_with_acknowledged_version() throws Throwable {
         sendAndAssertSuccess(leader, PUBLISH);
 
@@ -515,6 +584,36 @@ class LaggingFollowerTest {
         }
     }
 
+    static Stream<Arguments> privilegedRequests() {
+        return repeatCases(
+                Arguments.of("user_add", "POST /v3/auth/user/add {'name':'$name-other','password':'secret'}", "header"),
+                Arguments.of("member_remove", "POST /v3/cluster/member/remove {'ID':1}", "member not found"),
+                Arguments.of(
+                        "leader_transfer", "POST /v3/maintenance/transfer-leadership {'targetID':1}", "not leader"));
+    }
+
+    /** The token is older than the grant, so it does not tell the follower that its accounts are outdated. */
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("privilegedRequests")
+    void request_is_authorized_by_role_that_follower_has_not_applied(String label, String request, String expected)
+            throws Throwable {
+        sendAndAssertSuccess(leader, "POST /v3/auth/user/add {'name':'$name','password':'$name'}");
+        AdapterSupport.enableAuthentication(leader.http());
+        try {
+            String token = AdapterSupport.fetchAuthToken(leader.http(), name);
+
+            HttpResult response = CLUSTER.callWhileLagging(
+                    () -> sendAsRoot("POST /v3/auth/user/grant {'user':'$name','role':'root'}"),
+                    () -> send(follower, request, "Authorization", token));
+
+            assertThat(response.status()).as(response.body()).isNotIn(401, 403);
+            assertThat(response.body()).as(label).contains(fillPlaceholders(expected));
+        } finally {
+            sendAsRoot("POST /v3/auth/disable {}");
+            CLUSTER.awaitFollowerCaughtUp();
+        }
+    }
+
     private void assertNewUserCanSend(String user, String request) throws Throwable {
         CompletableFuture<String> token = new CompletableFuture<>();
         CLUSTER.callWhileLagging(
@@ -555,7 +654,10 @@ class LaggingFollowerTest {
     }
 
     private String fillPlaceholders(String template) {
-        return template.replace("$name", name).replace("$key", base64(name)).replace('\'', '"');
+        return template.replace("$name", name)
+                .replace("$id", Integer.toString(id))
+                .replace("$key", base64(name))
+                .replace('\'', '"');
     }
 
     private static String base64(String text) {

@@ -7,7 +7,10 @@ import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RangeResponse;
+import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.kv.proto.TxnResponse;
 import io.fairlead.raft.spi.Command;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +76,44 @@ class CountTest {
                 assertThat(countKeysInRange(store, "k1", "k4", revision))
                         .as("revision %s", revision)
                         .isEqualTo(expectedCount(past.get(revision), "k1", "k4"));
+            }
+        }
+    }
+
+    @Test
+    void count_in_a_transaction_includes_earlier_changes_of_its_batch() throws IOException {
+        Random random = new Random(11);
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        RangeRequest.Builder range =
+                RangeRequest.newBuilder().setKey(bytes("k1")).setRangeEnd(bytes("k8"));
+        txn.addSuccessBuilder().setRequestRange(range.clone().setCountOnly(true));
+        txn.addSuccessBuilder().setRequestRange(range.clone().setLimit(1));
+        try (TestStore store = new TestStore(directory)) {
+            for (int round = 0; round < 40; round++) {
+                List<Command> batch = new ArrayList<>();
+                for (int i = 0; i < 6; i++) {
+                    String key = "k" + random.nextInt(10);
+                    if (random.nextInt(3) == 0) {
+                        batch.add(store.nextCommand(
+                                KvCommand.Kind.DELETE_RANGE,
+                                DeleteRangeRequest.newBuilder()
+                                        .setKey(bytes(key))
+                                        .build()));
+                        expected.remove(key);
+                    } else {
+                        batch.add(putCommand(store, key));
+                        expected.add(key);
+                    }
+                }
+                batch.add(store.nextCommand(KvCommand.Kind.TXN, txn.build()));
+
+                TxnResponse response = TxnResponse.parseFrom(
+                        store.applyAll(batch).get(batch.size() - 1).body());
+
+                long count = expectedCount(expected, "k1", "k8");
+                assertThat(response.getResponsesList())
+                        .map(op -> op.getResponseRange().getCount())
+                        .containsExactly(count, count);
             }
         }
     }

@@ -8,7 +8,9 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvCommand.Kind;
 import io.fairlead.kv.KvCommand.Origin;
 import io.fairlead.kv.proto.AlarmRequest;
+import io.fairlead.kv.proto.CompactionRequest;
 import io.fairlead.kv.proto.Event;
+import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
@@ -115,6 +117,48 @@ class RetentionBoundaryTest {
     }
 
     @Test
+    void compaction_sees_earlier_compactions_and_writes_of_its_batch(@TempDir Path directory) {
+        try (TestStore member = openWithHistory(directory)) {
+            List<Command> batch = new ArrayList<>();
+            batch.add(member.nextCommand(
+                    Kind.PUT, PutRequest.newBuilder().setKey(bytes("a")).build()));
+            for (long revision : new long[] {10, 9, 10, LATEST + 2, LATEST + 1, LATEST}) {
+                batch.add(member.nextCommand(
+                        Kind.COMPACTION,
+                        CompactionRequest.newBuilder().setRevision(revision).build()));
+            }
+
+            assertThat(member.applyAll(batch))
+                    .map(result -> result.isError() ? result.error().name() : "ok")
+                    .containsExactly("ok", "ok", "COMPACTED", "COMPACTED", "FUTURE_REVISION", "ok", "COMPACTED");
+            assertThat(member.store().compactedRevision()).isEqualTo(LATEST + 1);
+        }
+    }
+
+    /** Revision 12 deletes a key. */
+    @ParameterizedTest
+    @ValueSource(longs = {11, 12, 13})
+    void backup_during_an_unfinished_compaction_has_all_retained_events(long compacted, @TempDir Path directory)
+            throws IOException {
+        Path file = directory.resolve("backup");
+        try (TestStore member = openWithHistory(directory.resolve("source"), Duration.ofHours(1))) {
+            member.compact(compacted);
+            try (KvBackup backup = member.store().backup(List.of(), 4096);
+                    OutputStream out = Files.newOutputStream(file)) {
+                backup.writeTo(out);
+            }
+            assertThat(member.store().compacted(compacted)).isNotDone();
+
+            KvRestore.restore(file, new KvRestore.Terms(LATEST, 0, true), directory.resolve("restored"));
+
+            try (TestStore restored = new TestStore(directory.resolve("restored"))) {
+                assertThat(readEvents(restored, compacted)).isEqualTo(readEvents(member, compacted));
+                assertThat(readThroughEveryApi(restored, compacted)).isEqualTo(readThroughEveryApi(member, compacted));
+            }
+        }
+    }
+
+    @Test
     void revision_retention_keeps_exactly_the_configured_count() {
         Retention retention = Retention.ofRevisions(10);
         assertThat(retention.sampleAndChooseCompactionRevision(0, 9)).isZero();
@@ -147,7 +191,11 @@ class RetentionBoundaryTest {
 
     /** Opens a store in which every revision overwrites one key, and puts or deletes another. */
     private static TestStore openWithHistory(Path directory) {
-        TestStore member = new TestStore(directory, KvOptions.defaults().withCompaction(2, Duration.ofMillis(1)));
+        return openWithHistory(directory, Duration.ofMillis(1));
+    }
+
+    private static TestStore openWithHistory(Path directory, Duration compactionPause) {
+        TestStore member = new TestStore(directory, KvOptions.defaults().withCompaction(2, compactionPause));
         for (long revision = 2; revision <= LATEST; revision++) {
             TxnRequest.Builder txn = TxnRequest.newBuilder();
             txn.addSuccessBuilder().getRequestPutBuilder().setKey(bytes("a")).setValue(bytes("v" + revision));

@@ -6,6 +6,8 @@ import io.fairlead.kv.proto.CompactionRequest;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.raft.spi.Command;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,6 +55,35 @@ class RevisionTimesTest {
         assertThat(store.store().revisionAt(NOON + 59_999)).isEqualTo(first);
         assertThat(store.store().revisionAt(NOON + 60_000)).isEqualTo(second);
         assertThat(store.store().revisionAt(NOON + 86_400_000)).isEqualTo(third);
+    }
+
+    @Test
+    void each_write_in_a_batch_gets_its_own_time() {
+        long first = putAtTime("a", NOON);
+        List<Command> batch = new ArrayList<>();
+        for (int minute = 1; minute <= 3; minute++) {
+            // A put with an unknown lease fails, so its time belongs to no revision.
+            batch.add(putCommand(99, NOON + minute * 60_000L - 30_000));
+            batch.add(putCommand(0, NOON + minute * 60_000L));
+        }
+
+        store.applyAll(batch);
+
+        for (int minute = 1; minute <= 3; minute++) {
+            long time = NOON + minute * 60_000L;
+            assertThat(store.store().timeOf(first + minute)).isEqualTo(time);
+            assertThat(store.store().revisionAt(time)).isEqualTo(first + minute);
+            assertThat(store.store().revisionAt(time - 1)).isEqualTo(first + minute - 1);
+        }
+    }
+
+    private Command putCommand(long lease, long clockMillis) {
+        PutRequest request = PutRequest.newBuilder()
+                .setKey(TestStore.bytes("a"))
+                .setLease(lease)
+                .build();
+        KvCommand.Origin origin = new KvCommand.Origin(0, clockMillis, "", 0);
+        return new Command(++index, 1, KvCommand.encode(KvCommand.Kind.PUT, origin, request), true);
     }
 
     @Test

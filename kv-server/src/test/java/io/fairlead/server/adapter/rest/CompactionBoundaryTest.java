@@ -12,13 +12,13 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Reads the history of the registry and of the config center at the compacted revision and next to it. */
+/** Reads the history of the registry, the config center and etcd v2 at the compacted revision and next to it. */
 class CompactionBoundaryTest {
     private final TestMember member;
     private final HttpTester http;
 
     CompactionBoundaryTest() throws IOException {
-        member = new TestMember();
+        member = new TestMember("--enable-v2=true");
         http = new HttpTester(member.port());
     }
 
@@ -63,6 +63,28 @@ class CompactionBoundaryTest {
                 http.openEventStream("/config/v1/events?namespace=public&after=" + (compacted - 1))) {
             assertThat(readFieldOfNextEvents(stream, "version", 3)).containsExactly("2", "3", "4");
         }
+    }
+
+    @Test
+    void etcd_v2_watch_starts_at_compacted_revision_without_the_previous_value() {
+        http.send("PUT", "/v2/keys/a?value=first");
+        long compacted = http.send("PUT", "/v2/keys/a?value=second")
+                .json()
+                .at("/node/modifiedIndex")
+                .asLong();
+        http.send("PUT", "/v2/keys/a?value=third");
+        compact(compacted);
+
+        String watch = "/v2/keys/a?wait=true&waitIndex=";
+        assertThat(http.send("GET", watch + (compacted - 1))
+                        .json()
+                        .path("errorCode")
+                        .asInt())
+                .isEqualTo(401);
+        assertThat(http.send("GET", watch + compacted).json().findValuesAsText("value"))
+                .containsExactly("second");
+        assertThat(http.send("GET", watch + (compacted + 1)).json().findValuesAsText("value"))
+                .containsExactly("third", "second");
     }
 
     /** Returns a field's values from the next {@code count} events that have the field. */
