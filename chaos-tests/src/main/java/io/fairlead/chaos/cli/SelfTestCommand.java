@@ -58,7 +58,7 @@ final class SelfTestCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         PrintWriter out = spec.commandLine().getOut();
-        ProductionSources productionSources = ProductionSources.read(List.of(
+        ProductionSources productionSources = ProductionSources.readModules(List.of(
                 sources.resolve("raft-core"), sources.resolve("kv-statemachine"), sources.resolve("kv-server")));
         int missed = 0;
         for (Bug bug : BugFile.read(List.of("server"))) {

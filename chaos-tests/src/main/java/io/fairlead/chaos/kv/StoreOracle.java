@@ -103,7 +103,7 @@ final class StoreOracle {
                     "S2", "commands take effect once", "command " + serial + " at " + command.index() + ", " + effect);
             return;
         }
-        checkSameResult(
+        checkResultMatchesModel(
                 member,
                 "command " + serial,
                 request,
@@ -209,7 +209,7 @@ final class StoreOracle {
                             + ", but index " + floor + " was acknowledged before it was sent");
             return floor;
         }
-        checkSameResult(
+        checkResultMatchesModel(
                 member,
                 "command " + serial,
                 request,
@@ -240,7 +240,7 @@ final class StoreOracle {
                             + " had been seen");
         } else {
             StoreResult found = StoreResult.of(result, RangeResponse.getDefaultInstance());
-            checkSameResult(member, "a read", range, found, model.expectedReadResult(range, result.revision()));
+            checkResultMatchesModel(member, "a read", range, found, model.expectedReadResult(range, result.revision()));
         }
     }
 
@@ -331,7 +331,7 @@ final class StoreOracle {
         }
     }
 
-    private void checkSameResult(
+    private void checkResultMatchesModel(
             long member, String description, Message request, StoreResult found, StoreResult expected) {
         if (!found.equals(expected)) {
             reportViolation(

@@ -26,11 +26,11 @@ public final class ProductionSources {
 
     /** Reads the sources of raft-core. The working directory must be that of a sibling module. */
     static ProductionSources read() {
-        return read(List.of(Path.of("../raft-core")));
+        return readModules(List.of(Path.of("../raft-core")));
     }
 
     /** Reads the main sources of the given modules. */
-    public static ProductionSources read(List<Path> modules) {
+    public static ProductionSources readModules(List<Path> modules) {
         ProductionSources sources = new ProductionSources();
         for (Path module : modules) {
             try (Stream<Path> files = Files.walk(module.resolve(PACKAGES))) {

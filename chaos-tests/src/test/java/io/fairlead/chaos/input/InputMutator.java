@@ -73,11 +73,11 @@ public final class InputMutator {
                 byte[] other = pickSample();
                 yield concat(input, 0, from, other, random.nextInt(other.length + 1), other.length);
             }
-            default -> withFlippedBit(input, from);
+            default -> flipRandomBitInPlace(input, from);
         };
     }
 
-    private byte[] withFlippedBit(byte[] input, int at) {
+    private byte[] flipRandomBitInPlace(byte[] input, int at) {
         if (at < input.length) {
             input[at] ^= (byte) (1 << random.nextInt(8));
         }

@@ -21,7 +21,7 @@ class BugFilesTest {
 
     @Test
     void every_server_bug_matches_the_current_sources_and_compiles(@TempDir Path directory) {
-        ProductionSources sources = ProductionSources.read(
+        ProductionSources sources = ProductionSources.readModules(
                 List.of(Path.of("../raft-core"), Path.of("../kv-statemachine"), Path.of("../kv-server")));
 
         assertThat(BugFile.read(List.of("server", "registry"))).isNotEmpty().allSatisfy(bug -> {

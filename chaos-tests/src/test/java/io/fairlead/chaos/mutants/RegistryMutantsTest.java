@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RegistryMutantsTest {
     private static final int MAX_SEEDS = 100;
     private static final ProductionSources SOURCES =
-            ProductionSources.read(List.of(Path.of("../kv-statemachine"), Path.of("../kv-server")));
+            ProductionSources.readModules(List.of(Path.of("../kv-statemachine"), Path.of("../kv-server")));
 
     static List<Bug> bugs() {
         return BugFile.read(List.of("registry"));

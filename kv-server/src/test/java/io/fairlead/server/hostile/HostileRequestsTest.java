@@ -182,7 +182,7 @@ class HostileRequestsTest {
                     "{\"host\":\"127.0.0.1\",\"port\":%d,\"ttlSeconds\":0,\"metadata\":{\"a\":\"%s\"}}"
                             .formatted(port, "a".repeat(20_000)));
         }
-        sendAndReadAll(zooKeeperPort, ZooKeeperRequests.encodeCreateLargeNodeRequest());
+        sendAndReadAll(zooKeeperPort, ZooKeeperRequests.encodeSessionThatCreatesLargeNode());
         try (RawConnection reader = new RawConnection(zooKeeperPort)) {
             reader.send(new ZooKeeperRequests(OpCode.getData, true).buildPipelinedRequests(), TIMEOUT);
             assertThat(reader.readUntil(text -> false, TIMEOUT)).contains("a".repeat(1000));

@@ -69,7 +69,7 @@ record ZooKeeperRequests(int code, boolean isRoot) {
         return repeat(lengthPrefixed(int32(1), int32(code), encodeString(path), new byte[1]), times);
     }
 
-    static byte[] encodeCreateLargeNodeRequest() {
+    static byte[] encodeSessionThatCreatesLargeNode() {
         return new ZooKeeperRequests(OpCode.create, true)
                 .encodeSingleRequestSession(encodeString("/large"), lengthPrefixed(fillerBytes(MEGABYTE)), OPEN_ACL);
     }

@@ -62,7 +62,7 @@ public final class ChangeReader {
                 byte[] revision = changes.key();
                 long changeMain = Records.getLong(revision, 0);
                 int changeSub = (int) Records.getLong(revision, 9);
-                if (!visitor.shouldContinue(changeMain, changeSub)) {
+                if (!visitor.advanceTo(changeMain, changeSub)) {
                     return;
                 }
                 byte[] record = changes.value();
@@ -94,7 +94,7 @@ public final class ChangeReader {
     /** Receives key changes in revision order. */
     public interface Visitor {
         /** Returns false to stop reading before the change at this revision. */
-        boolean shouldContinue(long main, int sub);
+        boolean advanceTo(long main, int sub);
 
         /** Returns whether changes of this key should be passed to {@link #visit}. */
         boolean acceptsKey(byte[] key);

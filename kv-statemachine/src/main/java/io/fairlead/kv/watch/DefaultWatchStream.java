@@ -384,7 +384,7 @@ final class DefaultWatchStream implements WatchStream {
 
     /** Removes the watchers of a closed stream in batches, so that other streams are not delayed. */
     private void removeWatcherBatch() {
-        loop.permissionChecker().remove(this);
+        loop.permissionChecker().stopCheckingStream(this);
         requests.clear();
         stalled.clear();
         if (progressTimer != null) {

@@ -48,7 +48,7 @@ final class HistoryChunk implements ChangeReader.Visitor {
     }
 
     @Override
-    public boolean shouldContinue(long nextMain, int nextSub) {
+    public boolean advanceTo(long nextMain, int nextSub) {
         boolean isFull = nextMain == main
                 ? bytes - bytesBefore > limits.maxRevisionBytes()
                 : scanned >= limits.maxScannedChanges() || revisions >= limits.revisions() || bytes > limits.bytes();

@@ -28,7 +28,7 @@ final class PermissionChecker {
         }
     }
 
-    void remove(DefaultWatchStream stream) {
+    void stopCheckingStream(DefaultWatchStream stream) {
         streams.remove(stream);
     }
 

@@ -47,7 +47,7 @@ final class AppendEntriesHandler {
         // A deposed leader could overwrite its successor's entries. Reject it with the current term, which makes it
         // step down (§5.1).
         if (term < server.term()) {
-            server.send(newReply(from, false, 0, EntryId.ZERO, 0, 0));
+            server.sendWhenTermDurable(newReply(from, false, 0, EntryId.ZERO, 0, 0));
             return false;
         }
         if (isNewest) {
@@ -92,7 +92,7 @@ final class AppendEntriesHandler {
             server.snapshotHandler.cancelFetchIfObsolete();
             queueAcknowledgment(request.from(), lastNew, request.readRound(), request.sentAtNanos());
         } else {
-            server.send(newReply(
+            server.sendWhenTermDurable(newReply(
                     request.from(),
                     false,
                     prevIndex,
@@ -173,7 +173,7 @@ final class AppendEntriesHandler {
             return;
         }
         if (reply.index() <= log.durableIndex()) {
-            server.send(reply);
+            server.sendWhenTermDurable(reply);
         } else {
             server.sendWhenDurable(reply);
         }
@@ -210,7 +210,7 @@ final class AppendEntriesHandler {
         commitTo(Math.min(Math.min(heartbeat.commitIndex(), matchingIndex), log.lastIndex()));
         boolean quiesced = isNewest ? server.quiescence.tryQuiesce(heartbeat, now) : server.quiescence.isQuiesced();
         if (heartbeat.sentAtNanos() != 0) {
-            server.send(new HeartbeatReply(
+            server.sendWhenTermDurable(new HeartbeatReply(
                     self,
                     heartbeat.from(),
                     server.term(),

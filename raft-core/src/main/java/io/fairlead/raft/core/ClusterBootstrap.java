@@ -101,7 +101,7 @@ final class ClusterBootstrap {
         }
         SortedSet<Long> missingVoters = votersNotConfirmedEmpty();
         for (Long voter : missingVoters) {
-            server.send(new RollCall(self, voter, probeId));
+            server.sendWhenTermDurable(new RollCall(self, voter, probeId));
         }
         nextProbeNanos = now + server.settings.heartbeatIntervalNanos();
         reportMissingVoters(missingVoters, now);
@@ -123,7 +123,7 @@ final class ClusterBootstrap {
     }
 
     void onBootstrapProbe(RollCall request) {
-        server.send(new RollCallReply(
+        server.sendWhenTermDurable(new RollCallReply(
                 self, request.from(), request.call(), processRun, server.term(), isLogEmpty(), server.configuration()));
     }
 

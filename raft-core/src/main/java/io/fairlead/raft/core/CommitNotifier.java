@@ -65,7 +65,8 @@ final class CommitNotifier {
                 deadline = committedNanos + delayNanos;
             } else {
                 progress.commitSent = commit;
-                server.send(new Heartbeat(server.settings.memberId(), progress.peer, server.term(), commit, 0, 0));
+                server.sendWhenTermDurable(
+                        new Heartbeat(server.settings.memberId(), progress.peer, server.term(), commit, 0, 0));
             }
         }
     }

@@ -62,7 +62,7 @@ final class Elections {
         rejections.clear();
         campaign.recordVote(self, true);
         for (Long voter : otherVoters()) {
-            server.send(new RequestPreVote(self, voter, server.term() + 1, log.lastEntryId()));
+            server.sendWhenTermDurable(new RequestPreVote(self, voter, server.term() + 1, log.lastEntryId()));
         }
         tallyVotes(campaign, now);
     }
@@ -102,7 +102,7 @@ final class Elections {
         // rejection carries this member's term, so that a requester with a stale term can catch up. Otherwise the
         // member with the best log could be rejected forever (pre-vote: dissertation §9.6).
         long term = refusal == Refusal.NONE ? request.term() : server.term();
-        server.send(new RequestPreVoteReply(self, request.from(), term, refusal, server.leader()));
+        server.sendWhenTermDurable(new RequestPreVoteReply(self, request.from(), term, refusal, server.leader()));
     }
 
     /**
@@ -262,7 +262,7 @@ final class Elections {
     }
 
     private void rejectVote(RequestVote request, Refusal refusal) {
-        server.send(new RequestVoteReply(self, request.from(), server.term(), refusal, server.leader()));
+        server.sendWhenTermDurable(new RequestVoteReply(self, request.from(), server.term(), refusal, server.leader()));
     }
 
     void onRequestVoteReply(RequestVoteReply reply, long now) {

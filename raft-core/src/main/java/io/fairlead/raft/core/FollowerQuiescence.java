@@ -79,7 +79,7 @@ final class FollowerQuiescence {
     /** Resumes the election timer, counting from {@code since}, and asks the leader for a heartbeat. */
     void resumeTimerAndProbeLeader(long since) {
         server.timer.resume(since);
-        server.send(new HeartbeatReply(
+        server.sendWhenTermDurable(new HeartbeatReply(
                 server.settings.memberId(),
                 server.leader(),
                 server.term(),

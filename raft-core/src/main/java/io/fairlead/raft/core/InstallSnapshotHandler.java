@@ -76,7 +76,7 @@ final class InstallSnapshotHandler {
     }
 
     private void sendFetchStatus(long to, long snapshotId, Status status) {
-        server.send(new InstallSnapshotReply(self, to, server.term(), snapshotId, status, 0));
+        server.sendWhenTermDurable(new InstallSnapshotReply(self, to, server.term(), snapshotId, status, 0));
     }
 
     /**

@@ -111,7 +111,7 @@ final class LeaderReads {
             server.outbox.onReadReady(id, index);
         } else {
             leadership.recordCommitWaiter(peer, index);
-            server.send(new ReadIndexReply(self, peer, id, Refusal.NONE, index));
+            server.sendWhenTermDurable(new ReadIndexReply(self, peer, id, Refusal.NONE, index));
         }
     }
 
@@ -121,7 +121,7 @@ final class LeaderReads {
             if (read.peer() == self) {
                 server.outbox.onReadRejected(read.id(), Refusal.NOT_LEADER);
             } else {
-                server.send(new ReadIndexReply(self, read.peer(), read.id(), Refusal.NOT_LEADER, 0));
+                server.sendWhenTermDurable(new ReadIndexReply(self, read.peer(), read.id(), Refusal.NOT_LEADER, 0));
             }
         }
     }

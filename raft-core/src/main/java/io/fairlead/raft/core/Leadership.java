@@ -27,7 +27,7 @@ final class Leadership {
     private static final int CHECK_QUORUM_TIMEOUTS = 2;
 
     /** The number of election timeouts for which the leader keeps trying to notify a removed member. */
-    private static final int REMOVAL_GRACE_TIMEOUTS = 4;
+    private static final int REMOVAL_NOTIFICATION_TIMEOUTS = 4;
 
     private final RaftServer server;
     private final ReplicatedLog log;
@@ -235,8 +235,8 @@ final class Leadership {
         if (!progress.isBeingRemoved() || progress.removalIndex > log.commitIndex()) {
             return false;
         }
-        progress.removalDeadline =
-                Math.min(progress.removalDeadline, now + REMOVAL_GRACE_TIMEOUTS * settings.electionTimeoutNanos());
+        progress.removalDeadline = Math.min(
+                progress.removalDeadline, now + REMOVAL_NOTIFICATION_TIMEOUTS * settings.electionTimeoutNanos());
         return progress.commitSent >= progress.removalIndex || now >= progress.removalDeadline;
     }
 
@@ -245,7 +245,7 @@ final class Leadership {
         // that are left over from a deposed leader (§5.3).
         long commit = Math.min(progress.matchIndex(), log.commitIndex());
         progress.commitSent = Math.max(progress.commitSent, commit);
-        server.send(new Heartbeat(
+        server.sendWhenTermDurable(new Heartbeat(
                 settings.memberId(),
                 progress.peer,
                 server.term(),
@@ -323,8 +323,7 @@ final class Leadership {
 
     void onAppendEntriesReply(AppendEntriesReply reply, long now) {
         Progress progress = progressOf(reply.from());
-        // This leader never sent an index beyond its log. Recording one would count future entries as replicated
-        // (§5.3).
+        // Recording an index beyond the log would count future entries as replicated (§5.3).
         if (progress == null || reply.index() > log.lastIndex()) {
             return;
         }
@@ -391,7 +390,7 @@ final class Leadership {
      * no such candidate can win, and all preceding entries are committed with it.
      */
     void advanceCommit(long now) {
-        long index = Quorum.highestValueReachedByQuorum(server.configuration(), this::matchIndexOf);
+        long index = Quorum.highestValueReachedByQuorum(server.configuration(), this::indexCountedForCommit);
         if (index > log.commitIndex() && log.termAt(index) == server.term()) {
             commitTo(index, now);
         }
@@ -421,7 +420,7 @@ final class Leadership {
         return log.durableIndex() < log.lastIndex()
                 && Quorum.highestValueReachedByQuorum(
                                 server.configuration(),
-                                id -> id == settings.memberId() ? log.lastIndex() : matchIndexOf(id))
+                                id -> id == settings.memberId() ? log.lastIndex() : indexCountedForCommit(id))
                         > log.commitIndex();
     }
 
@@ -430,7 +429,7 @@ final class Leadership {
      * and counts only its synced entries. Otherwise its crash could leave a committed entry on a minority (dissertation
      * §10.2.1).
      */
-    private long matchIndexOf(long id) {
+    private long indexCountedForCommit(long id) {
         if (id == settings.memberId()) {
             return log.durableIndex();
         }

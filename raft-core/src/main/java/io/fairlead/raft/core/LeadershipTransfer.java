@@ -101,7 +101,7 @@ final class LeadershipTransfer {
             // Voters ignore leader stickiness in this election, so the lease no longer prevents stale reads
             // (dissertation §6.4.1).
             leadership.readHandler().lease().disable();
-            server.send(new TimeoutNow(server.settings.memberId(), target, server.term()));
+            server.sendWhenTermDurable(new TimeoutNow(server.settings.memberId(), target, server.term()));
         }
     }
 

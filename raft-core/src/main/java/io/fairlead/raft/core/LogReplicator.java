@@ -77,8 +77,7 @@ final class LogReplicator {
                 && log.termAt(from - 1) != TermIndex.UNKNOWN
                 && log.contains(entries.get(entries.size() - 1).id())) {
             // The peer or the log may have changed during the read. Entries that do not follow nextIndex - 1 in the
-            // current log
-            // would break Log Matching (§5.3).
+            // current log would break Log Matching (§5.3).
             sendEntries(progress, entries, now);
         }
     }
@@ -94,7 +93,7 @@ final class LogReplicator {
             progress.onEntriesSent(prevIndex + entries.size(), bytes, now);
         }
         progress.commitSent = Math.max(progress.commitSent, Math.min(log.commitIndex(), prevIndex + entries.size()));
-        server.send(new AppendEntries(
+        server.sendWhenTermDurable(new AppendEntries(
                 settings.memberId(),
                 progress.peer,
                 server.term(),

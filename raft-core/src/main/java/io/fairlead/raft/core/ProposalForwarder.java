@@ -68,7 +68,7 @@ final class ProposalForwarder {
             }
             return;
         }
-        server.send(new ForwardProposals(
+        server.sendWhenTermDurable(new ForwardProposals(
                 server.settings.memberId(), server.leader(), server.term(), processRun, nextNumber++, proposals));
     }
 
@@ -130,7 +130,8 @@ final class ProposalForwarder {
     }
 
     private void sendRejection(long to, long source, List<Long> sequences, Refusal refusal) {
-        server.send(new ForwardProposalsReply(server.settings.memberId(), to, source, List.copyOf(sequences), refusal));
+        server.sendWhenTermDurable(
+                new ForwardProposalsReply(server.settings.memberId(), to, source, List.copyOf(sequences), refusal));
     }
 
     void onReply(ForwardProposalsReply reply) {

@@ -353,7 +353,7 @@ public final class RaftServer {
     // Outgoing messages.
 
     /** Sends a message as soon as the current term is on disk. */
-    void send(RaftMessage message) {
+    void sendWhenTermDurable(RaftMessage message) {
         persistent.sendWhenTermDurable(message);
     }
 

@@ -31,7 +31,7 @@ final class ReadIndexHandler {
             leadership.readHandler().serveOrQueueRead(self, readId, now);
         } else if (server.leader() != 0) {
             pendingRequests.put(readId, now);
-            server.send(new ReadIndexRequest(self, server.leader(), readId));
+            server.sendWhenTermDurable(new ReadIndexRequest(self, server.leader(), readId));
         } else {
             server.outbox.onReadRejected(readId, Refusal.NOT_LEADER);
         }
@@ -42,7 +42,8 @@ final class ReadIndexHandler {
         if (leadership != null) {
             leadership.readHandler().serveOrQueueRead(request.from(), request.requestId(), now);
         } else {
-            server.send(new ReadIndexReply(self, request.from(), request.requestId(), Refusal.NOT_LEADER, 0));
+            server.sendWhenTermDurable(
+                    new ReadIndexReply(self, request.from(), request.requestId(), Refusal.NOT_LEADER, 0));
         }
     }
 

@@ -112,7 +112,7 @@ final class RoleTransitions {
         Progress best = SuccessorSelector.selectBest(leadership, server.configuration(), Progress::hasIntactData);
         leadership.replicate(now);
         if (best != null) {
-            server.send(new TimeoutNow(self, best.peer, persistent.term()));
+            server.sendWhenTermDurable(new TimeoutNow(self, best.peer, persistent.term()));
         }
         stepDown("no longer eligible to be the leader", now);
     }

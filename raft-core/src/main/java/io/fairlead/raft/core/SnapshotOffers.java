@@ -31,7 +31,8 @@ final class SnapshotOffers {
             }
         } else {
             progress.becomeSnapshot(snapshot.lastIncluded().index(), now);
-            server.send(new InstallSnapshot(server.settings.memberId(), progress.peer, server.term(), snapshot));
+            server.sendWhenTermDurable(
+                    new InstallSnapshot(server.settings.memberId(), progress.peer, server.term(), snapshot));
         }
     }
 

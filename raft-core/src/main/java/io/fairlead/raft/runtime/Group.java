@@ -97,7 +97,7 @@ public final class Group<R> implements RaftGroup<R> {
                 host.memberId(),
                 host.config().electionTimeout().toNanos() / 4));
         this.inbox =
-                new Inbox(context.groupId(), host.memberId(), context.workers().loop(), this::forwardInputsToLoop);
+                new Inbox(context.groupId(), host.memberId(), context.workers().loop(), this::processInputBatch);
         this.effects = new Effects<>(context, recovery, inbox, events, published, pending, pendingReads, source);
         this.loop =
                 new GroupLoop<>(context, inbox, effects, published, events, timeoutAdvisor, this::closeRemainingStages);
@@ -109,7 +109,7 @@ public final class Group<R> implements RaftGroup<R> {
      * Forwards the inbox's inputs to the loop, which is constructed after the inbox. No inputs are queued before
      * {@link #start}.
      */
-    private void forwardInputsToLoop(List<Object> inputs) {
+    private void processInputBatch(List<Object> inputs) {
         loop.processInputs(inputs);
     }
 

@@ -185,7 +185,7 @@ final class SnapshotFetcher {
                     fetch.snapshot.sizeBytes(),
                     fetch.from,
                     fetch.received);
-            reportProgress(fetch);
+            reportProgressToLeader(fetch);
             continueFetch(fetch, incoming);
         } catch (IOException e) {
             abortFetch(fetch, "it could not be stored", e);
@@ -314,13 +314,13 @@ final class SnapshotFetcher {
         }
     }
 
-    private void reportProgress(Fetch fetch) {
+    private void reportProgressToLeader(Fetch fetch) {
         if (fetch == current) {
             transport.send(
                     groupId,
                     new InstallSnapshotReply(
                             memberId, fetch.from, fetch.term, fetch.snapshot.id(), Status.FETCHING, fetch.received));
-            fetch.progressTimer = background.schedule(progressIntervalNanos, () -> reportProgress(fetch));
+            fetch.progressTimer = background.schedule(progressIntervalNanos, () -> reportProgressToLeader(fetch));
         }
     }
 

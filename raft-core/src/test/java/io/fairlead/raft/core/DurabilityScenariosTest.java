@@ -214,7 +214,7 @@ class DurabilityScenariosTest {
     }
 
     @Test
-    void second_vote_in_a_term_stops_the_member() {
+    void second_vote_in_a_term_violates_an_invariant() {
         PersistentState state =
                 ScriptedCluster.of("1 term=2 vote=2: 1\n2: 1\n3: 1").raftServer(1).persistent;
 

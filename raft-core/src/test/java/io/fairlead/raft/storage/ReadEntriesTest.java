@@ -38,7 +38,7 @@ class ReadEntriesTest {
     }
 
     @Test
-    void read_stops_at_byte_limit() throws IOException {
+    void read_ends_with_the_entry_that_reaches_the_byte_limit() throws IOException {
         SegmentedLog log = openLog();
         appendAndSyncEntries(log, 1, 5);
         assertThat(log.read(1, 6, 2 * ENTRY_BYTES)).hasSize(2);

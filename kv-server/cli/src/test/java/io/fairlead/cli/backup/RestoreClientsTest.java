@@ -178,12 +178,12 @@ class RestoreClientsTest {
             await().atMost(TIMEOUT).until(() -> member.server().replica().featureLevel() == FeatureLevel.SUPPORTED);
             ConsulCalls consul = new ConsulCalls(httpClientFor(member));
             String session = consul.createSession("{}");
-            consul.put("app/same", "saved");
-            consul.put("app/limit", "saved");
-            consul.put("app/lock?acquire=" + session, "saved");
+            consul.putKey("app/same", "saved");
+            consul.putKey("app/limit", "saved");
+            consul.putKey("app/lock?acquire=" + session, "saved");
             Path backup = saveBackup(kv);
-            consul.put("app/lock", "lost");
-            consul.put("app/limit", "lost");
+            consul.putKey("app/lock", "lost");
+            consul.putKey("app/limit", "lost");
             consul.createSession("{}");
             long lostLock = consul.getEntry("app/lock").path("ModifyIndex").asLong();
             long lostLimit = consul.getEntry("app/limit").path("ModifyIndex").asLong();
@@ -202,8 +202,8 @@ class RestoreClientsTest {
                         .isEqualTo(consulIndex(response));
             });
             consul.destroySession(session);
-            assertThat(consul.put("app/limit?cas=" + lostLimit, "stale")).isFalse();
-            assertThat(consul.put("app/lock?cas=" + lostLock, "stale")).isFalse();
+            assertThat(consul.putKey("app/limit?cas=" + lostLimit, "stale")).isFalse();
+            assertThat(consul.putKey("app/lock?cas=" + lostLock, "stale")).isFalse();
         }
     }
 

@@ -82,7 +82,7 @@ class ConsoleTest {
             List<String> command =
                     List.of("node", SCRIPTS.resolve("guest.js").toString(), "http://127.0.0.1:" + member.port(), token);
             try (ClientProgram browser = new ClientProgram(environment, command)) {
-                awaitBrowserTasks(browser, "seeOwnKeys done");
+                awaitStepsReportedByBrowser(browser, "seeOwnKeys done");
             }
         }
     }
@@ -102,17 +102,17 @@ class ConsoleTest {
             SampleFleet fleet = new SampleFleet(new HttpTester(cluster.clientPort(consoleMember)));
             try (fleet;
                     ClientProgram browser = new ClientProgram(environment, command)) {
-                awaitBrowserTasks(
+                awaitStepsReportedByBrowser(
                         browser,
                         "seeOverview editKeys addTeam " + DAILY_TASKS + " seeOnlyOwnData " + DAILY_TASKS
                                 + " stopLeader");
                 // A paused member accepts connections and never responds, which is worse than a crash.
                 cluster.pause(first);
-                awaitBrowserTasks(browser, "loseMember stopFollower");
+                awaitStepsReportedByBrowser(browser, "loseMember stopFollower");
                 cluster.pause(second);
-                awaitBrowserTasks(browser, "loseQuorum usePhoneInChinese resumeFollower");
+                awaitStepsReportedByBrowser(browser, "loseQuorum usePhoneInChinese resumeFollower");
                 cluster.resume(second);
-                awaitBrowserTasks(browser, "replaceMember done");
+                awaitStepsReportedByBrowser(browser, "replaceMember done");
             }
             assertThat(Files.readString(cluster.logFile(consoleMember)))
                     .contains("service lost all instances: service=ledger namespace=prod")
@@ -138,13 +138,13 @@ class ConsoleTest {
                     List.of("node", SCRIPTS.resolve(script).toString(), "http://127.0.0.1:" + member.port()));
             Stream.ofNullable(System.getProperty("pictures")).forEach(command::add);
             try (ClientProgram browser = new ClientProgram(environment, command)) {
-                awaitBrowserTasks(browser, tasks);
+                awaitStepsReportedByBrowser(browser, tasks);
             }
         }
     }
 
     /** Waits until the browser script has reported each task, in order. Each task has its own timeout. */
-    private void awaitBrowserTasks(ClientProgram browser, String tasks) {
+    private void awaitStepsReportedByBrowser(ClientProgram browser, String tasks) {
         for (String task : tasks.split(" ", -1)) {
             int line = linesRead++;
             await(task)

@@ -88,8 +88,8 @@ class BlockingQueryTimeoutTest {
 
     @Test
     void key_query_returns_a_new_index_with_a_new_value() throws InterruptedException {
-        new ConsulCalls(http).put("key", "1");
-        Responses responses = writeDuringQueryTimeout("/v1/kv/key", () -> new ConsulCalls(http).put("key", "2"));
+        new ConsulCalls(http).putKey("key", "1");
+        Responses responses = writeDuringQueryTimeout("/v1/kv/key", () -> new ConsulCalls(http).putKey("key", "2"));
 
         assertThat(bodyTextOf(responses.after)).isNotEqualTo(bodyTextOf(responses.before));
         assertThat(consulIndexOf(responses.after)).isGreaterThan(consulIndexOf(responses.before));

@@ -33,7 +33,7 @@ public record ConsulCalls(HttpTester http) {
                 .isTrue();
     }
 
-    public boolean put(String keyAndQuery, String value) {
+    public boolean putKey(String keyAndQuery, String value) {
         return assertOkAndParse(http.send("PUT", "/v1/kv/" + keyAndQuery, value))
                 .asBoolean();
     }

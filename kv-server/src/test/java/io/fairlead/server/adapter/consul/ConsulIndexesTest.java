@@ -39,12 +39,12 @@ class ConsulIndexesTest {
     }
 
     private void writeOtherKeysAndCompact() {
-        first.put("elsewhere/deleted", "");
+        first.putKey("elsewhere/deleted", "");
         first.delete("elsewhere/deleted");
-        first.put("elsewhere/last", "" + System.nanoTime());
+        first.putKey("elsewhere/last", "" + System.nanoTime());
         String request = "{\"physical\":true,\"revision\":" + consulIndexOf(first.get("elsewhere/last")) + "}";
         assertOkAndParse(first.http().send("POST", "/v3/kv/compaction", request));
-        first.put("elsewhere/last", "");
+        first.putKey("elsewhere/last", "");
     }
 
     private void assertIndexesUnchanged(List<String> paths, Runnable unrelated) {
@@ -68,9 +68,9 @@ class ConsulIndexesTest {
     void key_and_session_indexes_are_unchanged_by_unrelated_writes_and_compaction() {
         String ended = first.createSession("{'LockDelay':0}");
         String live = first.createSession("{}");
-        first.put("app/released?acquire=" + ended, "");
-        first.put("app/held?acquire=" + live, "");
-        first.put("app/deleted", "");
+        first.putKey("app/released?acquire=" + ended, "");
+        first.putKey("app/held?acquire=" + live, "");
+        first.putKey("app/deleted", "");
         first.delete("app/deleted");
         first.destroySession(ended);
 
@@ -86,15 +86,15 @@ class ConsulIndexesTest {
                         "session/list",
                         "session/info/" + live,
                         "session/info/" + ended),
-                () -> first.put("apple", ""));
+                () -> first.putKey("apple", ""));
         assertThat(consulIndexOf(first.get("app/released")))
                 .isEqualTo(first.getEntry("app/released").path("ModifyIndex").asLong());
     }
 
     @Test
     void compacted_deletion_still_raises_the_index() {
-        first.put("shrinks/a", "");
-        first.put("shrinks/b", "");
+        first.putKey("shrinks/a", "");
+        first.putKey("shrinks/b", "");
         long before = consulIndexOf(first.get("shrinks/?recurse"));
         first.delete("shrinks/a");
         writeOtherKeysAndCompact();
@@ -107,7 +107,7 @@ class ConsulIndexesTest {
     @Test
     @Order(Integer.MAX_VALUE) // Runs last, because it stops a member.
     void stale_read_reports_the_loss_of_the_leader() {
-        first.put("stale", "v");
+        first.putKey("stale", "v");
         assertThat(first.get("stale?stale").headers().firstValue("X-Consul-KnownLeader"))
                 .contains("true");
         kv.members().get(1).stop();

@@ -29,7 +29,7 @@ class ConsulInputTest {
 
     @Test
     void request_for_another_datacenter_changes_nothing() {
-        consul.put("app/db?dc=east", "local");
+        consul.putKey("app/db?dc=east", "local");
 
         assertRejected(consul.http().send("DELETE", "/v1/kv/app/?recurse&dc=dc1"), 500, "No path to datacenter");
         assertRejected(putJson("catalog/deregister", "{'Datacenter':'west','Node':'n'}"), 500, "No path to datacenter");
@@ -114,8 +114,8 @@ class ConsulInputTest {
 
     @Test
     void raw_applies_only_to_a_single_key() {
-        consul.put("raw/a", "1");
-        consul.put("raw/b", "2");
+        consul.putKey("raw/a", "1");
+        consul.putKey("raw/b", "2");
 
         assertThat(assertOkAndParse(consul.get("raw/?recurse&raw"))).hasSize(2);
     }

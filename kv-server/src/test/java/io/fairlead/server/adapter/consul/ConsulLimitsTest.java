@@ -63,7 +63,8 @@ class ConsulLimitsTest {
     @Test
     void without_memory_recursive_get_is_streamed_and_get_tree_transaction_is_rejected() {
         List<String> keys = List.of("tree/a", "tree/b/1", "tree/b/2", "tree/c", "tree/d/1");
-        keys.forEach(key -> consul.put(key + "?flags=" + key.length(), "x".repeat(key.equals("tree/c") ? 1 : 60_000)));
+        keys.forEach(
+                key -> consul.putKey(key + "?flags=" + key.length(), "x".repeat(key.equals("tree/c") ? 1 : 60_000)));
         MemoryBudget.Account full = exhaustMemoryBudget();
         try (full) {
             JsonNode entries = assertOkAndParse(consul.get("tree/?recurse"));
@@ -90,7 +91,7 @@ class ConsulLimitsTest {
         String export = IntStream.range(0, 130)
                 .mapToObj(i -> "{\"key\":\"quota/" + i + "\",\"value\":\"eA==\"}")
                 .collect(Collectors.joining(",", "[", "]"));
-        consul.put("quota/old", "x");
+        consul.putKey("quota/old", "x");
         putEtcdKey("@sys/limits/prefix/quota/", "keys=130");
 
         assertThat(http.send("POST", "/v1/import?apply", export).body()).contains("130 keys below");
@@ -126,7 +127,7 @@ class ConsulLimitsTest {
                         Replica.Freshness.LINEARIZABLE,
                         result -> WebResponse.text(200, result.results().size() + " " + result.isReserved()));
         Runnable propose = proposal.get();
-        consul.put("growing/a", "x".repeat(60_000));
+        consul.putKey("growing/a", "x".repeat(60_000));
 
         try (full) {
             full.charge(memory.maxBytes());
@@ -205,7 +206,7 @@ class ConsulLimitsTest {
     void malformed_sessions_flags_and_locks_affect_only_themselves() {
         assertOkAndParse(http.send("PUT", "/v1/catalog/register", "{\"Node\":\"here\",\"Address\":\"192.0.2.1\"}"));
         String validSession = consul.createSession("{'Node':'here','Checks':[],'Behavior':'delete'}");
-        consul.put("marked?acquire=" + validSession, "1");
+        consul.putKey("marked?acquire=" + validSession, "1");
         putEtcdKey(KvLayout.SESSIONS + "odd", "{}");
         putEtcdKey(KvLayout.LAST_WRITE + "marked", "null");
         putEtcdKey(KvLayout.LOCK_HOLDER + "@sys/reserved", validSession);

@@ -34,7 +34,7 @@ class ConsulSessionChecksTest {
     }
 
     private void lockWithNewSession(String key, String sessionJson) {
-        assertThat(consul.put(key + "?acquire=" + consul.createSession(sessionJson), ""))
+        assertThat(consul.putKey(key + "?acquire=" + consul.createSession(sessionJson), ""))
                 .isTrue();
     }
 
@@ -52,7 +52,7 @@ class ConsulSessionChecksTest {
         putJsonExpectingOk("agent/check/fail/service:db", "");
 
         assertThat(isLockHeld("leader")).isFalse();
-        assertThat(consul.put("leader?acquire=" + consul.createSession("{}"), ""))
+        assertThat(consul.putKey("leader?acquire=" + consul.createSession("{}"), ""))
                 .as("during the lock delay")
                 .isFalse();
         assertThat(putJson("session/create", "{'Checks':['service:db']}").body())

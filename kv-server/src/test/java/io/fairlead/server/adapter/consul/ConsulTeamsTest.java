@@ -53,7 +53,7 @@ class ConsulTeamsTest {
                 "--audit-log-path=" + auditLog, "--enable-v2", "--bcrypt-cost=4", "--consul-key-prefix=/kv/");
         http = new HttpTester(member.port());
         sessionWithoutOwner = new ConsulCalls(http).createSession("{'TTL':'600s'}");
-        new ConsulCalls(http).put("b/old?acquire=" + sessionWithoutOwner, "");
+        new ConsulCalls(http).putKey("b/old?acquire=" + sessionWithoutOwner, "");
         teams = AuthFixture.enableAuth(http)
                 .addUser("a", "write service a-*")
                 .addUser("b", "write service b-*")

@@ -65,7 +65,7 @@ class ConsulTransactionsTest {
 
     @Test
     void contended_transactions_read_what_the_previous_one_wrote() {
-        leader.put("chain/key", "start");
+        leader.putKey("chain/key", "start");
 
         List<JsonNode> results = runConcurrently(
                 40,
@@ -117,12 +117,12 @@ class ConsulTransactionsTest {
     @Test
     void partitioned_member_does_not_evaluate_transactions_on_stale_state(EmbeddedKv kv) {
         String old = leader.createSession(NO_DELAY);
-        leader.put("fence/lock?acquire=" + old, "");
-        leader.put("fence/a", "1");
+        leader.putKey("fence/lock?acquire=" + old, "");
+        leader.putKey("fence/a", "1");
         follower.getEntry("fence/a");
         kv.partition(followerMember);
         leader.destroySession(old);
-        leader.put("fence/a", "2");
+        leader.putKey("fence/a", "2");
         AdapterSupport.eventually(
                 () -> assertThat(followerMember.server().replica().standing().hasLeader())
                         .isFalse());
@@ -152,13 +152,13 @@ class ConsulTransactionsTest {
     @Test
     void plain_writes_succeed_under_contention_and_keep_the_lock() {
         String session = leader.createSession(NO_DELAY);
-        leader.put("hot?acquire=" + session, "");
+        leader.putKey("hot?acquire=" + session, "");
 
         List<Boolean> written = runConcurrently(
                 100,
                 i -> IntStream.range(0, 4)
                         .map(round -> 100 * round + i)
-                        .allMatch(number -> pickLeaderOrFollowerClient(i).put("hot?flags=" + number, "v" + number)));
+                        .allMatch(number -> pickLeaderOrFollowerClient(i).putKey("hot?flags=" + number, "v" + number)));
 
         assertThat(written).containsOnly(true);
         JsonNode entry = leader.getEntry("hot");
@@ -170,7 +170,7 @@ class ConsulTransactionsTest {
                 i -> assertThat(
                                 i % 3 == 0
                                         ? pickLeaderOrFollowerClient(i).delete("hot")
-                                        : pickLeaderOrFollowerClient(i).put("hot", "v" + i))
+                                        : pickLeaderOrFollowerClient(i).putKey("hot", "v" + i))
                         .isTrue());
     }
 
@@ -183,9 +183,9 @@ class ConsulTransactionsTest {
             String session = pickLeaderOrFollowerClient(i).createSession("{'TTL':'600s','Behavior':'delete'}");
             for (int round = 0; round < 15; round++) {
                 if (i >= 4) {
-                    assertThat(pickLeaderOrFollowerClient(i).put("counted?flags=" + i, "v" + round))
+                    assertThat(pickLeaderOrFollowerClient(i).putKey("counted?flags=" + i, "v" + round))
                             .isTrue();
-                } else if (pickLeaderOrFollowerClient(i).put("counted?flags=99&acquire=" + session, "")) {
+                } else if (pickLeaderOrFollowerClient(i).putKey("counted?flags=99&acquire=" + session, "")) {
                     acquired.incrementAndGet();
                     assertThat(holders.incrementAndGet()).isEqualTo(1);
                     assertThat(pickLeaderOrFollowerClient(i)
@@ -194,7 +194,7 @@ class ConsulTransactionsTest {
                                     .asText())
                             .isEqualTo(session);
                     holders.decrementAndGet();
-                    assertThat(pickLeaderOrFollowerClient(i).put("counted?release=" + session, ""))
+                    assertThat(pickLeaderOrFollowerClient(i).putKey("counted?release=" + session, ""))
                             .isTrue();
                 }
             }
@@ -207,10 +207,10 @@ class ConsulTransactionsTest {
 
     @Test
     void setting_the_same_value_keeps_the_index_also_in_a_transaction() {
-        leader.put("same/a?flags=0", "1");
+        leader.putKey("same/a?flags=0", "1");
         long index = leader.getEntry("same/a").path("ModifyIndex").asLong();
 
-        follower.put("same/a", "1");
+        follower.putKey("same/a", "1");
         JsonNode results = assertOkAndParse(
                 follower.sendTxn(txnSetOperationJson("same/a", "1"), txnSetOperationJson("same/b", "2")));
 
@@ -234,9 +234,9 @@ class ConsulTransactionsTest {
         String holder = leader.createSession("{'TTL':'600s'}");
         String ended = leader.createSession("{'LockDelay':'60s'}");
         String next = leader.createSession(NO_DELAY);
-        leader.put("tree/held?flags=7&acquire=" + holder, "");
-        leader.put("tree/kept?flags=7&acquire=" + holder, "");
-        leader.put("tree/delayed?acquire=" + ended, "");
+        leader.putKey("tree/held?flags=7&acquire=" + holder, "");
+        leader.putKey("tree/kept?flags=7&acquire=" + holder, "");
+        leader.putKey("tree/delayed?acquire=" + ended, "");
         leader.destroySession(ended);
 
         JsonNode results = assertOkAndParse(follower.sendTxn(
@@ -247,9 +247,9 @@ class ConsulTransactionsTest {
 
         assertThat(assertOkAndParse(leader.get("tree/?recurse"))).containsExactly(results.at("/1/KV"));
         assertThat(results.at("/1/KV").has("Session")).isFalse();
-        assertThat(leader.put("tree/held?acquire=" + next, "")).isTrue();
-        assertThat(leader.put("tree/kept?acquire=" + next, "")).isTrue();
-        assertThat(leader.put("tree/delayed?acquire=" + next, "")).isFalse();
+        assertThat(leader.putKey("tree/held?acquire=" + next, "")).isTrue();
+        assertThat(leader.putKey("tree/kept?acquire=" + next, "")).isTrue();
+        assertThat(leader.putKey("tree/delayed?acquire=" + next, "")).isFalse();
         assertThat(leader.http().send("DELETE", "/v1/kv/@sys/consul/?recurse").status())
                 .isEqualTo(400);
     }
@@ -260,7 +260,7 @@ class ConsulTransactionsTest {
         for (int round = 0; round < 25; round++) {
             String key = "handed/" + round;
             String first = leader.createSession("{'TTL':'600s','LockDelay':'0s'}");
-            leader.put(key + "?acquire=" + first, "");
+            leader.putKey(key + "?acquire=" + first, "");
 
             List<HttpResult> responses = runConcurrently(
                     2,
@@ -280,7 +280,7 @@ class ConsulTransactionsTest {
         for (int round = 0; round < 5; round++) {
             String prefix = "storm/" + round + "/";
             String session = leader.createSession(NO_DELAY);
-            leader.put(prefix + "first?acquire=" + session, "");
+            leader.putKey(prefix + "first?acquire=" + session, "");
 
             runConcurrently(5, i -> {
                 if (i == 4) {
@@ -342,8 +342,8 @@ class ConsulTransactionsTest {
         for (boolean expires : List.of(true, false)) {
             String key = "ended/" + expires;
             String session = leader.createSession("{'TTL':'600s','LockDelay':'60s'}");
-            leader.put(key + "?acquire=" + session, "a");
-            leader.put(key, "b");
+            leader.putKey(key + "?acquire=" + session, "a");
+            leader.putKey(key, "b");
             long held = leader.getEntry(key).path("ModifyIndex").asLong();
 
             if (expires) {
@@ -354,9 +354,9 @@ class ConsulTransactionsTest {
 
             long released = follower.getEntry(key).path("ModifyIndex").asLong();
             assertThat(released).isGreaterThan(held);
-            assertThat(follower.put(key + "?cas=" + held, "c")).isFalse();
-            assertThat(follower.put(key + "?acquire=" + next, "c")).isFalse();
-            assertThat(follower.put(key + "?cas=" + released, "c")).isTrue();
+            assertThat(follower.putKey(key + "?cas=" + held, "c")).isFalse();
+            assertThat(follower.putKey(key + "?acquire=" + next, "c")).isFalse();
+            assertThat(follower.putKey(key + "?cas=" + released, "c")).isTrue();
             assertThat(follower.getEntry(key).path("ModifyIndex").asLong()).isGreaterThan(released);
         }
     }
@@ -364,32 +364,32 @@ class ConsulTransactionsTest {
     @Test
     void session_expiry_with_delete_behavior_also_removes_flags_and_lock_index() {
         String session = leader.createSession("{'TTL':'600s','Behavior':'delete'}");
-        leader.put("gone/held?flags=3&acquire=" + session, "a");
-        leader.put("gone/held?flags=4", "b");
-        leader.put("gone/released?acquire=" + session, "a");
-        leader.put("gone/released?flags=5&release=" + session, "a");
+        leader.putKey("gone/held?flags=3&acquire=" + session, "a");
+        leader.putKey("gone/held?flags=4", "b");
+        leader.putKey("gone/released?acquire=" + session, "a");
+        leader.putKey("gone/released?flags=5&release=" + session, "a");
 
         expireSession(session);
 
         assertThat(assertOkAndParse(leader.get("gone/?recurse")).findValuesAsText("Flags"))
                 .containsExactly("5");
         assertThat(leader.readStoredKeys("@sys/consul/last-write/gone/")).isEmpty();
-        leader.put("gone/held", "c");
+        leader.putKey("gone/held", "c");
         assertThat(leader.getEntry("gone/held").path("LockIndex").asInt()).isZero();
     }
 
     @Test
     void sessions_are_renewed_released_and_destroyed_while_the_store_is_full() {
         String session = leader.createSession("{'TTL':'600s'}");
-        leader.put("full/a?acquire=" + session, "");
-        leader.put("full/b?acquire=" + session, "");
+        leader.putKey("full/a?acquire=" + session, "");
+        leader.putKey("full/b?acquire=" + session, "");
         String alarm = "{\"action\":\"%s\",\"memberID\":1,\"alarm\":\"NOSPACE\"}";
         assertOkAndParse(leader.http().send("POST", "/v3/maintenance/alarm", alarm.formatted("ACTIVATE")));
         try {
             assertThat(follower.http().send("PUT", "/v1/kv/full/c", "x").status())
                     .isEqualTo(507);
             assertOkAndParse(follower.http().send("PUT", "/v1/session/renew/" + session));
-            assertThat(follower.put("full/a?release=" + session, "x")).isTrue();
+            assertThat(follower.putKey("full/a?release=" + session, "x")).isTrue();
             follower.destroySession(session);
             assertThat(assertOkAndParse(leader.get("full/?recurse")).findValues("Session"))
                     .isEmpty();

@@ -161,17 +161,17 @@ public final class ZooKeeperCommands {
     private void printPreview(JsonNode report, String policy) {
         JsonNode source = report.path("source");
         long transactions = source.path("transactions").asLong();
-        printLine("snapshot", source.path("snapshot").asText());
-        printLine(
+        printLabeledLine("snapshot", source.path("snapshot").asText());
+        printLabeledLine(
                 "log",
                 transactions + (transactions == 1 ? " transaction" : " transactions") + ", up to zxid "
                         + source.path("lastZxid").asText()
                         + (source.has("lastTime")
                                 ? " of " + source.path("lastTime").asText()
                                 : ""));
-        printLine("digest", source.path("digest").asText());
+        printLabeledLine("digest", source.path("digest").asText());
         for (String count : List.of("new", "unchanged", "excluded")) {
-            printLine(count, formatZnodeCount(report.path(count).asLong()));
+            printLabeledLine(count, formatZnodeCount(report.path(count).asLong()));
         }
         printPaths("ephemeral", report.path("ephemeral"), "left out");
         printPaths("reserved", report.path("reserved"), "left out; quotas are not supported");
@@ -180,7 +180,7 @@ public final class ZooKeeperCommands {
         long revision = report.path("revision").asLong();
         long next = report.path("nextRevision").asLong();
         if (next > revision + 1) {
-            printLine(
+            printLabeledLine(
                     "revision",
                     "advances from " + revision + " to " + next + " (zxid 0x" + Long.toHexString(next) + ")");
         }
@@ -190,20 +190,20 @@ public final class ZooKeeperCommands {
         if (items.isEmpty()) {
             return;
         }
-        printLine(label, formatZnodeCount(items.size()) + " (" + remark + ")");
+        printLabeledLine(label, formatZnodeCount(items.size()) + " (" + remark + ")");
         items.valueStream()
                 .limit(LISTED_PATHS)
                 .map(item -> item.isTextual()
                         ? item.asText()
                         : item.path("path").asText() + " ("
                                 + item.path("reason").asText() + ")")
-                .forEach(text -> printLine("", text));
+                .forEach(text -> printLabeledLine("", text));
         if (items.size() > LISTED_PATHS) {
-            printLine("", "and " + (items.size() - LISTED_PATHS) + " more; -w json lists all");
+            printLabeledLine("", "and " + (items.size() - LISTED_PATHS) + " more; -w json lists all");
         }
     }
 
-    private void printLine(String label, String text) {
+    private void printLabeledLine(String label, String text) {
         context.terminal()
                 .println(String.format(Locale.ROOT, "%-11s %s", label, ConfigApi.replaceControlCharacters(text)));
     }

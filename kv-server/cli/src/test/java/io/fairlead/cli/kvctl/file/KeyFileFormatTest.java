@@ -100,7 +100,7 @@ class KeyFileFormatTest {
     }
 
     @Test
-    void import_reports_duplicate_keys_and_extra_documents() throws IOException {
+    void import_warns_of_duplicate_keys_and_rejects_extra_documents() throws IOException {
         assertThatThrownBy(() -> readYaml("a: 1\n---\nb: 2\n")).hasMessageContaining("line 3: a second document");
         assertThat(readYaml("a: 1\na: 2\n")).containsExactly(entry("a", "2"));
         assertThat(notes).anyMatch(note -> note.contains("duplicate key"));
