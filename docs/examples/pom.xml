@@ -46,7 +46,7 @@
           <mergeUserSettings>true</mergeUserSettings>
           <goals><goal>test</goal></goals>
           <mavenOpts>${test.jvm}</mavenOpts>
-          <streamLogs>true</streamLogs>
+          <streamLogsOnFailures>true</streamLogsOnFailures>
           <skipInvocation>${skipTests}</skipInvocation>
         </configuration>
         <executions>
