@@ -484,6 +484,7 @@
       <properties>
         <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
         <enforcer.skip>true</enforcer.skip>
+        <protobuf.skip>true</protobuf.skip>
         <forkCount>1</forkCount>
       </properties>
     </profile>
