@@ -122,12 +122,12 @@ public record WrongHistory(List<Operation<?, ?>> calls, List<Step> prefix, Opera
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder(200);
-        text.append("no valid order exists for these ").append(calls.size()).append(" calls. Up to ");
+        text.append("no valid order exists for these ").append(calls.size()).append(" calls. Until time ");
         text.append(breaking.returnedAt()).append(" the following order is valid:\n");
         for (Step step : prefix.subList(Math.max(0, prefix.size() - MAX_PRINTED_STEPS), prefix.size())) {
             text.append("  ")
                     .append(step.call())
-                    .append("   => ")
+                    .append("   state afterwards: ")
                     .append(step.state())
                     .append('\n');
         }

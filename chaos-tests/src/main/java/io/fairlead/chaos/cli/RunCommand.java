@@ -104,7 +104,7 @@ final class RunCommand implements Callable<Integer> {
             names = "--nodes",
             paramLabel = "N",
             defaultValue = "3",
-            description = "Number of members (default: ${DEFAULT-VALUE}).")
+            description = "Number of members, at least 3 (default: ${DEFAULT-VALUE}).")
     private int nodes;
 
     @Option(

@@ -84,7 +84,7 @@ public final class ExperimentPage {
         drawLatencies(latencies);
         drawThroughput(counts);
         drawTimeAxis(height);
-        out.append("</svg>\n<table>\n<tr><th>Start</th><th>Duration</th><th>Outage with a majority</th>")
+        out.append("</svg>\n<table>\n<tr><th>Start</th><th>Fault duration</th><th>Outage with a majority</th>")
                 .append("<th>Outage without a majority</th><th>Fault</th><th>Details</th></tr>\n");
         for (Fault fault : report.faults()) {
             appendFormatted(

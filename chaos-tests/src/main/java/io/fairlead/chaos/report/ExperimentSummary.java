@@ -77,7 +77,7 @@ public final class ExperimentSummary {
         }
         return String.format(
                 Locale.ROOT,
-                "in %d of %d, median %,d ms, max %,d ms",
+                "in %d of %d injections, median %,d ms, max %,d ms",
                 millis.length,
                 injected.size(),
                 millis[millis.length / 2],

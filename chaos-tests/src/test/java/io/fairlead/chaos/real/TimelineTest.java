@@ -61,8 +61,8 @@ class TimelineTest {
         assertThat(ExperimentSummary.of(report))
                 .contains(
                         "kill: injected 2 times",
-                        "outage with a majority available: in 2 of 2, median 400 ms, max 400 ms",
-                        "outage without a majority (expected): in 1 of 2, median 3,600 ms, max 3,600 ms",
+                        "outage with a majority available: in 2 of 2 injections, median 400 ms, max 400 ms",
+                        "outage without a majority (expected): in 1 of 2 injections, median 3,600 ms, max 3,600 ms",
                         "linearizability: passed");
         assertThat(new ExperimentPage("title", report).renderHtml())
                 .contains("<td>400 ms</td><td>0 ms</td>", "<td>250 ms</td><td>3,600 ms</td>", "250 ms with a majority")
