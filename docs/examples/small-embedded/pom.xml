@@ -17,7 +17,10 @@
   <dependencies>
     <dependency>
       <groupId>io.fairlead</groupId><artifactId>fairlead-embedded</artifactId><version>0.1.0-SNAPSHOT</version><scope>test</scope>
-      <exclusions><exclusion><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></exclusion></exclusions>
+      <exclusions>
+        <exclusion><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></exclusion>
+        <exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.fairlead</groupId><artifactId>fairlead-rocksdb</artifactId><version>0.1.0-SNAPSHOT</version><scope>test</scope>
