@@ -1,7 +1,11 @@
 package io.fairlead.raft.spi;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The file system interface: a directory tree that holds logs and snapshots. Paths are relative and use {@code /} as
@@ -54,7 +58,7 @@ public interface Disk {
     void rename(String from, String to) throws IOException;
 
     /**
-     * Deletes a file if it exists.
+     * Deletes a file or an empty directory if it exists.
      *
      * @param path the path of the file
      * @throws IOException if an I/O error occurs
@@ -84,4 +88,28 @@ public interface Disk {
      * @throws IOException if another process holds the lock; the message identifies that process if possible
      */
     AutoCloseable lock(String path) throws IOException;
+
+    /**
+     * {@return where a path is in the local file system, or empty, the default, if this disk is not local} A disk that
+     * wraps another should forward this method, because {@link SnapshotFiles#path} needs it.
+     *
+     * @param path the path of a file or directory, which does not have to exist
+     */
+    default Optional<Path> localPath(String path) {
+        return Optional.empty();
+    }
+
+    /**
+     * {@return whether a path is a directory, and not a link to one} Without {@link #localPath}, the default does not
+     * recognize empty directories.
+     *
+     * @param path the path to check
+     * @throws IOException if an I/O error occurs
+     */
+    default boolean isDirectory(String path) throws IOException {
+        Optional<Path> local = localPath(path);
+        return local.isPresent()
+                ? Files.isDirectory(local.get(), LinkOption.NOFOLLOW_LINKS)
+                : !list(path).isEmpty();
+    }
 }

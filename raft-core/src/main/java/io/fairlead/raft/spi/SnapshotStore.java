@@ -65,6 +65,38 @@ public interface SnapshotStore extends AutoCloseable {
      */
     void deleteObsolete(@Nullable SnapshotMeta keep) throws IOException;
 
+    /**
+     * Frees the space of a snapshot whose commands the state machine has made durable. The metadata must remain, and
+     * {@link #latest} must still return it, also after a restart. By default, the contents are kept. Override this method
+     * together with {@link #hasContents}.
+     *
+     * @param meta the metadata of a stored snapshot, whose contents may already be partly or completely deleted
+     * @throws IOException if an I/O error occurs
+     */
+    default void deleteContents(SnapshotMeta meta) throws IOException {}
+
+    /**
+     * {@return false if the contents of a snapshot were {@linkplain #deleteContents deleted}}
+     *
+     * @param meta the metadata of a stored snapshot
+     * @throws IOException if an I/O error occurs
+     */
+    default boolean hasContents(SnapshotMeta meta) throws IOException {
+        return true;
+    }
+
+    /**
+     * Checks a snapshot before it is restored at startup. If it is unusable, {@link #latest} should return the next
+     * older one from now on. The default checks only {@link #hasContents}.
+     *
+     * @param meta the metadata of a stored snapshot
+     * @return whether the contents are present and intact
+     * @throws IOException if an I/O error occurs
+     */
+    default boolean verify(SnapshotMeta meta) throws IOException {
+        return hasContents(meta);
+    }
+
     @Override
     void close() throws IOException;
 
@@ -72,6 +104,17 @@ public interface SnapshotStore extends AutoCloseable {
     interface Draft extends AutoCloseable {
         /** {@return the stream that the state machine writes to} */
         OutputStream stream();
+
+        /**
+         * Makes a checkpoint the whole contents of the snapshot. The default copies it to {@link #stream}. A store may move
+         * the files instead, if reading the snapshot returns the same bytes.
+         *
+         * @param files the checkpoint, which is not synced; the caller deletes whatever remains of it
+         * @throws IOException if an I/O error occurs
+         */
+        default void addFiles(SnapshotFiles files) throws IOException {
+            files.writeTo(stream());
+        }
 
         /**
          * Makes the snapshot durable and visible.

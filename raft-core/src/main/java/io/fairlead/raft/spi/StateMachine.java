@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The application state that a group replicates. The state must be a deterministic function of the commands and their
@@ -17,8 +18,8 @@ import java.util.List;
  * {@link io.fairlead.raft.RaftGroup#read} uses the same thread, unless the state machine {@linkplain #readableByAll
  * allows concurrent reads}.
  *
- * <p><b>Failure:</b> an exception from any method stops the group on this member, because its state may now differ from
- * that of the other members. For an invalid command, return an ordinary result that reports the error.
+ * <p><b>Failure:</b> any exception or error from a method, including those of {@link Snapshot}, stops the group on this member, because its state may now differ from
+ * that of the other members. During startup, opening the group fails instead. Only an {@link IOException} from {@link Snapshot#writeTo} leaves the group running. For an invalid command, return an ordinary result that reports the error.
  *
  * @param <R> the result type of a command
  */
@@ -67,7 +68,8 @@ public interface StateMachine<R> extends AutoCloseable {
     /**
      * {@return the index of the last entry whose effects survive a crash of this member without a snapshot, or 0 for an
      * in-memory state machine} At startup, it determines where log replay begins. Later, it determines how much of the
-     * log can be compacted.
+     * log can be compacted. It is enough to store {@link Command#index} with each command's effects. The group deletes the
+     * contents of a snapshot once this index covers all of its commands and no peer needs it.
      */
     default long durableIndex() {
         return 0;
@@ -96,13 +98,22 @@ public interface StateMachine<R> extends AutoCloseable {
      * Replaces the whole state with the state from a snapshot. If the member crashes during the call, the method is
      * called again after the restart.
      *
-     * @param snapshot the bytes that {@link Snapshot#writeTo} wrote, on this or another member; it does not need to be
+     * @param snapshot a buffered stream of the bytes that {@link Snapshot#writeTo} wrote, on this or another member; it does not need to be
      *     closed
      * @param lastIncludedIndex the index of the last entry that the snapshot includes; the next command has a higher
      *     index
      * @throws IOException if reading fails, or if the bytes are not a snapshot of this state machine
      */
     void restore(InputStream snapshot, long lastIncludedIndex) throws IOException;
+
+    /**
+     * {@return how to take and restore snapshots as files, or empty, the default, if snapshots are streams} Implement
+     * {@link FileStateMachine} instead of overriding this method. A state machine that wraps another must forward it.
+     * It is called once, when the group is opened.
+     */
+    default Optional<Checkpoints> checkpoints() {
+        return Optional.empty();
+    }
 
     /** Releases the resources of this state machine. */
     @Override
@@ -114,7 +125,7 @@ public interface StateMachine<R> extends AutoCloseable {
          * Writes the state. It runs on a background thread while later commands are applied.
          *
          * @param out a buffered stream. Closing it is optional, and only flushes it
-         * @throws IOException if writing to {@code out} fails; the snapshot is then discarded
+         * @throws IOException if writing to {@code out} fails. The snapshot is then discarded and retried later, {@code takeSnapshot()} fails, and {@code status()} and {@code explain()} report it
          */
         void writeTo(OutputStream out) throws IOException;
 

@@ -16,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A {@link Disk} backed by a directory of the file system. This class is thread-safe. */
@@ -55,6 +56,11 @@ public final class NioDisk implements Disk {
                     file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE));
         }
         return new NioFile(FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE));
+    }
+
+    @Override
+    public Optional<Path> localPath(String path) {
+        return Optional.of(root.resolve(path));
     }
 
     @Override

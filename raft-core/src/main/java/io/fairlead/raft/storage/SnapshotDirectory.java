@@ -45,7 +45,7 @@ public final class SnapshotDirectory implements SnapshotStore {
      * The number of bytes between syncs of a snapshot file. One large sync at the end would delay the syncs of the Raft
      * log.
      */
-    private static final int SYNC_EVERY_BYTES = 4 << 20;
+    static final int SYNC_EVERY_BYTES = 4 << 20;
 
     private final Disk disk;
     private final String directory;
