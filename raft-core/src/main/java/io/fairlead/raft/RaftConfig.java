@@ -174,6 +174,30 @@ public final class RaftConfig {
     }
 
     /**
+     * {@return whether this member, as the leader, adds processes that ask to join} Every process that the transport
+     * accepts can then become a voter and read all data, so use mutual TLS. Set it on all members.
+     */
+    public boolean allowsJoining() {
+        return values.allowsJoining;
+    }
+
+    /**
+     * {@return how long a member tries to leave a group, and how long it tries to join one without contact with a
+     * leader}
+     */
+    public Duration membershipTimeout() {
+        return values.membershipTimeout;
+    }
+
+    /**
+     * {@return how long a new member may take to catch up, in a join or a membership change} It must cover the transfer
+     * of a snapshot.
+     */
+    public Duration catchUpTimeout() {
+        return values.catchUpTimeout;
+    }
+
+    /**
      * {@return whether the consensus loop itself writes and syncs small batches of log entries} It does so only while a
      * sync takes less than 1% of the election timeout. This reduces the latency and CPU cost of a single write, but the
      * member does nothing else during the sync. If one sync suddenly takes longer than the election timeout, a leader
@@ -244,6 +268,9 @@ public final class RaftConfig {
         private boolean idleGroupsGoQuiet;
         private boolean loopWaitsForDisk;
         private boolean stopsWhenRemoved = true;
+        private boolean allowsJoining;
+        private Duration membershipTimeout = Duration.ofSeconds(30);
+        private Duration catchUpTimeout = Duration.ofHours(1);
 
         private Builder() {}
 
@@ -269,6 +296,9 @@ public final class RaftConfig {
             idleGroupsGoQuiet = other.idleGroupsGoQuiet;
             loopWaitsForDisk = other.loopWaitsForDisk;
             stopsWhenRemoved = other.stopsWhenRemoved;
+            allowsJoining = other.allowsJoining;
+            membershipTimeout = other.membershipTimeout;
+            catchUpTimeout = other.catchUpTimeout;
         }
 
         /**
@@ -493,6 +523,39 @@ public final class RaftConfig {
         }
 
         /**
+         * Sets whether other processes may {@linkplain RaftConfig#allowsJoining() join}.
+         *
+         * @param allowsJoining true or false; the default is false
+         * @return this builder
+         */
+        public Builder allowsJoining(boolean allowsJoining) {
+            this.allowsJoining = allowsJoining;
+            return this;
+        }
+
+        /**
+         * Sets the {@linkplain RaftConfig#membershipTimeout() timeout} for leaving, and for finding a leader to join.
+         *
+         * @param membershipTimeout 1 ms to 365 days; the default is 30 s
+         * @return this builder
+         */
+        public Builder membershipTimeout(Duration membershipTimeout) {
+            this.membershipTimeout = membershipTimeout;
+            return this;
+        }
+
+        /**
+         * Sets the {@linkplain RaftConfig#catchUpTimeout() timeout} for a new member to catch up.
+         *
+         * @param catchUpTimeout 1 ms to 365 days; the default is 1 h
+         * @return this builder
+         */
+        public Builder catchUpTimeout(Duration catchUpTimeout) {
+            this.catchUpTimeout = catchUpTimeout;
+            return this;
+        }
+
+        /**
          * Sets whether the consensus loop {@linkplain RaftConfig#loopWaitsForDisk() writes and syncs} small batches of
          * log entries itself.
          *
@@ -534,6 +597,8 @@ public final class RaftConfig {
                 problems.add("request-timeout is " + requestTimeout.toMillis()
                         + "ms, must be at least election-timeout, or requests fail during every election");
             }
+            checkTimeout(problems, "membership-timeout", membershipTimeout);
+            checkTimeout(problems, "catch-up-timeout", catchUpTimeout);
             checkMinimum(problems, "max-entry-bytes", maxEntryBytes, 1024);
             checkMinimum(problems, "max-append-bytes", maxAppendBytes, 1);
             checkMinimum(problems, "max-inflight-messages", maxInflightMessages, 1);
@@ -551,6 +616,12 @@ public final class RaftConfig {
                 throw new InvalidConfigException(problems);
             }
             return new RaftConfig(new Builder(this));
+        }
+
+        private static void checkTimeout(List<String> problems, String name, Duration value) {
+            if (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(Duration.ofDays(365)) > 0) {
+                problems.add(name + " is " + value + ", must be between 1ms and 365 days");
+            }
         }
 
         private static void checkMinimum(List<String> problems, String name, long value, long minimum) {

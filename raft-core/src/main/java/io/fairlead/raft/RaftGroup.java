@@ -3,6 +3,7 @@ package io.fairlead.raft;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.FollowerStatus;
+import io.fairlead.raft.message.Refusal;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -188,21 +189,40 @@ public interface RaftGroup<R> extends AutoCloseable {
     /**
      * Transfers leadership to another member. If {@code target} is 0, the leader chooses the voter with the most
      * complete log and the fastest disk. Proposals made during the transfer wait and are not rejected. The transfer is
-     * canceled after one election timeout, or when this method is called with this member's own ID.
+     * canceled after one election timeout, or when this method is called with the leader's ID.
+     *
+     * <p>Any member may call this method. It forwards the request in the same way as {@link #changeMembership}.
      *
      * <p><b>Source:</b> Raft dissertation, §3.10.
      *
      * @param target the ID of a voter, or 0 to let the leader choose
-     * @return a stage that completes when this member is no longer the leader; it fails with
-     *     {@link NotAcceptedException} if this member is still the leader, or was not the leader. In the second case,
-     *     {@link NotAcceptedException#leader()} and the message name the leader
+     * @return a stage that completes when the leader has stepped down; it fails with {@link NotAcceptedException} if
+     *     the transfer was rejected or canceled
      */
     CompletionStage<Void> transferLeadership(long target);
+
+    /**
+     * Works like {@link #transferLeadership}, but never forwards the request. Use it to give up this member's own
+     * leadership.
+     *
+     * @param target the ID of a voter, or 0 to let the leader choose
+     * @return a stage that completes when this member has stepped down; on a member that is not the leader, it fails
+     *     with the reason {@code NOT_LEADER}
+     */
+    default CompletionStage<Void> transferLeadershipIfLeader(long target) {
+        return ifLeader(() -> transferLeadership(target));
+    }
 
     /**
      * Changes the membership to {@code target}. One call can add, remove, promote and demote any number of members. New
      * voters first catch up as learners. If one of them is unreachable or cannot keep up, the change is aborted and the
      * membership stays as it was. A request for the current membership succeeds.
+     *
+     * <p>Any member may call this method. The request is forwarded to the leader, and takes effect at most once.
+     *
+     * <p><b>Timeouts:</b> new voters have {@link RaftConfig#catchUpTimeout()} to catch up. A forwarded request waits
+     * for each response of the leader for {@link RaftConfig#requestTimeout()}. It fails with
+     * {@link OutcomeUnknownException} if the leader may have started the change and no longer responds.
      *
      * <p><b>Failure:</b> {@link NotAcceptedException}, with one of these reasons:
      *
@@ -211,9 +231,9 @@ public interface RaftGroup<R> extends AutoCloseable {
      *   <li>{@code NO_QUORUM}: the group would lose its quorum, or a new member did not catch up. The message names the
      *       members.
      *   <li>{@code TRANSFER_IN_PROGRESS}: another membership change or a leadership transfer is in progress.
-     *   <li>{@code NOT_LEADER}: this member is not the leader, or lost its leadership.
-     *       {@link NotAcceptedException#leader()} and the message name the leader. Check its configuration before you
-     *       retry there.
+     *   <li>{@code NOT_LEADER}: no leader responded, the leader runs a release that accepts no forwarded requests, or
+     *       it lost its leadership during the change. {@link NotAcceptedException#leader()} and the message name the
+     *       leader. Check the configuration before you retry.
      * </ul>
      *
      * <p><b>Source:</b> Raft paper, §6; Raft dissertation, §4.
@@ -224,6 +244,81 @@ public interface RaftGroup<R> extends AutoCloseable {
      * @return the resulting configuration, once it is committed
      */
     CompletionStage<Configuration> changeMembership(Membership target, long expectedVersion);
+
+    /**
+     * Works like {@link #changeMembership}, but never forwards the request. Use it for a decision that is based on what
+     * only the leader knows, such as {@link #followers()}.
+     *
+     * @param target the complete new membership, with all voters and learners
+     * @param expectedVersion the index of the configuration that the caller saw, or -1 to skip this check
+     * @return the resulting configuration; on a member that is not the leader, the stage fails with the reason
+     *     {@code NOT_LEADER}
+     */
+    default CompletionStage<Configuration> changeMembershipIfLeader(Membership target, long expectedVersion) {
+        return ifLeader(() -> changeMembership(target, expectedVersion));
+    }
+
+    private <T> CompletionStage<T> ifLeader(Supplier<CompletionStage<T>> request) {
+        RaftStatus status = status();
+        return status.role() == RaftStatus.Role.LEADER
+                ? request.get()
+                : CompletableFuture.failedFuture(
+                        new NotAcceptedException(Refusal.NOT_LEADER, status.leader(), "this member is not the leader"));
+    }
+
+    /**
+     * Makes this member a voter of an existing group: it is added as a learner, catches up and is promoted. Open the
+     * group with an empty {@link Membership}, and start the node. The leader must
+     * {@linkplain RaftConfig#allowsJoining() allow joining}.
+     *
+     * <p>It is safe to call this method at every start. An interrupted join continues, and a finished one succeeds
+     * without contacting anyone. A member that was removed after it had caught up is not added again.
+     *
+     * <p><b>Failure:</b> {@link NotAcceptedException} with the reason {@code REMOVED} if the leader refuses this member,
+     * or {@code NOT_LEADER} if no leader was found. {@link OutcomeUnknownException} if the join timed out and this
+     * member may have been added; call this method again, or {@link #leave}. {@link InvalidConfigException} if no
+     * address is given, or the transport cannot name its own.
+     *
+     * <p><b>Timeouts:</b> {@link RaftConfig#membershipTimeout()} without contact with a leader, and
+     * {@link RaftConfig#catchUpTimeout()} in total. Canceling the stage also ends the attempt.
+     *
+     * @param addresses addresses of members, in the transport's format. One running member is enough, and it need not
+     *     be the leader
+     * @return a committed configuration with this member as a voter, once this member has applied the log up to it;
+     *     the stage completes on the group's notifier thread
+     */
+    default CompletionStage<Configuration> join(String... addresses) {
+        throw new UnsupportedOperationException("RaftGroup.join() is not implemented by "
+                + getClass().getName() + ": override it, or use a group that a RaftNode created");
+    }
+
+    /**
+     * Works like {@link #join}, but does not promote this member. A voter remains a voter.
+     *
+     * @param addresses addresses of members, in the transport's format
+     * @return a committed configuration that contains this member, once this member has caught up
+     */
+    default CompletionStage<Configuration> joinAsLearner(String... addresses) {
+        throw new UnsupportedOperationException("RaftGroup.joinAsLearner() is not implemented by "
+                + getClass().getName() + ": override it, or use a group that a RaftNode created");
+    }
+
+    /**
+     * Removes this member from the group, whether it is the leader, a follower or a learner. The group then
+     * {@linkplain RaftConfig#stopsWhenRemoved() stops} on this member, and its data stays on disk. The call waits for
+     * other membership changes, and ends a {@link #join} in progress. It also succeeds if this member was already
+     * removed, so it is safe to repeat after a crash.
+     *
+     * <p><b>Failure:</b> {@link NotAcceptedException} with the reason {@code NO_QUORUM} if this member is the last
+     * voter or the others would have no quorum. After {@link RaftConfig#membershipTimeout()}, it fails with the last
+     * rejection, or with {@link OutcomeUnknownException} if the removal may still take effect.
+     *
+     * @return a stage that completes on the group's notifier thread when the removal is committed
+     */
+    default CompletionStage<Void> leave() {
+        throw new UnsupportedOperationException("RaftGroup.leave() is not implemented by "
+                + getClass().getName() + ": override it, or use a group that a RaftNode created");
+    }
 
     /**
      * Adds a listener for this group's events. It is called in order on the group's consensus loop and must not block.

@@ -363,6 +363,31 @@ public final class SessionGroup<R> implements RaftGroup<R> {
     }
 
     @Override
+    public CompletionStage<Void> transferLeadershipIfLeader(long target) {
+        return group.transferLeadershipIfLeader(target);
+    }
+
+    @Override
+    public CompletionStage<Configuration> changeMembershipIfLeader(Membership target, long expectedVersion) {
+        return group.changeMembershipIfLeader(target, expectedVersion);
+    }
+
+    @Override
+    public CompletionStage<Configuration> join(String... addresses) {
+        return group.join(addresses);
+    }
+
+    @Override
+    public CompletionStage<Configuration> joinAsLearner(String... addresses) {
+        return group.joinAsLearner(addresses);
+    }
+
+    @Override
+    public CompletionStage<Void> leave() {
+        return group.leave();
+    }
+
+    @Override
     public void addListener(RaftListener listener) {
         group.addListener(listener);
     }

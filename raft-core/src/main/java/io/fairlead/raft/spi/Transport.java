@@ -3,6 +3,7 @@ package io.fairlead.raft.spi;
 import io.fairlead.raft.message.RaftMessage;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The network interface, which carries messages between members. It may lose, duplicate, delay and reorder messages,
@@ -75,6 +76,44 @@ public interface Transport extends AutoCloseable {
         return Optional.empty();
     }
 
+    /**
+     * {@return the address at which other members reach this one} A member that joins a group is added with this
+     * address. It is called only after {@link #start}.
+     *
+     * @throws IllegalStateException if the address is not known; the message gives the remedy
+     * @throws UnsupportedOperationException if this transport does not support joining, which is the default
+     */
+    default String advertisedAddress() {
+        throw joiningNotSupported();
+    }
+
+    /**
+     * Sends one request to {@link Receiver#onCall} of the process at an address. A process uses this to join a group.
+     * It does not know the receiver's ID, and its own ID may be in use, so the call must not disturb the connections of
+     * members. It is called only after {@link #start}.
+     *
+     * @param address the address in this transport's format; it may be this process's own
+     * @param groupId the group ID
+     * @param request the request, at most 3 KiB
+     * @return the response. The caller cancels the future when it stops waiting. It retries after a failure, except
+     *     after {@link IllegalArgumentException} (the address is invalid, or the process there rejects this one) and
+     *     {@link UnsupportedOperationException} (that process does not support calls)
+     */
+    default CompletableFuture<byte[]> call(String address, long groupId, byte[] request) {
+        return CompletableFuture.failedFuture(joiningNotSupported());
+    }
+
+    private UnsupportedOperationException joiningNotSupported() {
+        return new UnsupportedOperationException(getClass().getName()
+                + " does not support joining: implement advertisedAddress() and call(), or add this member with"
+                + " changeMembership()");
+    }
+
+    /** {@return whether only authenticated processes can reach the receiver, as with mutual TLS} */
+    default boolean authenticatesPeers() {
+        return false;
+    }
+
     /** Stops listening and closes all connections. */
     @Override
     void close();
@@ -104,5 +143,18 @@ public interface Transport extends AutoCloseable {
          * @param message the message that was passed to {@link Transport#send}
          */
         default void onNotSent(long groupId, RaftMessage message) {}
+
+        /**
+         * Called when a request from {@link Transport#call} has arrived. The transport limits the number of calls in
+         * progress.
+         *
+         * @param groupId the group ID; this process may not have such a group
+         * @param callerId the member ID of the calling process, which need not be a member
+         * @param request the request
+         * @return the response, at most 64 KiB
+         */
+        default CompletableFuture<byte[]> onCall(long groupId, long callerId, byte[] request) {
+            return CompletableFuture.failedFuture(new UnsupportedOperationException("this receiver accepts no calls"));
+        }
     }
 }
