@@ -144,6 +144,9 @@ public interface Transport extends AutoCloseable {
          */
         default void onNotSent(long groupId, RaftMessage message) {}
 
+        /** Called when the transport is closed. If the application has closed it before the node, the node's groups stop. A transport does not have to report this. */
+        default void onClosed() {}
+
         /**
          * Called when a request from {@link Transport#call} has arrived. The transport limits the number of calls in
          * progress.

@@ -217,7 +217,7 @@ public final class NettyTransport implements Transport {
     public Workers loops(Workers threads) {
         AtomicInteger started = new AtomicInteger();
         return name -> started.getAndIncrement() < config.ioThreads()
-                ? new LoopWorker(name, getOrCreateEventLoops().next())
+                ? new LoopWorker(name, getOrCreateEventLoops().next(), threads)
                 : threads.start(name);
     }
 
@@ -296,9 +296,10 @@ public final class NettyTransport implements Transport {
     @Override
     public void close() {
         EventLoopGroup last;
+        RunningState state;
         synchronized (this) {
             closed = true;
-            RunningState state = running;
+            state = running;
             if (state != null) {
                 state.acceptor.close();
                 for (Peer peer : peers) {
@@ -308,6 +309,9 @@ public final class NettyTransport implements Transport {
                 running = null;
             }
             last = loops;
+        }
+        if (state != null) {
+            state.context.receiver().onClosed();
         }
         if (last != null) {
             Future<?> end = last.shutdownGracefully(0, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);

@@ -25,7 +25,6 @@ public final class ManyGroups implements AutoCloseable {
 
     private final List<NettyTransport> transports = new ArrayList<>();
     private final List<RaftNode> nodes = new ArrayList<>();
-    private final List<RaftNode> disconnected = new ArrayList<>();
     private final List<List<RaftGroup<Boolean>>> groups = new ArrayList<>();
 
     /** Opens all groups and starts the nodes, without waiting for elections. */
@@ -80,18 +79,13 @@ public final class ManyGroups implements AutoCloseable {
                 .join();
     }
 
-    /**
-     * Makes a node unreachable by closing its transport. That also ends the threads on which its groups run, so the
-     * node is abandoned: closing it would wait forever.
-     */
+    /** Makes a node unreachable by closing its transport. */
     public void disconnectNode(int node) {
         transports.get(node).close();
-        disconnected.add(nodes.get(node));
     }
 
     @Override
     public void close() {
-        nodes.removeAll(disconnected);
         List<CompletableFuture<Void>> closing = new ArrayList<>();
         nodes.forEach(node -> closing.add(node.beginClose(Duration.ZERO)));
         closing.forEach(CompletableFuture::join);
