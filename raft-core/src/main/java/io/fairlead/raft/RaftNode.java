@@ -107,7 +107,7 @@ public final class RaftNode implements AutoCloseable {
 
     /**
      * Opens a group. On the first start, this bootstraps the group with {@code initial} as its members. If this member
-     * already has data for the group, it resumes with the stored membership. If bootstrapping has not finished because
+     * already has data for the group, it resumes with the stored membership, and logs a warning if {@code initial} has other addresses; see {@link Builder#newAddresses}. If bootstrapping has not finished because
      * a member never started, all members can be restarted with a different membership.
      *
      * <p>With an empty membership, this member joins an existing group. It waits for the leader to contact it, which
@@ -262,6 +262,7 @@ public final class RaftNode implements AutoCloseable {
         private @Nullable Disk disk;
         private Stores stores = new FileStores();
         private @Nullable Transport transport;
+        private Membership newAddresses = Membership.of();
         private RaftConfig config = RaftConfig.defaults();
         private Workers workers = new ThreadWorkers("");
         private int loops = Math.min(4, Runtime.getRuntime().availableProcessors());
@@ -334,6 +335,18 @@ public final class RaftNode implements AutoCloseable {
          */
         public Builder transport(Transport transport) {
             this.transport = transport;
+            return this;
+        }
+
+        /**
+         * Replaces the stored addresses of members in all groups, for a restart after the members have moved. The node
+         * uses the addresses at once, and the leader of each group stores them. By default, the stored addresses apply.
+         *
+         * @param newAddresses the members at their current addresses, the same on every node; only IDs and addresses are used, so no member is added or removed
+         * @return this builder
+         */
+        public Builder newAddresses(Membership newAddresses) {
+            this.newAddresses = newAddresses;
             return this;
         }
 
@@ -444,6 +457,7 @@ public final class RaftNode implements AutoCloseable {
             if (loops < 1) {
                 problems.add("loops (the number of consensus threads) is " + loops + ", must be at least 1");
             }
+            newAddresses.findBootstrapProblems().forEach(problem -> problems.add("new-addresses: " + problem));
             config.advice().forEach(advice -> log.warn("configuration warning: member={} {}", memberId, advice));
             Disk files = dataDirectory == null ? disk : new NioDisk(dataDirectory);
             if (!problems.isEmpty() || transport == null || files == null) {
@@ -474,6 +488,7 @@ public final class RaftNode implements AutoCloseable {
                         clock,
                         metrics,
                         randomness);
+                host.setNewAddresses(newAddresses);
                 return new RaftNode(memberId, member.incarnation(), config, workers, network, lock, host);
             } catch (IOException | RuntimeException e) {
                 try {

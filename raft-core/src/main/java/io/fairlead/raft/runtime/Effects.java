@@ -53,6 +53,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
     private final LogWriter logWriter;
     private final SnapshotCoordinator snapshots;
     private final RaftServer server;
+    private final GroupAddresses addresses;
     private final LeaderDiagnostics diagnostics;
     private final PendingRequests<R> pendingRequests;
     private final DiskDelayMonitor diskMonitor;
@@ -124,7 +125,8 @@ final class Effects<R> implements Outbox, Applier.Listener {
                 context.random().nextId(),
                 host.clock().nanoTime(),
                 this);
-        this.diagnostics = new LeaderDiagnostics(server, host.transport(), host.memberId());
+        this.addresses = new GroupAddresses(context, server, inbox);
+        this.diagnostics = new LeaderDiagnostics(server, host.transport(), addresses, host.memberId());
         this.pendingRequests =
                 new PendingRequests<>(host.config(), server, diagnostics, proposals, reads, leaderRequests);
         this.diskMonitor = new DiskDelayMonitor(
@@ -188,7 +190,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
 
     /** Registers the peers and publishes the initial state. This is the first task that the group's loop runs. */
     void publishInitialState(long now) {
-        host.peers().registerGroupMembers(groupId, server.configuration());
+        addresses.start();
         published.publish(server.configuration());
         events.onStarted(
                 Role.valueOf(server.role()),
@@ -331,7 +333,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
     @Override
     public void onConfigurationChanged(Configuration configuration, EntryId at, boolean isCommitted) {
         requireMatchingSessionMode(configuration);
-        host.peers().registerGroupMembers(groupId, configuration);
+        addresses.onConfigurationChanged(configuration, at, isCommitted);
         published.publish(configuration);
         if (isCommitted && !configuration.isJoint()) {
             for (Member member : committed.members()) {

@@ -187,6 +187,7 @@ public final class Host implements Transport.Receiver {
             GroupContext<R> groupContext = new GroupContext<>(
                     context,
                     groupId,
+                    configuration,
                     entries,
                     snapshotStore,
                     ConfigurationFile.forLogStart(disk, directory, sessions),
@@ -273,6 +274,19 @@ public final class Host implements Transport.Receiver {
         if (group != null && message instanceof ForwardProposals proposals) {
             group.onProposalsNotSent(proposals);
         }
+    }
+
+    @Override
+    public void onClosed() {
+        if (!closed) {
+            log.warn("the transport was closed before its node, so all groups stop: member={}", context.memberId());
+            var unused = beginClose(Duration.ZERO);
+        }
+    }
+
+    /** Sets the addresses that replace the stored ones. Call it before any group is opened. */
+    public void setNewAddresses(Membership members) {
+        context.peers().setNewAddresses(members);
     }
 
     private boolean hostsSeveralGroups() {

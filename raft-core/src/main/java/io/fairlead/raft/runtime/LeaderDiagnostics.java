@@ -14,11 +14,13 @@ import java.util.List;
 final class LeaderDiagnostics {
     private final RaftServer server;
     private final Transport transport;
+    private final GroupAddresses addresses;
     private final long self;
 
-    LeaderDiagnostics(RaftServer server, Transport transport, long self) {
+    LeaderDiagnostics(RaftServer server, Transport transport, GroupAddresses addresses, long self) {
         this.server = server;
         this.transport = transport;
+        this.addresses = addresses;
         this.self = self;
     }
 
@@ -36,6 +38,7 @@ final class LeaderDiagnostics {
             }
         }
         findings.addAll(server.describeDiagnostics(now));
+        findings.addAll(addresses.describeProblems());
         return findings;
     }
 }

@@ -9,12 +9,7 @@ import io.fairlead.raft.RaftException;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftNode;
 import io.fairlead.raft.message.Configuration;
-import io.fairlead.raft.spi.Command;
-import io.fairlead.raft.spi.StateMachine;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
@@ -41,26 +36,6 @@ class FirstStepsTest {
     private final Map<Integer, RaftGroup<Long>> groups = new TreeMap<>();
     private final String[] addresses = new String[5];
     private Membership initialMembers;
-
-    private static final class Counter implements StateMachine<Long> {
-        private long value;
-
-        @Override
-        public Long apply(Command command) {
-            return value += command.payload().getLong();
-        }
-
-        @Override
-        public Snapshot snapshot() {
-            long frozen = value;
-            return out -> new DataOutputStream(out).writeLong(frozen);
-        }
-
-        @Override
-        public void restore(InputStream in, long lastIncludedIndex) throws IOException {
-            value = new DataInputStream(in).readLong();
-        }
-    }
 
     @BeforeEach
     void findFreePorts() throws IOException {
