@@ -16,8 +16,9 @@ import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
-import io.fairlead.kv.rocks.FileStream;
+import io.fairlead.kv.rocks.Directories;
 import io.fairlead.kv.wire.MalformedMessageException;
+import io.fairlead.raft.spi.SnapshotFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,7 +28,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Fuzz targets for the store: requests, log commands, its own and etcd's snapshots, and limits. */
 public final class StoreInput {
@@ -142,32 +142,23 @@ public final class StoreInput {
             Files.writeString(directory.resolve("CURRENT"), "MANIFEST-000004");
             Files.write(directory.resolve("000009.sst"), new byte[200]);
             ByteArrayOutputStream out = new ByteArrayOutputStream();
-            FileStream.archiveDirectory(directory, out);
+            SnapshotFiles.at(directory).writeTo(out);
             return out.toByteArray();
         } finally {
-            deleteDirectory(directory);
+            Directories.delete(directory);
         }
     }
 
     private static byte[] roundTripSnapshot(byte[] input) throws IOException {
         Path directory = Files.createTempDirectory("snapshot");
         try {
-            FileStream.extractToDirectory(new ByteArrayInputStream(input), directory);
+            SnapshotFiles.at(directory).readFrom(new ByteArrayInputStream(input));
             ByteArrayOutputStream out = new ByteArrayOutputStream();
-            FileStream.archiveDirectory(directory, out);
+            SnapshotFiles.at(directory).writeTo(out);
             return out.toByteArray();
         } finally {
-            deleteDirectory(directory);
+            Directories.delete(directory);
         }
-    }
-
-    private static void deleteDirectory(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            for (Path file : files.toList()) {
-                Files.delete(file);
-            }
-        }
-        Files.delete(directory);
     }
 
     private static byte[] sampleBoltFile() throws IOException {

@@ -6,7 +6,6 @@ import io.fairlead.kv.mvcc.StoreState;
 import io.fairlead.kv.mvcc.Views;
 import io.fairlead.kv.proto.PublishMemberRequest;
 import io.fairlead.kv.rocks.Directories;
-import io.fairlead.kv.rocks.FileStream;
 import io.fairlead.kv.rocks.KvDatabase;
 import io.fairlead.kv.rocks.SnapshotManifest;
 import io.fairlead.kv.rocks.StorageException;
@@ -14,11 +13,10 @@ import io.fairlead.kv.rocks.TableFiles;
 import io.fairlead.kv.table.RaisedAlarms;
 import io.fairlead.kv.watch.Watches;
 import io.fairlead.raft.spi.Command;
-import io.fairlead.raft.spi.StateMachine;
+import io.fairlead.raft.spi.FileStateMachine;
+import io.fairlead.raft.spi.SnapshotFiles;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.Logger;
@@ -31,10 +29,14 @@ import org.slf4j.LoggerFactory;
  * <p>Each batch of commands becomes one RocksDB write batch, which also records the index of the last command. After a
  * crash, the store therefore has the state after some complete batch, and Raft replays the log from there.
  *
+ * <p>Snapshots are RocksDB checkpoints. Keep the store on the same file system as the node's data directory; otherwise
+ * commands wait while a checkpoint is copied. The store does not keep client sessions, so a group with sessions refuses
+ * it.
+ *
  * <p><b>Threads:</b> all methods must be called on the applier thread, except {@link #store} and {@link #watches},
- * whose results any thread may use.
+ * whose results any thread may use, and {@link #finishCheckpoint}.
  */
-public final class KvStateMachine implements StateMachine<KvResult> {
+public final class KvStateMachine implements FileStateMachine<KvResult> {
     private static final Logger LOG = LoggerFactory.getLogger(KvStateMachine.class);
     private static final int MAX_BATCH_BYTES = 8 << 20;
 
@@ -63,6 +65,10 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     private StoreWriter writer;
     private CommandDispatcher dispatcher;
     private volatile Compactor compactor;
+
+    /** The database of the last checkpoint. A restore can replace {@link #db} while that checkpoint is verified. */
+    private volatile KvDatabase checkpointSource;
+
     private boolean closed;
     private long unflushedBytes;
     private boolean hasFiles;
@@ -72,6 +78,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
         this.options = options;
         this.directories = directories;
         this.db = db;
+        checkpointSource = db;
         writer = openWriter(db, options);
         dispatcher = new CommandDispatcher(writer, this::writeBatchAndNotify, this::captureForComparison);
         compactor = new Compactor(db, options);
@@ -260,39 +267,70 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     }
 
     @Override
+    public void writeCheckpoint(SnapshotFiles target, long lastIncludedIndex) throws IOException {
+        long applied = writer.appliedIndex();
+        db.flush(true);
+        long flushed = durableIndex();
+        if (flushed != applied) {
+            // Receivers would always reject this incomplete snapshot. Failing makes Raft take a new one.
+            throw new IOException("the store has applied index " + applied + ", but flushed only " + flushed);
+        }
+        checkpointSource = db;
+        db.checkpoint(target.path());
+        new SnapshotManifest(lastIncludedIndex, applied).writeTo(target.path());
+    }
+
+    /** Verifies the files, so that corrupt data never replaces the data of another member. */
+    @Override
+    public void finishCheckpoint(SnapshotFiles target, long lastIncludedIndex) throws IOException {
+        try {
+            TableFiles.verify(target.path());
+        } catch (StorageException e) {
+            if (e.isCorruption()) {
+                checkpointSource.markCorrupt();
+            }
+            throw new IOException("cannot send a snapshot of the store: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
     public Snapshot snapshot() {
         return snapshotAt(SnapshotManifest.UNKNOWN);
     }
 
     @Override
     public Snapshot snapshotAt(long lastIncludedIndex) {
-        long applied = writer.appliedIndex();
-        db.flush(true);
-        long flushed = durableIndex();
-        if (flushed != applied) {
-            // Receivers would always reject this incomplete snapshot. Failing makes Raft take a new one.
-            return out -> {
-                throw new IOException("the store has applied index " + applied + ", but flushed only " + flushed);
-            };
-        }
-        Path checkpoint = directories.newCheckpointPath();
-        db.checkpoint(checkpoint);
-        return new CheckpointSnapshot(checkpoint, new SnapshotManifest(lastIncludedIndex, applied), db::markCorrupt);
+        return new StreamedCheckpoint(this, directories.newCheckpointPath(), lastIncludedIndex);
+    }
+
+    @Override
+    public void restoreCheckpoint(SnapshotFiles source, long lastIncludedIndex) throws IOException {
+        install(next -> Directories.moveFiles(source.path(), next), lastIncludedIndex);
     }
 
     @Override
     public void restore(InputStream snapshot, long lastIncludedIndex) throws IOException {
+        install(next -> SnapshotFiles.at(next).readFrom(snapshot), lastIncludedIndex);
+    }
+
+    /** The files of a received snapshot. */
+    private interface ReceivedFiles {
+        /** Puts the files into an empty directory, and syncs them. */
+        void placeIn(Path directory) throws IOException;
+    }
+
+    private void install(ReceivedFiles files, long lastIncludedIndex) throws IOException {
         store.counters().add(StoreCounters.Kind.RESTORES_IN_PROGRESS, 1);
         try {
-            replaceDatabase(snapshot, lastIncludedIndex);
+            Path next = directories.createNextGeneration();
+            files.placeIn(next);
+            replaceDatabase(next, lastIncludedIndex);
         } finally {
             store.counters().add(StoreCounters.Kind.RESTORES_IN_PROGRESS, -1);
         }
     }
 
-    private void replaceDatabase(InputStream snapshot, long lastIncludedIndex) throws IOException {
-        Path next = directories.createNextGeneration();
-        FileStream.extractToDirectory(snapshot, next);
+    private void replaceDatabase(Path next, long lastIncludedIndex) throws IOException {
         KvDatabase restored = KvDatabase.open(next, options);
         StoreWriter restoredWriter = openWriter(restored, options);
         StoreState state = restoredWriter.lastWrittenView().state();
@@ -364,42 +402,5 @@ public final class KvStateMachine implements StateMachine<KvResult> {
         compactor.close();
         views.close();
         db.release();
-    }
-
-    /** A RocksDB checkpoint: a directory of links to the store's files. */
-    private static final class CheckpointSnapshot implements Snapshot {
-        private final Path directory;
-        private final SnapshotManifest manifest;
-        private final Runnable onCorruption;
-
-        CheckpointSnapshot(Path directory, SnapshotManifest manifest, Runnable onCorruption) {
-            this.manifest = manifest;
-            this.directory = directory;
-            this.onCorruption = onCorruption;
-        }
-
-        /** Verifies the files first, so that corrupt data never replaces the data of another member. */
-        @Override
-        public void writeTo(OutputStream out) throws IOException {
-            try {
-                TableFiles.verify(directory);
-            } catch (StorageException e) {
-                if (e.isCorruption()) {
-                    onCorruption.run();
-                }
-                throw new IOException("cannot send a snapshot of the store: " + e.getMessage(), e);
-            }
-            manifest.writeTo(directory);
-            FileStream.archiveDirectory(directory, out);
-        }
-
-        @Override
-        public void close() {
-            try {
-                Directories.delete(directory);
-            } catch (IOException e) {
-                throw new UncheckedIOException("cannot delete " + directory, e);
-            }
-        }
     }
 }

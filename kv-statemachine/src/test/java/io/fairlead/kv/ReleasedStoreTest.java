@@ -9,7 +9,7 @@ import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.LeaseRevokeRequest;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RangeRequest;
-import io.fairlead.kv.rocks.FileStream;
+import io.fairlead.raft.spi.SnapshotFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,7 +44,7 @@ class ReleasedStoreTest {
     void data_directory_of_the_first_release_opens_intact() throws IOException {
         Path database = Files.createDirectories(directory.resolve("kv/db-1"));
         Files.writeString(directory.resolve("kv/CURRENT"), "db-1\n");
-        FileStream.extractToDirectory(new ByteArrayInputStream(readSampleSnapshot()), database);
+        SnapshotFiles.at(database).readFrom(new ByteArrayInputStream(readSampleSnapshot()));
 
         try (TestStore store = new TestStore(directory.resolve("kv"))) {
             assertSampleIsIntact(store);

@@ -3,9 +3,9 @@ package io.fairlead.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.fairlead.kv.rocks.FileStream;
 import io.fairlead.kv.rocks.SnapshotManifest;
 import io.fairlead.kv.rocks.StorageException;
+import io.fairlead.raft.spi.SnapshotFiles;
 import io.fairlead.raft.spi.StateMachine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -46,14 +46,14 @@ class SnapshotIndexTest {
             ByteArrayOutputStream out = new ByteArrayOutputStream();
             snapshot.writeTo(out);
             Path unpacked = Files.createDirectory(parent.resolve("unpacked"));
-            FileStream.extractToDirectory(new ByteArrayInputStream(out.toByteArray()), unpacked);
+            SnapshotFiles.at(unpacked).readFrom(new ByteArrayInputStream(out.toByteArray()));
             return unpacked;
         }
     }
 
     private static byte[] packSnapshotFiles(Path unpacked) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        FileStream.archiveDirectory(unpacked, out);
+        SnapshotFiles.at(unpacked).writeTo(out);
         return out.toByteArray();
     }
 

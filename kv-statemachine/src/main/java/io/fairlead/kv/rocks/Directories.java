@@ -100,6 +100,15 @@ public final class Directories {
         }
     }
 
+    /** Moves all files into another directory. They are synced, because a move to another file system is a copy. */
+    public static void moveFiles(Path source, Path target) throws IOException {
+        try (Stream<Path> files = Files.list(source)) {
+            for (Path file : files.toList()) {
+                syncFile(Files.move(file, target.resolve(source.relativize(file))));
+            }
+        }
+    }
+
     /** Deletes a directory with everything in it. */
     public static void delete(Path directory) throws IOException {
         if (!Files.exists(directory)) {
