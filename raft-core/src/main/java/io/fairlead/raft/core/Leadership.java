@@ -45,7 +45,6 @@ final class Leadership {
     private final long priorityTransferAfterNanos;
 
     private long heartbeatDeadline;
-    private long uncommittedBytes;
     private boolean quorumUnresponsive;
     private long pauseEndNanos = Progress.NEVER;
 
@@ -141,8 +140,12 @@ final class Leadership {
         }
     }
 
+    /** Returns the size of the payloads that this leader has appended and not yet committed. */
     long uncommittedBytes() {
-        return uncommittedBytes;
+        long first = Math.max(
+                Math.max(log.commitIndex() + 1, termStartIndex), log.tail().firstIndex());
+        long last = log.lastIndex();
+        return log.tail().bytesInRange(first, last) - Entry.HEADER_BYTES * (last + 1 - first);
     }
 
     /** Returns whether an entry of this term is committed. Only then is the commit index known to be current (§8). */
@@ -171,6 +174,7 @@ final class Leadership {
             return Refusal.NO_QUORUM;
         }
         int payload = proposal.payloadLength();
+        long uncommittedBytes = uncommittedBytes();
         if (payload > 0 && uncommittedBytes > 0 && uncommittedBytes + payload > settings.maxUncommittedBytes()) {
             return Refusal.OVERLOADED;
         }
@@ -190,7 +194,6 @@ final class Leadership {
 
     private void append(Entry entry) {
         log.append(entry.stamp(server.term(), log.lastIndex() + 1));
-        uncommittedBytes += entry.payloadLength();
     }
 
     /**
@@ -399,20 +402,9 @@ final class Leadership {
     /** Commits the entries up to {@code index}, which must be an entry of this leader's term (§5.4.2). */
     void commitTo(long index, long now) {
         Invariant.checkAtMost("first index of the term", termStartIndex, "new commit index", index);
-        releaseUncommittedBytes(index);
         log.commitTo(index);
         server.logEditor.reportConfigurationIfCommitted();
         membership.onCommitted(now);
-    }
-
-    /**
-     * Subtracts the payloads that are about to be committed from the count that limits proposals. The count stops at 0,
-     * because configurations and entries of earlier terms were never added to it.
-     */
-    private void releaseUncommittedBytes(long index) {
-        long first = Math.max(log.commitIndex() + 1, log.tail().firstIndex());
-        long payloads = log.tail().bytesInRange(first, index) - Entry.HEADER_BYTES * Math.max(0, index + 1 - first);
-        uncommittedBytes = Math.max(0, uncommittedBytes - payloads);
     }
 
     /** Returns whether the leader's own pending sync is all that keeps a quorum from having more entries. */

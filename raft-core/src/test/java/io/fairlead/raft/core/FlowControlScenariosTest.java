@@ -316,6 +316,17 @@ class FlowControlScenariosTest {
         assertThat(cluster.member(1).rejectedProposals).containsValue(Refusal.OVERLOADED);
     }
 
+    @Test
+    void committing_entries_of_an_earlier_term_releases_no_uncommitted_bytes() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).dropMessages(AppendEntriesReply.class::isInstance);
+        cluster.propose(1, 500).runUntilIdle().elect(2);
+        long termStart = cluster.raftServer(2).lastIndex();
+        cluster.propose(2, 200).runUntilIdle().deliverAppendAck(3, 2, termStart);
+        assertThat(cluster.raftServer(2).commitIndex()).isEqualTo(termStart);
+        assertThat(Objects.requireNonNull(cluster.raftServer(2).leadership()).uncommittedBytes())
+                .isEqualTo(200);
+    }
+
     private static Leadership leaderStateOfMember1(ScriptedCluster cluster) {
         return Objects.requireNonNull(cluster.raftServer(1).leadership());
     }
