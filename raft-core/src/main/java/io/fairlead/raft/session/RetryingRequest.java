@@ -8,6 +8,7 @@ import io.fairlead.raft.RaftException.Effect;
 import io.fairlead.raft.RaftGroup.ProposalCallback;
 import io.fairlead.raft.message.Refusal;
 import io.fairlead.raft.spi.GuardedFuture;
+import io.fairlead.raft.spi.Worker;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ abstract class RetryingRequest<R, T> extends GuardedFuture<T> implements Proposa
     private static final long MAX_BACKOFF_NANOS = 1_000_000_000;
 
     private final SessionGroup<R> group;
-    private final long deadlineNanos;
+    final long deadlineNanos;
     private long backoffNanos = INITIAL_BACKOFF_NANOS;
     private volatile boolean inFlight;
     private volatile boolean inDoubt;
@@ -46,6 +47,16 @@ abstract class RetryingRequest<R, T> extends GuardedFuture<T> implements Proposa
     /** Handles the response after one of the attempts has been applied. */
     abstract void onResponse(Answer<R> answer);
 
+    /** Called after the request has failed because the group has stopped. */
+    void onGroupStopped(RaftException failure) {}
+
+    /** Proposes the request with a timer of its own, because an attempt can take longer than the request may. */
+    final void sendWithTimer() {
+        Worker.Timer timer = group.scheduleAt(deadlineNanos, () -> failIfTimedOut(deadlineNanos));
+        var unused = whenComplete((result, failure) -> timer.cancel());
+        sendAttempt();
+    }
+
     /** Proposes the request, unless it has completed or timed out. */
     final void sendAttempt() {
         if (isDone() || failIfTimedOut(group.nanoTime())) {
@@ -57,7 +68,6 @@ abstract class RetryingRequest<R, T> extends GuardedFuture<T> implements Proposa
 
     @Override
     public final void onApplied(long index, Answer<R> answer) {
-        inFlight = false;
         if (!isDone()) {
             onResponse(answer);
         }
@@ -65,7 +75,6 @@ abstract class RetryingRequest<R, T> extends GuardedFuture<T> implements Proposa
 
     @Override
     public final void onFailed(RaftException failure) {
-        inFlight = false;
         if (failure.effect() == Effect.UNKNOWN) {
             inDoubt = true;
         }
@@ -77,6 +86,7 @@ abstract class RetryingRequest<R, T> extends GuardedFuture<T> implements Proposa
                                     "the group has stopped on this member; the command may already have taken effect",
                                     Effect.UNKNOWN,
                                     failure));
+            onGroupStopped(failure);
         } else if (failure instanceof NotAcceptedException refusal && refusal.reason() == Refusal.TOO_LARGE) {
             completeExceptionally(failure);
         } else {
@@ -87,6 +97,7 @@ abstract class RetryingRequest<R, T> extends GuardedFuture<T> implements Proposa
     /** Schedules a retry with exponential backoff after a failed attempt. */
     final void scheduleRetry(RaftException reason) {
         lastFailure = reason;
+        inFlight = false; // Not earlier: a concurrent timeout would report that an applied attempt had no effect.
         group.scheduleRetry(this, backoffNanos);
         backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
     }

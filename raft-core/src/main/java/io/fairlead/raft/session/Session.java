@@ -1,5 +1,6 @@
 package io.fairlead.raft.session;
 
+import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.raft.NotAcceptedException;
 import io.fairlead.raft.OutcomeUnknownException;
 import io.fairlead.raft.RaftException;
@@ -48,6 +49,8 @@ public final class Session<R> {
     /** The commands that are queued because too many are in flight. Guarded by the queue's own monitor. */
     private final ArrayDeque<QueuedCommand> waiting = new ArrayDeque<>();
 
+    private final DeadlineTimer timeouts;
+
     private volatile boolean isAnyWaiting;
     private volatile long lastResponseNanos;
     private volatile boolean keepAliveInFlight;
@@ -59,6 +62,7 @@ public final class Session<R> {
         this.group = group;
         this.id = id;
         this.resumed = resumed;
+        this.timeouts = new DeadlineTimer(group, this::expireCommands);
         this.maxUnanswered = group.config().maxUnanswered();
         this.nextSequence = new AtomicLong(firstUnanswered);
         this.firstUnanswered = new AtomicLong(firstUnanswered);
@@ -120,6 +124,7 @@ public final class Session<R> {
 
     private SessionCommand startCommand(SessionCommand command) {
         commands.set(slotOf(command.sequence), command);
+        timeouts.runBy(command.deadlineNanos);
         command.sendAttempt();
         return command;
     }
@@ -134,6 +139,7 @@ public final class Session<R> {
             waiting.add(queued);
             isAnyWaiting = true;
         }
+        timeouts.runBy(queued.deadlineNanos);
         return queued;
     }
 
@@ -260,7 +266,7 @@ public final class Session<R> {
         closedOrDetached = true;
         expireQueuedCommands(group.nanoTime());
         CloseRequest closing = new CloseRequest();
-        closing.sendAttempt();
+        closing.sendWithTimer();
         return closing;
     }
 
@@ -284,17 +290,26 @@ public final class Session<R> {
         });
     }
 
-    /** Fails commands that have timed out, and sends a keep-alive if the session is idle. Called periodically. */
-    void onTimer(long nowNanos) {
+    /** Fails the commands that have timed out, and sets the timer for the others. */
+    private void expireCommands() {
+        long nowNanos = group.nanoTime();
+        expireQueuedCommands(nowNanos);
         long end = nextSequence.get();
         for (long sequence = firstUnanswered(); sequence < end; sequence++) {
             SessionCommand command = commands.get(slotOf(sequence));
-            if (command != null && !command.isDone()) {
-                command.failIfTimedOut(nowNanos);
+            if (command != null && !command.isDone() && !command.failIfTimedOut(nowNanos)) {
+                timeouts.runBy(command.deadlineNanos);
             }
         }
+        synchronized (waiting) {
+            waiting.forEach(queued -> timeouts.runBy(queued.deadlineNanos));
+        }
         startQueuedCommands();
-        expireQueuedCommands(nowNanos);
+    }
+
+    /** Sends a keep-alive if the session is idle. Called periodically. */
+    void onTimer(long nowNanos) {
+        startQueuedCommands(); // A command that was canceled or too large has freed its slot without a response.
         long timeoutNanos = group.config().timeout().toNanos();
         if (!keepAliveInFlight
                 && !closedOrDetached
@@ -307,7 +322,7 @@ public final class Session<R> {
                         recordResponse(answer);
                     }));
         }
-        if (closedOrDetached && firstUnanswered() == end) {
+        if (closedOrDetached && firstUnanswered() == nextSequence.get()) {
             group.unregisterSession(this);
         }
     }
@@ -346,6 +361,18 @@ public final class Session<R> {
         ByteBuffer encodeRequest() {
             SessionRequest.setFirstUnanswered(request, firstUnanswered());
             return request;
+        }
+
+        @Override
+        void onGroupStopped(RaftException failure) {
+            List<QueuedCommand> unsent;
+            synchronized (waiting) {
+                unsent = List.copyOf(waiting);
+                waiting.clear();
+            }
+            RaftException stopped = new GroupStoppedException(
+                    "the group of " + Session.this + " has stopped on this member", Effect.NONE, failure);
+            unsent.forEach(queued -> queued.completeExceptionally(stopped));
         }
 
         @Override

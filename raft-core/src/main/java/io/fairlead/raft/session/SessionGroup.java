@@ -98,7 +98,7 @@ public final class SessionGroup<R> implements RaftGroup<R> {
      */
     public CompletionStage<Session<R>> openSession() {
         OpenRequest opening = new OpenRequest();
-        opening.sendAttempt();
+        opening.sendWithTimer();
         return opening;
     }
 
@@ -151,7 +151,9 @@ public final class SessionGroup<R> implements RaftGroup<R> {
             if (answer instanceof Answer.Opened<R> opened) {
                 Session<R> session = new Session<>(SessionGroup.this, opened.session(), 1, false);
                 open.put(session.id(), session);
-                complete(session);
+                if (!complete(session)) {
+                    unregisterSession(session); // The request has just timed out, so nobody could close the session.
+                }
             }
         }
     }
@@ -182,6 +184,10 @@ public final class SessionGroup<R> implements RaftGroup<R> {
         worker.execute(task);
     }
 
+    Worker.Timer scheduleAt(long atNanos, Runnable task) {
+        return worker.schedule(Math.max(0, atNanos - nanoTime()), task);
+    }
+
     /** Retries a request after a delay. If the group stops first, the retry runs immediately and fails. */
     void scheduleRetry(RetryingRequest<R, ?> request, long delayNanos) {
         long retryId = retryIds.incrementAndGet();
@@ -199,7 +205,7 @@ public final class SessionGroup<R> implements RaftGroup<R> {
         }
     }
 
-    /** Stops the keep-alives and timeout checks of a session. */
+    /** Stops the keep-alives of a session. */
     void unregisterSession(Session<R> session) {
         open.remove(session.id(), session);
     }
