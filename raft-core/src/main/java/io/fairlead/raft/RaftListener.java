@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *       called for that term, it is called before the role changes again.
  *   <li>A configuration is reported when it takes effect, which is when it is appended to the log (Raft paper, §6), and
  *       again when it is committed. If it is truncated instead, the previous configuration is reported again.
- *   <li>{@link #onStopped} is always the last event.
+ *   <li>{@link #onStopped} is always the last event. It follows a change to the role {@code STOPPED}, whether the group
+ *       was closed, failed or was removed. A listener that is added later receives only these two, on any thread.
  * </ul>
  *
  * <p>Events are not ordered relative to the results of proposals and reads, which come from other threads.
@@ -24,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Measurements:</b> methods that are marked as measurements are called on the thread of the stage that they
  * measure. They are ordered within that stage, but not relative to events.
  *
- * <p><b>Threads:</b> as described above. No method may block, because the calling stage waits for it. An exception from
- * a listener is logged, and the other listeners still receive the event.
+ * <p><b>Threads:</b> as described above. No method may block, because the calling stage waits for it. Anything that a
+ * listener throws is counted in {@link RaftStatus#callbackFailures()}. It and the other listeners still receive events.
  */
 public interface RaftListener {
     /**
@@ -40,6 +41,8 @@ public interface RaftListener {
 
     /**
      * Called when this member is the leader and has applied every entry that was committed before its term.
+     * Leadership ends with the next {@link #onRoleChanged}. Another member may become the leader before that, so pass
+     * the term to other systems as a fencing token.
      *
      * @param term the term in which this member is the leader
      */

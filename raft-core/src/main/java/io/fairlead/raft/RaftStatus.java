@@ -1,6 +1,7 @@
 package io.fairlead.raft;
 
 import io.fairlead.raft.message.Standing;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The status of a group on one member, at one point in time.
@@ -18,6 +19,10 @@ import io.fairlead.raft.message.Standing;
  *     voting
  * @param failedSnapshots the number of attempts to write a snapshot that have failed since this member last took or
  *     installed one. The log keeps growing while this is not 0. {@link RaftGroup#explain()} names the cause
+ * @param stopCause the failure or removal that stopped the group; null if it is running or was closed without a failure
+ * @param callbackFailures how often code that the group calls has failed without stopping it, since the group was
+ *     opened: for example a listener, a proposal callback, a read function, or the writing of a snapshot
+ * @param lastCallbackFailure the latest of these failures, or null if there was none
  */
 public record RaftStatus(
         Role role,
@@ -30,7 +35,54 @@ public record RaftStatus(
         long appliedIndex,
         long configurationIndex,
         Standing standing,
-        long failedSnapshots) {
+        long failedSnapshots,
+        @Nullable Throwable stopCause,
+        long callbackFailures,
+        @Nullable Throwable lastCallbackFailure) {
+    /**
+     * Creates a status without a stop cause or failed callbacks.
+     *
+     * @param role the role of the member
+     * @param term the current term
+     * @param leader the ID of the known leader, or 0
+     * @param firstIndex the index of the first entry in the log
+     * @param lastIndex the index of the last entry in the log
+     * @param durableIndex the index of the last synced entry
+     * @param commitIndex the index of the last committed entry
+     * @param appliedIndex the index of the last applied entry
+     * @param configurationIndex the index of the current configuration
+     * @param standing whether this member has lost data
+     * @param failedSnapshots the number of failed attempts to write a snapshot
+     */
+    public RaftStatus(
+            Role role,
+            long term,
+            long leader,
+            long firstIndex,
+            long lastIndex,
+            long durableIndex,
+            long commitIndex,
+            long appliedIndex,
+            long configurationIndex,
+            Standing standing,
+            long failedSnapshots) {
+        this(
+                role,
+                term,
+                leader,
+                firstIndex,
+                lastIndex,
+                durableIndex,
+                commitIndex,
+                appliedIndex,
+                configurationIndex,
+                standing,
+                failedSnapshots,
+                null,
+                0,
+                null);
+    }
+
     /**
      * Creates a status without failed snapshots.
      *

@@ -130,7 +130,7 @@ final class Applier<R> {
         this.failures = failures;
         this.clock = clock;
         this.listeners = listeners;
-        this.batch = new CommandBatch<>(groupId, clock, listeners);
+        this.batch = new CommandBatch<>(pending, published.callbackFailures(), clock, listeners);
         this.durableIndex = stateMachine.durableIndex();
         this.worker = worker;
         this.stage = new Stage<>(worker, this::handle);
@@ -177,7 +177,10 @@ final class Applier<R> {
             completeReadyReads();
         });
         if (!readers.isEmpty()) {
-            readers.forEach(reader -> reader.accept(stopped ? stoppedException() : null));
+            for (Consumer<@Nullable RaftException> reader : readers) {
+                reader.accept(stopped ? stoppedException() : null);
+                CallbackFailures.clearInterrupt();
+            }
             readers.clear();
         }
     }
@@ -194,6 +197,7 @@ final class Applier<R> {
             } catch (Throwable e) {
                 stopAfterFailure(e);
             }
+            CallbackFailures.clearInterrupt();
         }
     }
 
@@ -214,7 +218,7 @@ final class Applier<R> {
 
     private void stopAfterFailure(Throwable cause) {
         stopped = true;
-        batch.failAllProposals(cause);
+        batch.clear(); // The loop fails the proposals, after it has published the cause.
         failures.onFatalError("the state machine could not apply the entries after " + applied, cause);
     }
 
@@ -223,9 +227,10 @@ final class Applier<R> {
         @Nullable Throwable error = null;
         try {
             stateMachine.close();
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             error = e;
         }
+        CallbackFailures.clearInterrupt();
         done.onComplete(error);
     }
 
@@ -268,7 +273,7 @@ final class Applier<R> {
             return;
         }
         if (entry.kind() == EntryKind.COMMAND) {
-            Proposal<R> proposal = entry.source() == source ? pending.remove(entry.sequence()) : null;
+            Proposal<R> proposal = entry.source() == source ? pending.beginApplying(entry.sequence()) : null;
             if (proposal != null) {
                 proposal.committedNanos = committedNanos;
             }

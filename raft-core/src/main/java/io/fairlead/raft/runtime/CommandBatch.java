@@ -14,8 +14,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A batch of committed commands, with their results and the local proposals that wait for those results.
@@ -25,12 +23,12 @@ import org.slf4j.LoggerFactory;
  * <p><b>Memory:</b> the object is reused for every batch. Apply the batch when {@link #isFull} returns true.
  */
 final class CommandBatch<R> {
-    private static final Logger log = LoggerFactory.getLogger(CommandBatch.class);
 
     static final int MAX_BYTES = 4 << 20;
     private static final int MAX_COMMANDS = 4096;
 
-    private final long groupId;
+    private final PendingProposals<R> pending;
+    private final CallbackFailures callbackFailures;
     private final Clock clock;
     private final Listeners listeners;
     private final List<Entry> entries = new ArrayList<>();
@@ -39,8 +37,9 @@ final class CommandBatch<R> {
     private final Results<R> results = new Results<>();
     private int bytes;
 
-    CommandBatch(long groupId, Clock clock, Listeners listeners) {
-        this.groupId = groupId;
+    CommandBatch(PendingProposals<R> pending, CallbackFailures callbackFailures, Clock clock, Listeners listeners) {
+        this.pending = pending;
+        this.callbackFailures = callbackFailures;
         this.clock = clock;
         this.listeners = listeners;
     }
@@ -69,14 +68,16 @@ final class CommandBatch<R> {
         results.resetForBatch(entries.size());
         if (!entries.isEmpty()) {
             invokeStateMachine(stateMachine);
+            CallbackFailures.clearInterrupt();
         }
         results.requireAwaitedResults(proposals);
     }
 
     private void invokeStateMachine(StateMachine<R> stateMachine) {
+        commands.lastAccessed = 0;
         try {
             stateMachine.applyAll(commands, results);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             Entry failed = entries.get(commands.lastAccessed);
             // Attach the details as a suppressed exception, so that the application still gets its own exception type.
             e.addSuppressed(new GroupStoppedException(
@@ -99,13 +100,13 @@ final class CommandBatch<R> {
         long appliedNanos = clock.nanoTime();
         for (int i = 0; i < proposals.size(); i++) {
             Proposal<R> proposal = proposals.get(i);
-            if (proposal != null) {
-                proposals.set(i, null);
+            if (proposal != null && pending.finishApplying(entries.get(i).sequence())) {
                 try {
                     proposal.callback.onApplied(entries.get(i).index(), results.get(i));
-                } catch (RuntimeException e) {
-                    log.warn("proposal callback failed: group={}", groupId, e);
+                } catch (Throwable e) {
+                    callbackFailures.report("proposal callback", e);
                 }
+                CallbackFailures.clearInterrupt();
                 if (proposal.isSampledForLatency()) {
                     reportLatencies(proposal, startNanos, appliedNanos);
                 }
@@ -121,27 +122,6 @@ final class CommandBatch<R> {
                 appliedNanos - startNanos,
                 clock.nanoTime() - appliedNanos);
         listeners.notifyListeners(listener -> listener.onProposalTimed(times));
-    }
-
-    /** Fails the batch's proposals with an unknown outcome, because the group stopped while applying them. */
-    void failAllProposals(Throwable cause) {
-        for (Proposal<R> proposal : proposals) {
-            if (proposal != null) {
-                failProposal(proposal, cause);
-            }
-        }
-    }
-
-    private void failProposal(Proposal<R> proposal, Throwable cause) {
-        try {
-            proposal.callback.onFailed(new GroupStoppedException(
-                    "group " + groupId + " stopped while the command was being applied: "
-                            + GroupLoop.describeCause(cause),
-                    Effect.UNKNOWN,
-                    cause));
-        } catch (RuntimeException e) {
-            log.warn("proposal callback failed: group={}", groupId, e);
-        }
     }
 
     /** Empties the batch for reuse. */
@@ -172,7 +152,7 @@ final class CommandBatch<R> {
 
         @Override
         public Command get(int position) {
-            lastAccessed = position;
+            lastAccessed = Objects.checkIndex(position, entries.size());
             return new Command(entries.get(position), proposals.get(position) != null);
         }
 

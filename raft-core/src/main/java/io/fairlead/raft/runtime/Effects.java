@@ -92,7 +92,12 @@ final class Effects<R> implements Outbox, Applier.Listener {
                 host.clock(),
                 events);
         this.proposals = new ProposalTracker<>(
-                groupId, source, pending, workers.notifier(), recovery.applied().term());
+                groupId,
+                source,
+                pending,
+                workers.notifier(),
+                published.callbackFailures(),
+                recovery.applied().term());
         this.reads = new ReadTracker(
                 groupId,
                 host.config().requestTimeout().toNanos(),
@@ -101,7 +106,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
                 published::appliedIndex,
                 workers.notifier(),
                 context.random().nextId() >>> 1);
-        this.leaderRequests = new LeaderRequests(context, inbox, source);
+        this.leaderRequests = new LeaderRequests(context, inbox, published.callbackFailures(), source);
         this.adminRequests = new AdminRequests(groupId, workers.notifier());
         this.logWriter = new LogWriter(
                 groupId,
@@ -298,6 +303,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
         try {
             return context.log().read(from, to, maxBytes);
         } catch (IOException e) {
+            published.callbackFailures().count(e);
             log.error(
                     "cannot read a log entry for a follower, which will receive a snapshot if this persists: group={}"
                             + " member={} index={} cause={}",
@@ -364,7 +370,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
 
     /** Drops a removed member's address after a delay, so that the member can still be notified of its removal. */
     private void schedulePeerRemoval(long memberId) {
-        context.workers().loop().schedule(PEER_LINGER_NANOS, () -> {
+        new FailStopWorker(context.workers().loop(), inbox).schedule(PEER_LINGER_NANOS, () -> {
             if (!server.configuration().contains(memberId)) {
                 host.peers().releasePeer(groupId, memberId);
             }

@@ -23,14 +23,17 @@ final class EventDispatcher implements Listeners {
 
     private final long groupId;
     private final long memberId;
+    private final CallbackFailures callbackFailures;
     private final CopyOnWriteArrayList<RaftListener> listeners = new CopyOnWriteArrayList<>();
     private @Nullable Consumer<RaftListener> role;
     private @Nullable Consumer<RaftListener> configuration;
     private @Nullable Consumer<RaftListener> readiness;
+    private long reportedTerm;
 
-    EventDispatcher(long groupId, long memberId) {
+    EventDispatcher(long groupId, long memberId, CallbackFailures callbackFailures) {
         this.groupId = groupId;
         this.memberId = memberId;
+        this.callbackFailures = callbackFailures;
     }
 
     /** Adds a listener, and first sends it the current role, configuration and leader readiness. */
@@ -44,6 +47,7 @@ final class EventDispatcher implements Listeners {
     private void replayEvent(RaftListener listener, @Nullable Consumer<RaftListener> lastEvent) {
         if (lastEvent != null) {
             notifyListener(listener, lastEvent);
+            CallbackFailures.clearInterrupt();
         }
     }
 
@@ -51,19 +55,21 @@ final class EventDispatcher implements Listeners {
     public void notifyListeners(Consumer<RaftListener> event) {
         for (RaftListener listener : listeners) {
             notifyListener(listener, event);
+            CallbackFailures.clearInterrupt();
         }
     }
 
     private void notifyListener(RaftListener listener, Consumer<RaftListener> event) {
         try {
             event.accept(listener);
-        } catch (RuntimeException e) {
-            log.warn("RaftListener failed: group={} member={}", groupId, memberId, e);
+        } catch (Throwable e) {
+            callbackFailures.report("RaftListener", e);
         }
     }
 
     /** Notifies the listeners of the member's initial role and configuration. */
     void onStarted(Role newRole, long term, Configuration active, long index, boolean committed) {
+        reportedTerm = term;
         role = listener -> listener.onRoleChanged(newRole, term, 0, "the group was opened");
         configuration = listener -> listener.onConfigurationChanged(active, index, committed);
         notifyListeners(role);
@@ -80,6 +86,7 @@ final class EventDispatcher implements Listeners {
                 leader,
                 reason);
         readiness = null;
+        reportedTerm = term;
         role = listener -> listener.onRoleChanged(newRole, term, leader, reason);
         notifyListeners(role);
     }
@@ -163,7 +170,19 @@ final class EventDispatcher implements Listeners {
     /** Notifies the listeners that the group has stopped, and removes them so that no event follows. */
     void onStopped(@Nullable Throwable cause) {
         log.info("Raft group stopped: group={} member={}", groupId, memberId);
+        notifyListeners(stoppedRole(reportedTerm, cause));
         notifyListeners(listener -> listener.onStopped(cause));
         listeners.clear();
+    }
+
+    /** Sends the last two events to a listener that was added too late for them. May be called from any thread. */
+    void replayStop(RaftListener listener, long term, @Nullable Throwable cause) {
+        notifyListener(listener, stoppedRole(term, cause));
+        notifyListener(listener, late -> late.onStopped(cause));
+    }
+
+    private static Consumer<RaftListener> stoppedRole(long term, @Nullable Throwable cause) {
+        String reason = cause == null ? "the group was closed" : GroupLoop.describeCause(cause);
+        return listener -> listener.onRoleChanged(Role.STOPPED, term, 0, reason);
     }
 }

@@ -4,6 +4,7 @@ import io.fairlead.raft.Consistency;
 import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.raft.Membership;
 import io.fairlead.raft.NotAcceptedException;
+import io.fairlead.raft.OutcomeUnknownException;
 import io.fairlead.raft.RaftException;
 import io.fairlead.raft.RaftException.Effect;
 import io.fairlead.raft.RaftGroup;
@@ -18,14 +19,15 @@ import io.fairlead.raft.message.ForwardProposals;
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.message.Refusal;
 import io.fairlead.raft.spi.GuardedFuture;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -49,6 +51,9 @@ public final class Group<R> implements RaftGroup<R> {
     private final long source;
     private final EventDispatcher events;
     private final ElectionTimeoutAdvisor timeoutAdvisor;
+    private final CallbackFailures callbackFailures;
+    private final RequestWatchdog watchdog;
+    private final ExpiredBacklog expiredReads;
     private final Inbox inbox;
     private final Effects<R> effects;
     private final GroupLoop<R> loop;
@@ -77,21 +82,24 @@ public final class Group<R> implements RaftGroup<R> {
         this.loopGuard = new ThreadGuard(context.groupId(), List.of(workers.loop()));
         this.applierGuard = new ThreadGuard(context.groupId(), List.of(workers.loop(), workers.applier()));
         this.stopped = new GuardedFuture<>(applierGuard);
+        this.callbackFailures = new CallbackFailures(context.groupId());
         this.published = new PublishedState(
                 recovery.appliedConfiguration().configuration(),
                 recovery.applied().index(),
-                recovery.restored().standing());
+                recovery.restored().standing(),
+                callbackFailures);
         this.pending = new PendingProposals<>(
                 host.config().maxPendingProposals(), host.config().maxPendingBytes());
         this.maxPendingReads = (int) Math.min(
                 Integer.MAX_VALUE / 2, (long) READS_PER_PROPOSAL * host.config().maxPendingProposals());
         this.requestTimeoutNanos = host.config().requestTimeout().toNanos();
         this.source = context.random().nextId();
-        this.events = new EventDispatcher(context.groupId(), host.memberId());
+        this.watchdog = new RequestWatchdog(context, pending, callbackFailures);
+        this.expiredReads = new ExpiredBacklog(workers.applier(), maxPendingReads);
+        this.events = new EventDispatcher(context.groupId(), host.memberId(), callbackFailures);
         this.timeoutAdvisor = new ElectionTimeoutAdvisor(
                 context.groupId(), host.memberId(), host.config(), host.timeoutWarningLogged());
         events.addListener(timeoutAdvisor);
-        events.addListener(new MetricsListener(context.groupId(), host.metrics(), published, pending, pendingReads));
         events.addListener(new FlightRecorderListener(
                 context.groupId(),
                 host.memberId(),
@@ -103,6 +111,8 @@ public final class Group<R> implements RaftGroup<R> {
                 new GroupLoop<>(context, inbox, effects, published, events, timeoutAdvisor, this::closeRemainingStages);
         this.server = effects.server();
         published.publish(server); // Publish now, so that the status shows the recovered log before the loop has run.
+        // This comes last, because nothing would close the recorder if the constructor failed later.
+        events.addListener(new MetricsListener(context.groupId(), host.metrics(), published, pending, pendingReads));
     }
 
     /**
@@ -121,6 +131,14 @@ public final class Group<R> implements RaftGroup<R> {
     /** Starts this member's participation in the group. */
     void start() {
         inbox.offer(effects::publishInitialState);
+    }
+
+    FailureHandler failureHandler() {
+        return inbox;
+    }
+
+    CallbackFailures callbackFailures() {
+        return callbackFailures;
     }
 
     /** Accepts an incoming message for this group. Returns false if the message was dropped. */
@@ -197,26 +215,32 @@ public final class Group<R> implements RaftGroup<R> {
 
     @Override
     public void propose(Entry entry, ProposalCallback<? super R> callback) {
+        Objects.requireNonNull(callback, "callback");
         if (entry.source() != source || entry.index() != 0) {
             throw new IllegalArgumentException(
                     "invalid proposal: create it with newProposal() of this group, and" + " propose it only once");
         }
         if (entry.payloadLength() > host.config().maxEntryBytes()) {
-            callback.onFailed(tooLargeException(entry.payloadLength()));
+            callbackFailures.failProposal(callback, tooLargeException(entry.payloadLength()));
             return;
         }
         if (closing || loop.isHalted()) {
-            callback.onFailed(stoppedException());
+            callbackFailures.failProposal(callback, stoppedException());
+            return;
+        }
+        if (!watchdog.acceptsProposals()) {
+            callbackFailures.failProposal(callback, blockedException("consensus"));
             return;
         }
         Proposal<R> proposal = new Proposal<>(entry, callback, host.clock().nanoTime(), requestTimeoutNanos);
         if (!pending.add(proposal)) {
-            callback.onFailed(overloadedException(pending.describeCountAndSize()));
+            callbackFailures.failProposal(callback, overloadedException(pending.describeCountAndSize()));
             return;
         }
+        watchdog.onProposalAdded();
         inbox.queueProposal(proposal, effects.applier().isInProposalCallback());
         if (loop.isHalted() && pending.remove(entry.sequence()) != null) {
-            callback.onFailed(stoppedException());
+            callbackFailures.failProposal(callback, stoppedException(proposal.inDoubt ? Effect.UNKNOWN : Effect.NONE));
         }
     }
 
@@ -235,12 +259,25 @@ public final class Group<R> implements RaftGroup<R> {
                 "group " + groupId() + " is overloaded with " + load + " in flight: try again later");
     }
 
+    private NotAcceptedException blockedException(String thread) {
+        return new NotAcceptedException(Refusal.OVERLOADED, published.status().leader(), describeBlockedThread(thread));
+    }
+
+    private String describeBlockedThread(String thread) {
+        return "group " + groupId() + " cannot serve requests in time: the " + thread + " thread is slow or blocked";
+    }
+
     private GroupStoppedException stoppedException() {
-        return new GroupStoppedException(
+        return stoppedException(Effect.NONE);
+    }
+
+    private GroupStoppedException stoppedException(Effect effect) {
+        return ProposalTracker.stoppedException(
                 loop.isHalted()
                         ? loop.haltMessage()
                         : "group " + groupId() + " is about to stop on member " + memberId(),
-                Effect.NONE);
+                effect,
+                published.status().stopCause());
     }
 
     @Override
@@ -268,19 +305,47 @@ public final class Group<R> implements RaftGroup<R> {
         }
         ReadFuture read = new ReadFuture(usesExecutor, usesExecutor ? loopGuard : applierGuard);
         if (consistency instanceof Consistency.Bounded bounded) {
-            return submitToLoop(read, now -> startBoundedStalenessRead(read, bounded, now));
+            inbox.offerRequest(read, now -> startBoundedStalenessRead(read, bounded, now));
+        } else {
+            inbox.offerRead(read);
         }
-        inbox.offerRead(read);
+        watchdog.watch(read, this::readTimeoutException);
         failIfHalted(read);
         return read;
     }
 
     @Override
     public <T> CompletionStage<T> read(Consistency consistency, Supplier<T> read) {
-        CompletionStage<Long> barrier = readBarrier(consistency);
-        if (readableByAll) {
-            return barrier.thenApply(index -> read.get());
+        if (expiredReads.isFull()) {
+            return CompletableFuture.failedFuture(blockedException("apply"));
         }
+        CompletionStage<Long> barrier = readBarrier(consistency);
+        CompletableFuture<T> result = readableByAll
+                ? barrier.thenApply(index -> callReadFunction(read)).toCompletableFuture()
+                : readOnApplier(barrier, read);
+        watchdog.watch(result, () -> {
+            if (!readableByAll) {
+                expiredReads.add(1);
+            }
+            return readTimeoutException();
+        });
+        return result;
+    }
+
+    private NotAcceptedException readTimeoutException() {
+        return blockedException("consensus or apply");
+    }
+
+    private <T> T callReadFunction(Supplier<T> read) {
+        try {
+            return read.get();
+        } catch (Throwable e) {
+            callbackFailures.count(e);
+            throw e;
+        }
+    }
+
+    private <T> CompletableFuture<T> readOnApplier(CompletionStage<Long> barrier, Supplier<T> read) {
         CompletableFuture<T> result = new GuardedFuture<>(applierGuard);
         barrier.whenComplete((index, failure) -> {
             if (failure == null) {
@@ -294,22 +359,23 @@ public final class Group<R> implements RaftGroup<R> {
     }
 
     @SuppressWarnings("CatchingUnchecked") // Any exception from the caller's code fails the caller's future.
-    private static <T> void executeRead(
-            CompletableFuture<T> result, Supplier<T> read, @Nullable RaftException refusal) {
+    private <T> void executeRead(CompletableFuture<T> result, Supplier<T> read, @Nullable RaftException refusal) {
         if (refusal != null) {
             result.completeExceptionally(refusal);
             return;
         }
         try {
-            result.complete(read.get());
+            if (!result.isDone()) {
+                result.complete(callReadFunction(read));
+            }
         } catch (Throwable e) {
             result.completeExceptionally(e);
         }
     }
 
     private void startBoundedStalenessRead(ReadFuture read, Consistency.Bounded bounded, long now) {
-        long sinceContactNanos = now - server.lastLeaderContactNanos();
-        if (server.leader() != 0 && sinceContactNanos <= bounded.maxStaleness().toNanos()) {
+        Duration sinceContact = Duration.ofNanos(now - server.lastLeaderContactNanos());
+        if (server.leader() != 0 && sinceContact.compareTo(bounded.maxStaleness()) <= 0) {
             effects.readTracker().addBoundedStalenessRead(read, bounded.minIndex(), now);
             return;
         }
@@ -346,7 +412,12 @@ public final class Group<R> implements RaftGroup<R> {
         }
         ByteBuffer copy = LeaderRequests.copyWithinSizeLimit(request);
         CompletableFuture<ByteBuffer> result = new GuardedFuture<>(loopGuard);
-        return submitToLoop(result, now -> effects.leaderRequests().sendRequest(copy, result, server.leader(), now));
+        inbox.offerRequest(result, now -> effects.leaderRequests().sendRequest(copy, result, server.leader(), now));
+        watchdog.watch(result, () -> new OutcomeUnknownException(describeBlockedThread("consensus")));
+        if (loop.isHalted()) {
+            result.completeExceptionally(stoppedException(Effect.UNKNOWN));
+        }
+        return result;
     }
 
     @Override
@@ -371,11 +442,12 @@ public final class Group<R> implements RaftGroup<R> {
             return CompletableFuture.completedFuture(List.of(loop.haltMessage()));
         }
         return submitToLoop(done, now -> {
-            List<String> findings = effects.diagnostics().describeProblems(now);
-            findings.addAll(effects.snapshotCoordinator().describeFailures());
-            findings.addAll(timeoutAdvisor.recommendations());
-            context.workers().notifier().execute(() -> done.complete(List.copyOf(findings)));
-        });
+                    List<String> findings = effects.diagnostics().describeProblems(now);
+                    findings.addAll(effects.snapshotCoordinator().describeFailures());
+                    findings.addAll(timeoutAdvisor.recommendations());
+                    context.workers().notifier().execute(() -> done.complete(List.copyOf(findings)));
+                })
+                .exceptionally(failure -> List.of(String.valueOf(failure.getMessage())));
     }
 
     @Override
@@ -414,23 +486,54 @@ public final class Group<R> implements RaftGroup<R> {
     @Override
     public CompletionStage<Long> takeSnapshot() {
         CompletableFuture<Long> done = new GuardedFuture<>(applierGuard);
-        return submitToLoop(done, now -> effects.snapshotCoordinator().requestSnapshot(done));
+        return submitToLoop(done, now -> {
+            effects.snapshotCoordinator().requestSnapshot(done);
+            watchdog.watchWorker(
+                    context.workers().applier(),
+                    done,
+                    () -> new OutcomeUnknownException(
+                            describeBlockedThread("apply") + "; the snapshot may still be taken"));
+        });
     }
 
     @Override
     public void addListener(RaftListener listener) {
-        inbox.offer(now -> events.addListener(listener));
+        Objects.requireNonNull(listener, "listener");
+        CompletableFuture<Boolean> added = new CompletableFuture<>();
+        var unused = added.exceptionally(halted -> {
+            RaftStatus last = published.status();
+            events.replayStop(listener, last.term(), last.stopCause());
+            return false;
+        });
+        inbox.offerRequest(added, now -> {
+            added.complete(true);
+            events.addListener(listener);
+        });
+        failIfHalted(added);
     }
 
+    /** Runs a request on the loop. It may take any time, but fails if the loop is blocked for the request timeout. */
     private <T> CompletableFuture<T> submitToLoop(CompletableFuture<T> done, LoopTask task) {
+        // Either the loop starts the task, or the caller learns that it has no effect.
+        AtomicBoolean claimed = new AtomicBoolean();
         inbox.offerRequest(done, now -> {
             try {
-                task.run(now);
+                if (claimed.compareAndSet(false, true)) {
+                    task.run(now);
+                }
             } catch (IllegalArgumentException e) {
                 context.workers().notifier().execute(() -> done.completeExceptionally(e));
             }
         });
-        failIfHalted(done);
+        if (loop.isHalted() && claimed.compareAndSet(false, true)) {
+            done.completeExceptionally(stoppedException());
+        }
+        watchdog.watchWorker(
+                context.workers().loop(),
+                done,
+                () -> claimed.compareAndSet(false, true)
+                        ? blockedException("consensus")
+                        : new OutcomeUnknownException(describeBlockedThread("consensus")));
         return done;
     }
 
@@ -486,26 +589,33 @@ public final class Group<R> implements RaftGroup<R> {
         GroupWorkers workers = context.workers();
         effects.applier()
                 .queueTask(new ApplierTask.Close(error -> workers.background().execute(() -> {
-                    effects.snapshotCoordinator().close();
+                    Throwable failure =
+                            closeAndKeepFirstFailure(effects.snapshotCoordinator()::close, firstOf(cause, error));
                     workers.snapshots()
-                            .execute(() -> effects.logWriter().close(logError -> finishClose(cause, error, logError)));
+                            .execute(() ->
+                                    effects.logWriter().close(logError -> finishClose(firstOf(failure, logError))));
                 })));
     }
 
-    private void finishClose(@Nullable Throwable cause, @Nullable Throwable error, @Nullable Throwable logError) {
-        @Nullable Throwable snapshotError = null;
+    private static @Nullable Throwable firstOf(@Nullable Throwable first, @Nullable Throwable second) {
+        return first == null ? second : first;
+    }
+
+    private static @Nullable Throwable closeAndKeepFirstFailure(AutoCloseable resource, @Nullable Throwable earlier) {
         try {
-            context.snapshots().close();
-        } catch (IOException e) {
-            snapshotError = e;
+            resource.close();
+            return earlier;
+        } catch (Throwable e) {
+            return firstOf(earlier, e);
         }
-        @Nullable Throwable first = cause;
-        for (Throwable next : new @Nullable Throwable[] {error, logError, snapshotError}) {
-            first = first == null ? next : first;
-        }
-        @Nullable Throwable failure = first;
-        onClosed.run();
+    }
+
+    private void finishClose(@Nullable Throwable cause) {
+        Throwable storeFailure = closeAndKeepFirstFailure(context.snapshots(), cause);
         context.workers().notifier().execute(() -> {
+            // One task does both, because a node that closes no longer waits for a group that is unregistered.
+            Throwable failure = closeAndKeepFirstFailure(onClosed::run, storeFailure);
+            published.publishStopCause(failure);
             if (failure == null) {
                 stopped.complete(null);
             } else {

@@ -258,13 +258,14 @@ final class GroupLoop<R> {
         if (halted) {
             return;
         }
+        published.publishStopCause(cause);
+        published.publishStopped();
         haltCause = cause;
         halted = true;
         if (timer != null) {
             timer.cancel();
         }
         String reason = haltMessage();
-        published.publishStopped();
         pendingRequests.failAll(reason, cause);
         adminRequests.failAll(ProposalTracker.stoppedException(reason, Effect.UNKNOWN, cause));
         snapshots.failPendingRequests(ProposalTracker.stoppedException(reason, Effect.NONE, cause));

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Combines the heartbeats and heartbeat responses of all groups into one frame per destination node. All leaders on a
@@ -22,6 +23,7 @@ final class HeartbeatBundler {
     private final long self;
     private final Transport transport;
     private final BooleanSupplier hasSeveralGroups;
+    private final Consumer<Throwable> onSendFailed;
     private final Worker worker;
     private final Stage<Item> stage;
 
@@ -43,8 +45,15 @@ final class HeartbeatBundler {
      * Creates the heartbeat bundler of a node.
      *
      * @param hasSeveralGroups whether the node has more than one group; a single group's messages are sent directly
+     * @param onSendFailed receives what the transport throws for a bundle, which belongs to no single group
      */
-    HeartbeatBundler(long self, Transport transport, Worker worker, BooleanSupplier hasSeveralGroups) {
+    HeartbeatBundler(
+            long self,
+            Transport transport,
+            Worker worker,
+            BooleanSupplier hasSeveralGroups,
+            Consumer<Throwable> onSendFailed) {
+        this.onSendFailed = onSendFailed;
         this.hasSeveralGroups = hasSeveralGroups;
         this.self = self;
         this.transport = transport;
@@ -80,7 +89,13 @@ final class HeartbeatBundler {
                 bundle.sequence = heartbeat.sequence();
             }
         }
-        bundles.forEach(this::sendBundle);
+        bundles.forEach((to, bundle) -> {
+            try {
+                sendBundle(to, bundle);
+            } catch (Throwable e) {
+                onSendFailed.accept(e);
+            }
+        });
     }
 
     private void sendBundle(long to, Bundle bundle) {

@@ -55,6 +55,7 @@ public final class Host implements Transport.Receiver {
     private final WorkerPool snapshots;
     private final WorkerPool notifiers;
     private final WorkerPool sessions;
+    private final WorkerPool handlers;
     private final ConcurrentSkipListMap<Long, Group<?>> groups = new ConcurrentSkipListMap<>();
     private final AtomicInteger opened = new AtomicInteger();
     private final AtomicInteger openGroups = new AtomicInteger();
@@ -123,14 +124,21 @@ public final class Host implements Transport.Receiver {
         this.snapshots = new WorkerPool(workers, "raft-snapshot", 1);
         this.notifiers = new WorkerPool(workers, "raft-notify", 1);
         this.sessions = new WorkerPool(workers, "raft-session", 1);
+        this.handlers = new WorkerPool(workers, "raft-handler", 1);
         this.context = new HostContext(
                 memberId,
                 config,
                 transport,
-                new HeartbeatBundler(memberId, transport, this.loops.getOrStartWorker(0), this::hostsSeveralGroups),
+                new HeartbeatBundler(
+                        memberId,
+                        transport,
+                        this.loops.getOrStartWorker(0),
+                        this::hostsSeveralGroups,
+                        this::onHeartbeatsNotSent),
                 new PeerRegistry(memberId, transport),
                 clock,
                 metrics,
+                () -> handlers.getOrStartWorker(0),
                 SnapshotThrottles.of(config.snapshotBytesPerSecond(), clock),
                 new AtomicBoolean(),
                 new AtomicBoolean());
@@ -184,6 +192,10 @@ public final class Host implements Transport.Receiver {
             snapshotStore = stores.openSnapshots(disk, directory + "/snapshot");
             int number = opened.getAndIncrement();
             Worker loop = loops.getOrStartWorker(number);
+            CompletableFuture<FailureHandler> assembled = new CompletableFuture<>();
+            FailureHandler failures = (description, cause) -> {
+                var unused = assembled.thenAccept(handler -> handler.onFatalError(description, cause));
+            };
             GroupContext<R> groupContext = new GroupContext<>(
                     context,
                     groupId,
@@ -199,8 +211,8 @@ public final class Host implements Transport.Receiver {
                             loop,
                             logWriters.getOrStartWorker(number),
                             stateMachine.neverWaits() ? loop : appliers.getOrStartWorker(number),
-                            background.getOrStartWorker(0),
-                            snapshots.getOrStartWorker(0),
+                            new FailStopWorker(background.getOrStartWorker(0), failures),
+                            new FailStopWorker(snapshots.getOrStartWorker(0), failures),
                             notifiers.getOrStartWorker(0)),
                     new SplitMix(randomness.getAsLong()));
             Recovery recovery = Recovery.recover(groupContext, configuration);
@@ -209,12 +221,13 @@ public final class Host implements Transport.Receiver {
                 throw new IllegalStateException("group " + groupId + " is already open");
             }
             openGroups.incrementAndGet();
+            assembled.complete(group.failureHandler());
             group.start();
             if (nodeHeartbeat != null) {
                 nodeHeartbeat.sendNodeStatusesToGroup(group);
             }
             return group;
-        } catch (IOException | RuntimeException e) {
+        } catch (Throwable e) {
             closeQuietly(entries, e);
             if (snapshotStore != null) {
                 closeQuietly(snapshotStore, e);
@@ -223,11 +236,13 @@ public final class Host implements Transport.Receiver {
         }
     }
 
-    private static void closeQuietly(AutoCloseable store, Exception cause) {
+    private static void closeQuietly(AutoCloseable store, Throwable cause) {
         try {
             store.close();
-        } catch (Exception e) {
-            cause.addSuppressed(e);
+        } catch (Throwable e) {
+            if (!e.equals(cause)) {
+                cause.addSuppressed(e);
+            }
         }
     }
 
@@ -289,6 +304,10 @@ public final class Host implements Transport.Receiver {
         context.peers().setNewAddresses(members);
     }
 
+    private void onHeartbeatsNotSent(Throwable failure) {
+        groups.values().forEach(group -> group.callbackFailures().report("Transport.send", failure));
+    }
+
     private boolean hostsSeveralGroups() {
         return openGroups.get() > 1;
     }
@@ -329,7 +348,8 @@ public final class Host implements Transport.Receiver {
 
     /** Stops all workers. No task of any group is running when this method returns. */
     public void closeWorkers() {
-        for (WorkerPool pool : List.of(sessions, loops, logWriters, appliers, background, snapshots, notifiers)) {
+        for (WorkerPool pool :
+                List.of(sessions, loops, handlers, logWriters, appliers, background, snapshots, notifiers)) {
             pool.close();
         }
     }

@@ -4,11 +4,14 @@ import io.fairlead.raft.RaftConfig;
 import io.fairlead.raft.spi.Clock;
 import io.fairlead.raft.spi.Metrics;
 import io.fairlead.raft.spi.Transport;
+import io.fairlead.raft.spi.Worker;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /**
- * The components that all groups of a process share, apart from the workers.
+ * The components that all groups of a process share.
  *
+ * @param handlerWorker returns the worker for {@code answerAsLeader} handlers, and starts it on first use
  * @param timeoutWarningLogged whether the warning about a too short election timeout has been logged
  * @param inlineSyncActive whether any group is currently syncing its log on a loop thread
  */
@@ -20,6 +23,7 @@ record HostContext(
         PeerRegistry peers,
         Clock clock,
         Metrics metrics,
+        Supplier<Worker> handlerWorker,
         SnapshotThrottles snapshotThrottles,
         AtomicBoolean timeoutWarningLogged,
         AtomicBoolean inlineSyncActive) {}

@@ -16,20 +16,23 @@ import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Handles requests to the leader that bypass the log: forwards this member's requests to the leader, and passes
  * incoming ones to the handler while this member leads. The Raft core is not involved.
  *
- * <p><b>Threads:</b> the loop, except for {@link #tryReserveBytes} and {@link #setHandler}. Handlers and callbacks run
- * on the notifier.
+ * <p><b>Threads:</b> the loop, except for {@link #tryReserveBytes} and {@link #setHandler}. Callbacks run on the
+ * notifier. Handlers have a worker of their own, so that one that blocks does not delay timeouts.
  *
  * <p><b>Memory:</b> at most {@value #MAX_OUTGOING_BYTES} bytes of outgoing requests in flight, and
  * {@value #MAX_INCOMING_BYTES} bytes of pending incoming requests. Further requests are rejected.
@@ -48,6 +51,8 @@ final class LeaderRequests {
     private final long timeoutNanos;
     private final Transport transport;
     private final Worker notifier;
+    private final Supplier<Worker> handlerWorker;
+    private final CallbackFailures callbackFailures;
     private final Inbox inbox;
     private final AtomicInteger outgoingBytes = new AtomicInteger();
     /** The outgoing requests by ID. Insertion order is also deadline order, as for the incoming requests. */
@@ -71,12 +76,14 @@ final class LeaderRequests {
      *
      * @param firstRequestId a random number, so that a late response from before a restart matches no new request
      */
-    LeaderRequests(GroupContext<?> context, Inbox inbox, long firstRequestId) {
+    LeaderRequests(GroupContext<?> context, Inbox inbox, CallbackFailures callbackFailures, long firstRequestId) {
         this.groupId = context.groupId();
         this.memberId = context.host().memberId();
         this.timeoutNanos = context.host().config().requestTimeout().toNanos();
         this.transport = context.host().transport();
         this.notifier = context.workers().notifier();
+        this.handlerWorker = context.host().handlerWorker();
+        this.callbackFailures = callbackFailures;
         this.inbox = inbox;
         this.lastRequestId = firstRequestId;
     }
@@ -181,11 +188,11 @@ final class LeaderRequests {
             incoming.put(number, new IncomingRequest(request, bytes, now + timeoutNanos));
             incomingBytes += bytes;
             ByteBuffer content = request.content().asReadOnlyBuffer();
-            notifier.execute(() -> invokeHandler(currentHandler, content, number));
+            handlerWorker.get().execute(() -> invokeHandler(currentHandler, content, number));
         }
     }
 
-    /** Calls the request handler on the notifier thread. The handler may complete its response on any thread. */
+    /** Calls the request handler on its worker. The handler may complete its response on any thread. */
     private void invokeHandler(
             Function<ByteBuffer, CompletionStage<ByteBuffer>> currentHandler, ByteBuffer content, long number) {
         boolean ignored = CompletableFuture.completedFuture(content)
@@ -212,6 +219,7 @@ final class LeaderRequests {
         } else if (cause instanceof RaftException stopped && stopped.effect() == Effect.NONE) {
             rejectRequest(request, Refusal.NOT_LEADER, String.valueOf(stopped.getMessage()), now);
         } else if (response == null) {
+            callbackFailures.count(Objects.requireNonNull(cause));
             sendResponse(request, Refusal.NONE, true, encodeReason(String.valueOf(cause)), now);
         } else {
             sendResponse(request, Refusal.NONE, false, response, now);
@@ -255,6 +263,7 @@ final class LeaderRequests {
             }
             iterator.remove();
             incomingBytes -= request.bytes();
+            callbackFailures.count(new TimeoutException("the answerAsLeader handler did not respond in time"));
         }
     }
 

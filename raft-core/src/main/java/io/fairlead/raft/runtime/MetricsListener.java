@@ -7,6 +7,7 @@ import io.fairlead.raft.RaftStatus;
 import io.fairlead.raft.RaftStatus.Role;
 import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.spi.Metrics;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ final class MetricsListener implements RaftListener {
         this.published = published;
         this.proposals = proposals;
         this.reads = reads;
-        this.recorder = metrics.open(groupId, this::readGauge);
+        this.recorder = Objects.requireNonNull(metrics.open(groupId, this::readGauge), "Metrics.open returned null");
     }
 
     private long readGauge(Metric gauge) {

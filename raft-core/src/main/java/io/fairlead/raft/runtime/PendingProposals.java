@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * so collisions are rare; they go to an overflow map.
  *
  * <p><b>Threads:</b> any. Callers add proposals, the applier removes applied ones, and the loop removes rejected and
- * expired ones.
+ * expired ones. The {@link RequestWatchdog} removes expired ones while the loop is blocked.
  *
  * <p><b>Memory:</b> bounded by {@code maxPendingProposals} and {@code maxPendingBytes}. The ring has at most
  * {@value #MAX_SLOTS} slots.
@@ -32,6 +32,7 @@ final class PendingProposals<R> {
     private final AtomicReferenceArray<@Nullable Proposal<R>> slots;
     private final ConcurrentHashMap<Long, Proposal<R>> overflow = new ConcurrentHashMap<>();
     private final AtomicInteger count = new AtomicInteger();
+    private final AtomicInteger applying = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong lastSequence = new AtomicLong();
     private final LongAdder rejections = new LongAdder();
@@ -106,6 +107,30 @@ final class PendingProposals<R> {
             return proposal;
         }
         return overflow.isEmpty() ? null : overflow.get(sequence);
+    }
+
+    /**
+     * Returns the proposal whose command the applier is about to apply, or null. It stays pending, so that it can time
+     * out while the state machine blocks.
+     */
+    @Nullable Proposal<R> beginApplying(long sequence) {
+        Proposal<R> proposal = get(sequence);
+        if (proposal != null) {
+            applying.setRelease(applying.getPlain() + 1);
+        }
+        return proposal;
+    }
+
+    /** Removes a proposal that {@link #beginApplying} returned. Returns false if it has failed in the meantime. */
+    boolean finishApplying(long sequence) {
+        boolean removed = remove(sequence) != null;
+        applying.setRelease(applying.getPlain() - 1);
+        return removed;
+    }
+
+    /** Returns the number of proposals in the applier's current batch. */
+    int applyingCount() {
+        return applying.getAcquire();
     }
 
     /** Gives a pending proposal a new sequence number, or returns false if it has completed. Called by the loop. */

@@ -15,8 +15,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Submits proposals to the core, queues them while there is no leader, retries them when that is safe, and fails them
@@ -30,23 +28,30 @@ import org.slf4j.LoggerFactory;
  * <p><b>Threads:</b> the loop. Failure callbacks run on the notifier, because they are application code.
  */
 final class ProposalTracker<R> {
-    private static final Logger log = LoggerFactory.getLogger(ProposalTracker.class);
 
     private final long groupId;
     private final long source;
     private final PendingProposals<R> pending;
     private final Worker notifier;
+    private final CallbackFailures callbackFailures;
     private final Queue<Proposal<R>> retryQueue = new ArrayDeque<>();
     private final List<Proposal<R>> submitted = new ArrayList<>();
     private long appliedTerm;
     private long submissionCount;
     private long reportedRejections;
 
-    ProposalTracker(long groupId, long source, PendingProposals<R> pending, Worker notifier, long appliedTerm) {
+    ProposalTracker(
+            long groupId,
+            long source,
+            PendingProposals<R> pending,
+            Worker notifier,
+            CallbackFailures callbackFailures,
+            long appliedTerm) {
         this.groupId = groupId;
         this.source = source;
         this.pending = pending;
         this.notifier = notifier;
+        this.callbackFailures = callbackFailures;
         this.appliedTerm = appliedTerm;
     }
 
@@ -67,7 +72,7 @@ final class ProposalTracker<R> {
     }
 
     private void submit(Proposal<R> proposal, RaftServer server, long now) {
-        if (proposal.callback.hasGivenUp()) {
+        if (hasGivenUp(proposal)) {
             if (pending.remove(proposal.sequence) != null) {
                 failProposal(proposal, notAcceptedException(proposal.lastRefusal, server.leader()));
             }
@@ -94,6 +99,17 @@ final class ProposalTracker<R> {
             submitted.add(proposal);
         }
         server.propose(proposal.entry, now);
+    }
+
+    private boolean hasGivenUp(Proposal<R> proposal) {
+        try {
+            return proposal.callback.hasGivenUp();
+        } catch (Throwable e) {
+            callbackFailures.report("proposal callback", e);
+            return false;
+        } finally {
+            CallbackFailures.clearInterrupt();
+        }
     }
 
     /** Records that the proposals of this step were forwarded to the leader of {@code term}. */
@@ -184,9 +200,9 @@ final class ProposalTracker<R> {
         return !retryQueue.isEmpty();
     }
 
-    /** Returns the number of pending proposals, excluding those that are queued for a retry. */
+    /** Returns the number of pending proposals, excluding those that are queued for a retry or being applied. */
     int inFlightCount() {
-        return pending.size() - retryQueue.size();
+        return pending.size() - pending.applyingCount() - retryQueue.size();
     }
 
     boolean isEmpty() {
@@ -251,12 +267,6 @@ final class ProposalTracker<R> {
     }
 
     private void failProposal(Proposal<R> proposal, RaftException failure) {
-        notifier.execute(() -> {
-            try {
-                proposal.callback.onFailed(failure);
-            } catch (RuntimeException e) {
-                log.warn("proposal callback failed: group={}", groupId, e);
-            }
-        });
+        notifier.execute(() -> callbackFailures.failProposal(proposal.callback, failure));
     }
 }

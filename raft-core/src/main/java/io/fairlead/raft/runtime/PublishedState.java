@@ -7,6 +7,7 @@ import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Standing;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the state of a group's loop and applier visible to other threads.
@@ -21,10 +22,14 @@ final class PublishedState {
     private final AtomicLong appliedIndex;
     private final AtomicLong leaderContactNanos = new AtomicLong(Long.MIN_VALUE / 4);
     private final AtomicLong failedSnapshots = new AtomicLong();
+    private final CallbackFailures callbackFailures;
+    private volatile @Nullable Throwable stopCause;
     private String roleName = "";
     private Role role = Role.FOLLOWER;
 
-    PublishedState(Configuration configuration, long appliedIndex, Standing standing) {
+    PublishedState(
+            Configuration configuration, long appliedIndex, Standing standing, CallbackFailures callbackFailures) {
+        this.callbackFailures = callbackFailures;
         this.configuration = new AtomicReference<>(configuration);
         this.appliedIndex = new AtomicLong(appliedIndex);
         this.status = new AtomicReference<>(
@@ -82,6 +87,15 @@ final class PublishedState {
         configuration.setRelease(newConfiguration);
     }
 
+    /** Publishes {@link RaftStatus#stopCause}, when the loop stops and again when all stages are closed. */
+    void publishStopCause(@Nullable Throwable cause) {
+        stopCause = cause;
+    }
+
+    CallbackFailures callbackFailures() {
+        return callbackFailures;
+    }
+
     /** Publishes that the group has stopped. This is the loop's final status update. */
     void publishStopped() {
         RaftStatus last = status.getPlain();
@@ -129,6 +143,7 @@ final class PublishedState {
     RaftStatus status() {
         long applied = appliedIndex.getAcquire();
         RaftStatus last = status.getAcquire();
+        CallbackFailures.Summary failures = callbackFailures.summary();
         return new RaftStatus(
                 last.role(),
                 last.term(),
@@ -140,6 +155,9 @@ final class PublishedState {
                 applied,
                 last.configurationIndex(),
                 last.standing(),
-                failedSnapshots());
+                failedSnapshots(),
+                last.role() == Role.STOPPED ? stopCause : null,
+                failures.count(),
+                failures.last());
     }
 }

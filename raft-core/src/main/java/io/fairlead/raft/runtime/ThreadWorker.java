@@ -143,6 +143,7 @@ final class ThreadWorker implements Worker, Runnable {
         } catch (Throwable e) {
             log.error("worker task failed: worker={}", thread.getName(), e);
         }
+        CallbackFailures.clearInterrupt();
     }
 
     /** A task with a due time. Tasks with the same due time run in the order in which they were scheduled. */

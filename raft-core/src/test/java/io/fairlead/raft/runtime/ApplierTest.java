@@ -45,7 +45,7 @@ class ApplierTest {
                 log,
                 snapshots,
                 new PendingProposals<>(16, 1 << 20),
-                new PublishedState(SINGLE_VOTER, applied, Standing.WHOLE),
+                new PublishedState(SINGLE_VOTER, applied, Standing.WHOLE, new CallbackFailures(1)),
                 new EntryId(0, applied),
                 EntryId.ZERO,
                 new ConfigurationAt(EntryId.ZERO, SINGLE_VOTER),

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the event order that {@link RaftListener} specifies. The simulator also checks it in every run. */
 class EventDispatcherTest {
-    private final EventDispatcher events = new EventDispatcher(1, 2);
+    private final EventDispatcher events = new EventDispatcher(1, 2, new CallbackFailures(1));
     private final RecordingListener recorder = new RecordingListener();
 
     private static final class RecordingListener implements RaftListener {
@@ -89,6 +89,6 @@ class EventDispatcherTest {
         events.onStopped(null);
         events.onRoleChanged(Role.CANDIDATE, 1, 0, "too late");
         events.notifyListeners(listener -> listener.onLeaderReady(1));
-        assertThat(recorder.lines).containsExactly("stopped");
+        assertThat(recorder.lines).containsExactly("STOPPED 0", "stopped");
     }
 }

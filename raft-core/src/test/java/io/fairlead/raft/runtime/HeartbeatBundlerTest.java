@@ -21,7 +21,7 @@ class HeartbeatBundlerTest {
     private final List<Long> sentGroupIds = new ArrayList<>();
     private boolean hasSeveralGroups = true;
     private final HeartbeatBundler bundler =
-            new HeartbeatBundler(1, new RecordingTransport(), new QueueWorker(), () -> hasSeveralGroups);
+            new HeartbeatBundler(1, new RecordingTransport(), new QueueWorker(), () -> hasSeveralGroups, failure -> {});
 
     @Test
     void group_and_node_heartbeats_share_one_frame_per_destination() {

@@ -25,7 +25,8 @@ class ProposalTrackerTest {
     private static final long LEADER = 2;
 
     private final PendingProposals<String> pending = new PendingProposals<>(100, 1 << 20);
-    private final ProposalTracker<String> proposals = new ProposalTracker<>(1, SOURCE, pending, new DirectWorker(), 1);
+    private final ProposalTracker<String> proposals =
+            new ProposalTracker<>(1, SOURCE, pending, new DirectWorker(), new CallbackFailures(1), 1);
 
     /** A worker that runs each task immediately on the calling thread. */
     private static final class DirectWorker implements Worker {
