@@ -18,7 +18,7 @@ import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.rocks.Directories;
 import io.fairlead.kv.wire.MalformedMessageException;
-import io.fairlead.raft.spi.SnapshotFiles;
+import io.fairlead.raft.SnapshotFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

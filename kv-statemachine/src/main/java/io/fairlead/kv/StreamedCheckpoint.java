@@ -1,7 +1,7 @@
 package io.fairlead.kv;
 
 import io.fairlead.kv.rocks.Directories;
-import io.fairlead.raft.spi.SnapshotFiles;
+import io.fairlead.raft.SnapshotFiles;
 import io.fairlead.raft.spi.StateMachine;
 import java.io.IOException;
 import java.io.OutputStream;

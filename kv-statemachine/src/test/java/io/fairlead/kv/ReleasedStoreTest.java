@@ -9,7 +9,7 @@ import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.LeaseRevokeRequest;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RangeRequest;
-import io.fairlead.raft.spi.SnapshotFiles;
+import io.fairlead.raft.SnapshotFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.fairlead.kv.rocks.SnapshotManifest;
 import io.fairlead.kv.rocks.StorageException;
-import io.fairlead.raft.spi.SnapshotFiles;
+import io.fairlead.raft.SnapshotFiles;
 import io.fairlead.raft.spi.StateMachine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

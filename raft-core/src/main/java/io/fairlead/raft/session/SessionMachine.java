@@ -1,7 +1,11 @@
 package io.fairlead.raft.session;
 
+import io.fairlead.raft.SnapshotFiles;
+import io.fairlead.raft.spi.Checkpoints;
 import io.fairlead.raft.spi.Command;
 import io.fairlead.raft.spi.StateMachine;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -10,6 +14,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +40,7 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
 
     private final StateMachine<R> stateMachine;
     private final @Nullable KeepsSessions<R> persistentMachine;
+    private final @Nullable Checkpoints checkpoints;
     private final SessionTableCodec<R> format;
     private final SessionRowStore<R> rows;
     private final SessionTable<R> table;
@@ -45,10 +51,17 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
      *
      * @param stateMachine the state machine; this wrapper owns and closes it
      * @param codec serializes and deserializes the results
+     * @throws IllegalArgumentException if the state machine is {@linkplain Checkpoints#isPersistent persistent}, but does not implement {@link KeepsSessions}
      */
     public SessionMachine(StateMachine<R> stateMachine, ResultCodec<R> codec) {
         this.stateMachine = stateMachine;
         this.persistentMachine = stateMachine instanceof KeepsSessions<R> found ? found : null;
+        this.checkpoints = stateMachine.checkpoints().orElse(null);
+        if (persistentMachine == null && checkpoints != null && checkpoints.isPersistent()) {
+            throw new IllegalArgumentException(
+                    stateMachine.getClass().getName()
+                            + " keeps its state on disk but does not store the sessions: implement KeepsSessions, or open the group without sessions. If its state does not survive a restart, return false from isPersistent()");
+        }
         this.format = new SessionTableCodec<>(codec);
         this.rows = new SessionRowStore<>(format);
         this.table = new SessionTable<>(persistentMachine == null ? new SessionTableListener<>() {} : rows);
@@ -219,10 +232,7 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
         return new Snapshot() {
             @Override
             public void writeTo(OutputStream out) throws IOException {
-                DataOutputStream data = new DataOutputStream(out);
-                data.writeLong(SNAPSHOT_MAGIC);
-                format.writeTable(frozenTable, data);
-                data.flush();
+                writeTable(frozenTable, out);
                 frozen.writeTo(out);
             }
 
@@ -236,16 +246,75 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
     @Override
     public void restore(InputStream snapshot, long lastIncludedIndex) throws IOException {
         if (persistentMachine == null) {
-            DataInputStream data = new DataInputStream(snapshot);
-            if (data.readLong() != SNAPSHOT_MAGIC) {
-                throw new IOException("the snapshot was taken by a member without sessions: open the group with a"
-                        + " SessionConfig on all members or on none");
-            }
-            table.clear();
-            format.readTable(table, data);
+            readTable(snapshot);
         }
         stateMachine.restore(snapshot, lastIncludedIndex);
         loadSessionTable();
+    }
+
+    private void writeTable(SessionTable<R> source, OutputStream out) throws IOException {
+        DataOutputStream data = new DataOutputStream(out);
+        data.writeLong(SNAPSHOT_MAGIC);
+        format.writeTable(source, data);
+        data.flush();
+    }
+
+    private void readTable(InputStream in) throws IOException {
+        DataInputStream data = new DataInputStream(in);
+        if (data.readLong() != SNAPSHOT_MAGIC) {
+            throw new IOException("the snapshot was taken by a member without sessions: open the group with a"
+                    + " SessionConfig on all members or on none");
+        }
+        table.clear();
+        format.readTable(table, data);
+    }
+
+    @Override
+    public Optional<Checkpoints> checkpoints() {
+        return Optional.ofNullable(checkpoints).map(CheckpointsWithSessions::new);
+    }
+
+    /** Adds the session table to checkpoints as a file, unless the state machine stores the table itself. */
+    private final class CheckpointsWithSessions implements Checkpoints {
+        private final Checkpoints wrapped;
+
+        CheckpointsWithSessions(Checkpoints wrapped) {
+            this.wrapped = wrapped;
+        }
+
+        @Override
+        public void writeCheckpoint(SnapshotFiles target, long lastIncludedIndex) throws Exception {
+            wrapped.writeCheckpoint(target, lastIncludedIndex);
+            if (persistentMachine == null) {
+                ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+                writeTable(table, bytes);
+                SessionTableFile.add(target, bytes.toByteArray());
+            }
+        }
+
+        @Override
+        public void finishCheckpoint(SnapshotFiles target, long lastIncludedIndex) throws Exception {
+            wrapped.finishCheckpoint(target, lastIncludedIndex);
+        }
+
+        @Override
+        public void restoreCheckpoint(SnapshotFiles source, long lastIncludedIndex) throws Exception {
+            if (persistentMachine == null) {
+                readTable(new ByteArrayInputStream(SessionTableFile.remove(source)));
+            }
+            wrapped.restoreCheckpoint(source, lastIncludedIndex);
+            loadSessionTable();
+        }
+
+        @Override
+        public boolean writesCheckpoints() {
+            return wrapped.writesCheckpoints();
+        }
+
+        @Override
+        public boolean isPersistent() {
+            return wrapped.isPersistent();
+        }
     }
 
     /** Loads the session table from a persistent state machine, and updates the session count. */

@@ -1,5 +1,7 @@
 package io.fairlead.raft.spi;
 
+import io.fairlead.raft.SnapshotFiles;
+
 /**
  * Takes and restores snapshots that are directories of files, such as RocksDB checkpoints. Most applications implement
  * it through {@link FileStateMachine}.
@@ -49,6 +51,15 @@ public interface Checkpoints {
      * can restore checkpoints.
      */
     default boolean writesCheckpoints() {
+        return true;
+    }
+
+    /**
+     * {@return whether the state survives a restart, which is the default} Such a state machine needs
+     * {@link io.fairlead.raft.session.KeepsSessions} to use sessions. Return false if {@link StateMachine#durableIndex} is always 0; the
+     * sessions are then added to each checkpoint.
+     */
+    default boolean isPersistent() {
         return true;
     }
 }

@@ -91,7 +91,7 @@ public interface Disk {
 
     /**
      * {@return where a path is in the local file system, or empty, the default, if this disk is not local} A disk that
-     * wraps another should forward this method, because {@link SnapshotFiles#path} needs it.
+     * wraps another should forward this method, because {@link io.fairlead.raft.SnapshotFiles#path} needs it.
      *
      * @param path the path of a file or directory, which does not have to exist
      */

@@ -1,5 +1,6 @@
 package io.fairlead.raft.spi;
 
+import io.fairlead.raft.SnapshotFiles;
 import io.fairlead.raft.message.SnapshotMeta;
 import java.io.IOException;
 import java.io.InputStream;

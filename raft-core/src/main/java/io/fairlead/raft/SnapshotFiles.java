@@ -1,5 +1,7 @@
-package io.fairlead.raft.spi;
+package io.fairlead.raft;
 
+import io.fairlead.raft.spi.Checkpoints;
+import io.fairlead.raft.spi.Disk;
 import io.fairlead.raft.storage.FileArchive;
 import io.fairlead.raft.storage.NioDisk;
 import java.io.IOException;
@@ -70,7 +72,7 @@ public final class SnapshotFiles {
 
     /**
      * Writes the files as one stream, in the format that members exchange. Use it to pass a checkpoint to
-     * {@link io.fairlead.raft.ClusterSeed#plant}, for example.
+     * {@link ClusterSeed#plant}, for example.
      *
      * @param out the stream, which is not closed
      * @throws IOException if the directory does not exist, a name is invalid, or an I/O error occurs
