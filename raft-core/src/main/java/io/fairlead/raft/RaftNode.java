@@ -101,7 +101,7 @@ public final class RaftNode implements AutoCloseable {
     public void start() {
         if (!started) {
             started = true;
-            transport.start(host);
+            host.startTransport();
         }
     }
 
@@ -478,6 +478,7 @@ public final class RaftNode implements AutoCloseable {
                         files, stores, MemberFile.openOrCreate(files, clusterId, memberId, randomness));
                 Host host = new Host(
                         memberId,
+                        member.incarnation(),
                         member.origin(),
                         config,
                         files,

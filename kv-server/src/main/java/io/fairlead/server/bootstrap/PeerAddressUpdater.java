@@ -74,7 +74,7 @@ final class PeerAddressUpdater implements RaftListener {
         }
         Membership corrected = new Membership(members(current, current.voters()), members(current, current.learners()))
                 .withLeaderLease(current.leaderLease());
-        group.changeMembership(corrected, version).whenComplete((changed, failure) -> {
+        group.changeMembershipIfLeader(corrected, version).whenComplete((changed, failure) -> {
             if (failure == null) {
                 LOG.info("updated this member's peer address in the cluster membership: from={} to={}", known, address);
             }

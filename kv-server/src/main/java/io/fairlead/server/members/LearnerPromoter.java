@@ -133,7 +133,7 @@ public final class LearnerPromoter implements RaftListener, AutoCloseable {
     }
 
     private void promote(Configuration current, List<Long> ready, long version) {
-        var unused = group.changeMembership(MembershipCoordinator.withPromoted(current, ready), version)
+        var unused = group.changeMembershipIfLeader(MembershipCoordinator.withPromoted(current, ready), version)
                 .handle((changed, failure) -> {
                     if (failure == null) {
                         LOG.info(

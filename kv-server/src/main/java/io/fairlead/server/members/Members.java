@@ -204,7 +204,7 @@ public final class Members {
         if (target == group.memberId()) {
             return CompletableFuture.completedFuture(null);
         }
-        return group.transferLeadership(target).exceptionally(failure -> {
+        return group.transferLeadershipIfLeader(target).exceptionally(failure -> {
             if (Failures.unwrap(failure) instanceof NotAcceptedException) {
                 throw new MemberException(Reason.NOT_HANDED_OVER);
             }

@@ -219,7 +219,7 @@ public final class MembershipCoordinator {
     private CompletionStage<ByteBuffer> remove(long id, Configuration current, long version) {
         if (id == group.memberId() && current.voters().size() > 1) {
             // The next leader removes this member, because it stays in the cluster and can respond.
-            return group.transferLeadership(0).thenApply(none -> {
+            return group.transferLeadershipIfLeader(0).thenApply(none -> {
                 throw new CompletionException(new NotAcceptedException(
                         Refusal.NOT_LEADER, 0, "leadership was transferred; retry the request"));
             });
@@ -276,11 +276,12 @@ public final class MembershipCoordinator {
 
     private CompletionStage<ByteBuffer> change(long id, Membership target, long version) {
         boolean leases = group.configuration().leaderLease();
-        return group.changeMembership(target.withLeaderLease(leases), version).thenApply(changed -> {
-            List<io.fairlead.kv.proto.Member> now = members.list(changed);
-            LOG.info("cluster membership changed: member={} members={}", Long.toHexString(id), describe(now));
-            return Members.encode(new Members.Changed(id, now));
-        });
+        return group.changeMembershipIfLeader(target.withLeaderLease(leases), version)
+                .thenApply(changed -> {
+                    List<io.fairlead.kv.proto.Member> now = members.list(changed);
+                    LOG.info("cluster membership changed: member={} members={}", Long.toHexString(id), describe(now));
+                    return Members.encode(new Members.Changed(id, now));
+                });
     }
 
     private static List<String> describe(List<io.fairlead.kv.proto.Member> members) {

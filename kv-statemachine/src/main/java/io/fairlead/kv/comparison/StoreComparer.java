@@ -114,7 +114,8 @@ public final class StoreComparer implements AutoCloseable {
         LOG.error("corrupt file detected in this member's store; requesting a data comparison so that it can"
                 + " resynchronize from its peers");
         if (group.status().role() == Role.LEADER) {
-            var unused = group.transferLeadership(0); // If the transfer fails, keep leading rather than have no leader.
+            var unused = group.transferLeadershipIfLeader(
+                    0); // If the transfer fails, keep leading rather than have no leader.
         }
         proposeComparisonWithRetry();
         worker.schedule(ComparisonSchedule.MISMATCH_INTERVAL.toNanos(), this::requestComparisonIfCorrupt);

@@ -35,6 +35,13 @@ final class ConfigurationHistory {
                         each.id().index() <= index && each.configuration().isVoter(member));
     }
 
+    /** Returns whether a member is a voter in any retained configuration after {@code index}. */
+    boolean wasVoterAfter(long member, long index) {
+        return history.stream()
+                .anyMatch(each ->
+                        each.id().index() > index && each.configuration().isVoter(member));
+    }
+
     /** Returns the log index since which leases have been continuously enabled. Valid only while they are enabled. */
     long leasesEnabledSinceIndex() {
         int i = history.size() - 1;

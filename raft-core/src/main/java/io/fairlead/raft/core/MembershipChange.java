@@ -200,6 +200,17 @@ final class MembershipChange {
                 : null;
     }
 
+    /** Aborts a change that has timed out, unless it has an uncommitted configuration or has changed the voters. */
+    void abortCatchUp(long changeId, long now) {
+        PendingChange change = pending;
+        if (change != null
+                && change.id == changeId
+                && !change.votersChanged
+                && isCommitted(server.configurations.activeConfiguration())) {
+            abortChange(change, change.newVoters + " did not catch up within catchUpTimeout", now);
+        }
+    }
+
     private void abortChange(PendingChange change, String reason, long now) {
         pending = null;
         if (!server.configuration().equals(change.before)) {

@@ -30,6 +30,7 @@ final class PersistentState {
     private long pendingTruncate;
     private @Nullable EntryId pendingReset;
     private boolean pendingEndOfRepair;
+    private boolean pendingCommitIndex;
     private List<RaftMessage> messagesAfterSync = new ArrayList<>();
 
     PersistentState(HardState restored, ReplicatedLog log, Outbox outbox) {
@@ -91,6 +92,12 @@ final class PersistentState {
         return lastBatchNumber + 1;
     }
 
+    /** Makes the next disk batch sync the commit index, and returns the number of that batch. */
+    long queueCommitIndex() {
+        pendingCommitIndex = true;
+        return lastBatchNumber + 1;
+    }
+
     /** Records that the next disk batch must remove the entries from {@code index} on. */
     void onTruncated(long index) {
         if (index < firstUnsubmittedIndex) {
@@ -134,6 +141,7 @@ final class PersistentState {
                 || !entries.isEmpty()
                 || pendingTruncate != 0
                 || pendingReset != null
+                || pendingCommitIndex
                 || pendingEndOfRepair;
         if (!mustSync && messagesAfterSync.isEmpty()) {
             return;
@@ -156,6 +164,7 @@ final class PersistentState {
                 pendingEndOfRepair,
                 mustSync,
                 messages));
+        pendingCommitIndex = false;
         pendingEndOfRepair = false;
         firstUnsubmittedIndex = log.lastIndex() + 1;
         pendingTruncate = 0;

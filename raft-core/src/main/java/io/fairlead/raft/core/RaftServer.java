@@ -280,6 +280,32 @@ public final class RaftServer {
         }
     }
 
+    /** Aborts a membership change if it is still waiting for new voters to catch up. */
+    public void abortCatchUp(long changeId, long now) {
+        Leadership leadership = leadership();
+        if (leadership != null) {
+            leadership.membershipChange().abortCatchUp(changeId, now);
+        }
+    }
+
+    /** Returns whether this member is the leader and is changing the membership or transferring its leadership. */
+    public boolean isChangeInProgress() {
+        Leadership leadership = leadership();
+        return leadership != null
+                && (leadership.membershipChange().isInProgress()
+                        || leadership.leadershipTransfer().isPending());
+    }
+
+    /** Returns whether this member is a voter in any retained configuration after {@code index}. */
+    public boolean wasVoterAfter(long index) {
+        return configurations.wasVoterAfter(settings.memberId(), index);
+    }
+
+    /** Writes the commit index with the next disk batch, and returns the number of that batch. */
+    public long persistCommitIndex() {
+        return persistent.queueCommitIndex();
+    }
+
     private void rejectChangeAsNotLeader(long changeId) {
         outbox.onChangeFinished(changeId, Refusal.NOT_LEADER, "this member is not the leader");
     }

@@ -1,76 +1,192 @@
 package io.fairlead.raft.runtime;
 
+import io.fairlead.raft.InvalidConfigException;
+import io.fairlead.raft.Membership;
 import io.fairlead.raft.NotAcceptedException;
 import io.fairlead.raft.RaftException;
+import io.fairlead.raft.core.RaftServer;
+import io.fairlead.raft.message.Configuration;
+import io.fairlead.raft.message.LeaderAnswer;
+import io.fairlead.raft.message.Member;
 import io.fairlead.raft.message.Refusal;
-import io.fairlead.raft.spi.Worker;
+import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.runtime.AdminMessage.Kind;
+import io.fairlead.raft.runtime.AdminMessage.Reply;
+import io.fairlead.raft.runtime.AdminMessage.Request;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks pending membership changes and leadership transfers. Their futures complete at the end of the event loop's
- * step, when their effect is visible to all threads.
+ * The entry point for joins, leaves, membership changes and leadership transfers, from this member's callers and from
+ * other processes. It has a timer only while a caller waits for another member.
  *
  * <p><b>Threads:</b> the loop; futures are completed on the notifier.
  */
 final class AdminRequests {
-    private final long groupId;
-    private final Worker notifier;
-    private final TreeMap<Long, CompletableFuture<Void>> waiting = new TreeMap<>();
-    private final List<Runnable> completions = new ArrayList<>();
-    private long lastChangeId;
+    private static final int MAX_TASKS = 64;
 
-    AdminRequests(long groupId, Worker notifier) {
-        this.groupId = groupId;
-        this.notifier = notifier;
+    private final AdminContext context;
+    private final RaftServer server;
+    private final LocalChanges changes;
+    private final ForwardedRequestHandler forwardedRequests;
+    private final JoinHandler joins;
+    private final List<AdminTask> tasks = new ArrayList<>();
+    private boolean isTimerSet;
+    private @Nullable RaftException stopFailure;
+
+    AdminRequests(AdminContext context) {
+        this.context = context;
+        this.server = context.server;
+        this.changes = new LocalChanges(context);
+        this.forwardedRequests = new ForwardedRequestHandler(context, changes);
+        this.joins = new JoinHandler(context, changes);
     }
 
-    /** Registers a caller's future, and returns the ID under which the core will report the outcome. */
-    long registerRequest(CompletableFuture<Void> done) {
-        long changeId = ++lastChangeId;
-        waiting.put(changeId, done);
-        return changeId;
-    }
-
-    /** Records the outcome of a membership change or leadership transfer, for delivery at the end of the step. */
-    void onChangeEnded(long changeId, Refusal refusal, String reason, long leader) {
-        CompletableFuture<Void> done = waiting.remove(changeId);
-        if (done == null) {
-            return;
-        }
-        if (refusal == Refusal.NONE) {
-            completions.add(() -> done.complete(null));
+    void transferLeadership(long target, boolean mayForward, CompletableFuture<Void> done, long now) {
+        Consumer<Reply> onEnded = reply -> reportChange(done, null, reply);
+        if (mayForward && !server.isLeader()) {
+            Request request = context.newRequest(Kind.TRANSFER, target, Configuration.empty());
+            startTask(new ForwardTask(context, request, done, onEnded, now), now);
         } else {
-            String message = "group " + groupId + " did not make the requested change: " + reason;
-            queueFailure(done, new NotAcceptedException(refusal, leader, message + formatLeaderHint(refusal, leader)));
+            changes.transferLeadership(target, onEnded, now);
         }
     }
 
-    private static String formatLeaderHint(Refusal refusal, long leader) {
-        if (refusal != Refusal.NOT_LEADER) {
-            return "";
+    void changeMembership(
+            Membership target,
+            long expectedVersion,
+            boolean mayForward,
+            CompletableFuture<Configuration> done,
+            long now) {
+        Consumer<Reply> onEnded = reply -> reportChange(done, reply.configuration(), reply);
+        if (mayForward && !server.isLeader()) {
+            // The leader adds the incarnations, because this member's configuration may be out of date.
+            Configuration configuration = Memberships.toConfiguration(target, Configuration.empty());
+            Request request = context.newRequest(Kind.CHANGE, expectedVersion, configuration);
+            startTask(new ForwardTask(context, request, done, onEnded, now), now);
+        } else {
+            changes.changeMembership(target, expectedVersion, onEnded, now);
         }
-        return leader == 0 ? "; no leader is known" : "; the leader is member " + leader;
+    }
+
+    private <T> void reportChange(CompletableFuture<T> done, @Nullable T result, Reply reply) {
+        if (stopFailure != null) {
+            context.fail(done, stopFailure);
+        } else if (reply.isSuccess()) {
+            context.complete(done, result);
+        } else {
+            context.fail(done, "make the requested change", reply);
+        }
+    }
+
+    void join(List<String> addresses, boolean asVoter, CompletableFuture<Configuration> done, long now) {
+        if (addresses.isEmpty()) {
+            context.fail(done, new InvalidConfigException(List.of("joining needs the address of at least one member")));
+        } else if (hasBootstrappedOtherGroup(addresses)) {
+            context.fail(
+                    done,
+                    new InvalidConfigException(
+                            List.of(
+                                    "member " + context.self
+                                            + " has bootstrapped a group of its own; to join another one, open it with Membership.of() and an empty data directory")));
+        } else {
+            startTask(new JoinTask(context, addresses, asVoter, done, now), now);
+        }
+    }
+
+    /** Detects a mistake that would otherwise look like a finished join, because this member is already a voter. */
+    private boolean hasBootstrappedOtherGroup(List<String> addresses) {
+        List<Member> members = server.configuration().members();
+        return context.version() <= 1
+                && server.repairState() == Standing.WHOLE
+                && members.size() == 1
+                && !addresses.contains(members.get(0).address());
+    }
+
+    void leave(CompletableFuture<Void> done, long now) {
+        List<JoinTask> superseded = joinTasks();
+        tasks.removeAll(superseded);
+        superseded.forEach(join -> join.abort(new NotAcceptedException(
+                Refusal.SUPERSEDED, server.leader(), "the join was ended by a call of leave()")));
+        startTask(new LeaveTask(context, done, now), now);
+    }
+
+    /** Returns a finding for {@code explain()} for each join in progress. */
+    List<String> describeJoins() {
+        return joinTasks().stream()
+                .map(join -> "this member is joining the group: " + join.describe())
+                .toList();
+    }
+
+    private List<JoinTask> joinTasks() {
+        return tasks.stream()
+                .filter(JoinTask.class::isInstance)
+                .map(JoinTask.class::cast)
+                .toList();
+    }
+
+    private void startTask(AdminTask task, long now) {
+        if (tasks.size() >= MAX_TASKS) {
+            task.abort(new NotAcceptedException(
+                    Refusal.OVERLOADED,
+                    server.leader(),
+                    MAX_TASKS + " membership requests are in flight: try again later"));
+        } else {
+            tasks.add(task);
+            advanceTasks(now);
+        }
+    }
+
+    private void advanceTasks(long now) {
+        tasks.removeIf(task -> task.advance(now));
+        if (!tasks.isEmpty() && !isTimerSet) {
+            isTimerSet = true;
+            context.schedule(context.config.heartbeatInterval().dividedBy(2), later -> {
+                isTimerSet = false;
+                advanceTasks(later);
+            });
+        }
+    }
+
+    /** Handles a message from a member that has the request ID {@link AdminMessage#ENVELOPE_ID}. */
+    void onMessage(LeaderAnswer envelope, long now) {
+        AdminMessage message = AdminMessage.unwrap(envelope);
+        if (message instanceof Request request) {
+            forwardedRequests.onRequest(envelope.from(), request, now);
+        } else if (message instanceof Reply reply) {
+            tasks.forEach(task -> task.onReply(envelope.from(), reply, now));
+            advanceTasks(now);
+        }
+    }
+
+    /** Handles the call of a process that wants to join. See {@link JoinHandler#onCall}. */
+    void onCall(long caller, byte[] request, List<Configuration> nodeGroups, CompletableFuture<byte[]> done, long now) {
+        joins.onCall(caller, request, nodeGroups, reply -> context.complete(done, reply.encode()), now);
+    }
+
+    /** Receives the outcome of a membership change or leadership transfer from the core. */
+    void onChangeEnded(long changeId, Refusal refusal, String reason) {
+        changes.onChangeEnded(changeId, refusal, reason);
+    }
+
+    void onPersisted(long batch) {
+        context.durableBatch = batch;
     }
 
     /** Completes the futures of all finished requests. Call it after the new state has been published. */
     void completeFinished() {
-        if (!completions.isEmpty()) {
-            completions.forEach(notifier::execute);
-            completions.clear();
-        }
+        context.deliverCompletions();
     }
 
-    /** Fails all pending membership changes and leadership transfers because the group is stopping. */
+    /** Fails all pending requests because the group is stopping. */
     void failAll(RaftException failure) {
-        waiting.values().forEach(done -> queueFailure(done, failure));
-        waiting.clear();
+        stopFailure = failure;
+        tasks.forEach(task -> task.abort(failure));
+        tasks.clear();
+        changes.onStopped();
         completeFinished();
-    }
-
-    private void queueFailure(CompletableFuture<Void> done, RaftException failure) {
-        completions.add(() -> done.completeExceptionally(failure));
     }
 }

@@ -107,7 +107,6 @@ final class Effects<R> implements Outbox, Applier.Listener {
                 workers.notifier(),
                 context.random().nextId() >>> 1);
         this.leaderRequests = new LeaderRequests(context, inbox, published.callbackFailures(), source);
-        this.adminRequests = new AdminRequests(groupId, workers.notifier());
         this.logWriter = new LogWriter(
                 groupId,
                 context.log(),
@@ -131,6 +130,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
                 host.clock().nanoTime(),
                 this);
         this.addresses = new GroupAddresses(context, server, inbox);
+        this.adminRequests = new AdminRequests(new AdminContext(context, server, inbox, source));
         this.diagnostics = new LeaderDiagnostics(server, host.transport(), addresses, host.memberId());
         this.pendingRequests =
                 new PendingRequests<>(host.config(), server, diagnostics, proposals, reads, leaderRequests);
@@ -233,6 +233,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
 
     private void onPersisted(long batch, long now) {
         diskMonitor.onWriteSynced(batch, now);
+        adminRequests.onPersisted(batch);
         server.onPersisted(batch, now);
     }
 
@@ -379,7 +380,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
 
     @Override
     public void onChangeFinished(long changeId, Refusal refusal, String reason) {
-        adminRequests.onChangeEnded(changeId, refusal, reason, server.leader());
+        adminRequests.onChangeEnded(changeId, refusal, reason);
     }
 
     @Override

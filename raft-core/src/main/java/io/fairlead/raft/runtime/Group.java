@@ -444,6 +444,7 @@ public final class Group<R> implements RaftGroup<R> {
         return submitToLoop(done, now -> {
                     List<String> findings = effects.diagnostics().describeProblems(now);
                     findings.addAll(effects.snapshotCoordinator().describeFailures());
+                    findings.addAll(0, effects.adminRequests().describeJoins());
                     findings.addAll(timeoutAdvisor.recommendations());
                     context.workers().notifier().execute(() -> done.complete(List.copyOf(findings)));
                 })
@@ -466,21 +467,64 @@ public final class Group<R> implements RaftGroup<R> {
 
     @Override
     public CompletionStage<Void> transferLeadership(long target) {
+        return requestTransfer(target, true);
+    }
+
+    @Override
+    public CompletionStage<Void> transferLeadershipIfLeader(long target) {
+        return requestTransfer(target, false);
+    }
+
+    private CompletionStage<Void> requestTransfer(long target, boolean mayForward) {
         CompletableFuture<Void> done = new GuardedFuture<>(loopGuard);
-        return submitToLoop(
-                done, now -> server.transferLeadership(effects.adminRequests().registerRequest(done), target, now));
+        return submitToLoop(done, now -> effects.adminRequests().transferLeadership(target, mayForward, done, now));
     }
 
     @Override
     public CompletionStage<Configuration> changeMembership(Membership target, long expectedVersion) {
+        return requestChange(target, expectedVersion, true);
+    }
+
+    @Override
+    public CompletionStage<Configuration> changeMembershipIfLeader(Membership target, long expectedVersion) {
+        return requestChange(target, expectedVersion, false);
+    }
+
+    private CompletionStage<Configuration> requestChange(Membership target, long version, boolean mayForward) {
+        CompletableFuture<Configuration> done = new GuardedFuture<>(loopGuard);
+        // The callbacks of existing programs expect a failure inside a CompletionException, as a copy reports it.
+        return submitToLoop(
+                        done, now -> effects.adminRequests().changeMembership(target, version, mayForward, done, now))
+                .copy();
+    }
+
+    @Override
+    public CompletionStage<Configuration> join(String... addresses) {
+        return requestJoin(List.of(addresses), true);
+    }
+
+    @Override
+    public CompletionStage<Configuration> joinAsLearner(String... addresses) {
+        return requestJoin(List.of(addresses), false);
+    }
+
+    private CompletionStage<Configuration> requestJoin(List<String> addresses, boolean asVoter) {
+        CompletableFuture<Configuration> done = new GuardedFuture<>(applierGuard);
+        return submitToLoop(done, now -> effects.adminRequests().join(addresses, asVoter, done, now));
+    }
+
+    @Override
+    public CompletionStage<Void> leave() {
         CompletableFuture<Void> done = new GuardedFuture<>(loopGuard);
-        return submitToLoop(done, now -> {
-                    Configuration targetConfiguration = Memberships.toConfiguration(target, server.configuration())
-                            .with(context.sessions());
-                    server.changeMembership(
-                            effects.adminRequests().registerRequest(done), targetConfiguration, expectedVersion, now);
-                })
-                .thenApply(nothing -> published.configuration());
+        return submitToLoop(done, now -> effects.adminRequests().leave(done, now))
+                .exceptionallyCompose(
+                        failure -> loop.isHaltedByRemoval() ? CompletableFuture.completedFuture(null) : done);
+    }
+
+    /** Answers the call of a process that wants to join. See {@link JoinHandler#onCall}. */
+    CompletableFuture<byte[]> onCall(long caller, byte[] request, List<Configuration> nodeGroups) {
+        CompletableFuture<byte[]> done = new CompletableFuture<>();
+        return submitToLoop(done, now -> effects.adminRequests().onCall(caller, request, nodeGroups, done, now));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.fairlead.raft.RaftException.Effect;
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.ForwardProposals;
 import io.fairlead.raft.message.HeartbeatReply;
+import io.fairlead.raft.message.LeaderAnswer;
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.spi.Worker;
 import java.util.List;
@@ -133,6 +134,8 @@ final class GroupLoop<R> {
             pendingRequests.addToBatch(proposal);
         } else if (input instanceof ForwardProposals forwarded && server.isLeader()) {
             pendingRequests.addToBatch(forwarded);
+        } else if (input instanceof LeaderAnswer envelope && envelope.requestId() == AdminMessage.ENVELOPE_ID) {
+            adminRequests.onMessage(envelope, now);
         } else if (input instanceof RaftMessage message) {
             if (!leaderRequests.tryHandleMessage(message, server.isLeader(), now)) {
                 recordRoundTrip(message, now);
@@ -292,6 +295,11 @@ final class GroupLoop<R> {
      */
     boolean isHalted() {
         return halted;
+    }
+
+    /** Returns whether the loop has stopped because this member was removed. May be called from any thread. */
+    boolean isHaltedByRemoval() {
+        return haltCause instanceof GroupStoppedException stopped && stopped.isRemoval();
     }
 
     /** Returns the error message for requests to a stopped group. May be called from any thread. */

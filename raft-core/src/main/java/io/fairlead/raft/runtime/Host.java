@@ -103,6 +103,7 @@ public final class Host implements Transport.Receiver {
      */
     public Host(
             long memberId,
+            long incarnation,
             MemberFile.Origin origin,
             RaftConfig config,
             Disk disk,
@@ -127,6 +128,8 @@ public final class Host implements Transport.Receiver {
         this.handlers = new WorkerPool(workers, "raft-handler", 1);
         this.context = new HostContext(
                 memberId,
+                incarnation,
+                new AtomicBoolean(),
                 config,
                 transport,
                 new HeartbeatBundler(
@@ -145,6 +148,17 @@ public final class Host implements Transport.Receiver {
         this.nodeHeartbeat = config.idleGroupsGoQuiet() ? newNodeHeartbeat() : null;
         if (nodeHeartbeat != null) {
             nodeHeartbeat.start();
+        }
+    }
+
+    /** Starts the transport, with this host as its receiver. */
+    public void startTransport() {
+        context.transport().start(this);
+        context.transportStarted().set(true);
+        if (context.config().allowsJoining() && !context.transport().authenticatesPeers()) {
+            log.warn(
+                    "allowsJoining is set without mutual TLS, so any process that reaches this member can join and read all data: member={}",
+                    context.memberId());
         }
     }
 
@@ -276,6 +290,20 @@ public final class Host implements Transport.Receiver {
             droppedMessages.increment();
             log.trace("message dropped: member={} group={} message={}", context.memberId(), groupId, message);
         }
+    }
+
+    @Override
+    public CompletableFuture<byte[]> onCall(long groupId, long callerId, byte[] request) {
+        Group<?> group = groups.get(groupId);
+        if (group == null) {
+            String reason = "member " + context.memberId() + " has not opened group " + groupId;
+            return CompletableFuture.completedFuture(
+                    AdminMessage.Reply.notLeader(reason, "").encode());
+        }
+        return group.onCall(
+                callerId,
+                request,
+                groups.values().stream().map(Group::configuration).toList());
     }
 
     @Override

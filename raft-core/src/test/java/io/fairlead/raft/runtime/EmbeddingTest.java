@@ -213,7 +213,7 @@ class EmbeddingTest {
                 TestCluster.startCluster(3, TestCluster.testConfigBuilder().build())) {
             awaitResult(cluster.group(1).propose(incrementCommand(1)));
             for (int i = 0; i < 10; i++) {
-                Role after = cluster.callLeader(group -> group.transferLeadership(0)
+                Role after = cluster.callLeader(group -> group.transferLeadershipIfLeader(0)
                         .thenApply(done -> group.status().role()));
                 assertThat(after).isNotEqualTo(Role.LEADER);
             }

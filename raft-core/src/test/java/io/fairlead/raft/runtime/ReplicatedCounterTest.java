@@ -211,7 +211,7 @@ class ReplicatedCounterTest {
             long target = cluster.anyFollowerId();
             awaitResult(cluster.group(leader).transferLeadership(target));
             assertThat(cluster.awaitLeaderAfterTerm(term)).isEqualTo(target);
-            assertThatThrownBy(() -> awaitResult(cluster.group(leader).transferLeadership(target)))
+            assertThatThrownBy(() -> awaitResult(cluster.group(leader).transferLeadershipIfLeader(target)))
                     .isInstanceOf(NotAcceptedException.class);
         }
     }

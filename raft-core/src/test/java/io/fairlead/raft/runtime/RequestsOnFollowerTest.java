@@ -21,8 +21,9 @@ class RequestsOnFollowerTest {
             RaftGroup<Long> follower = cluster.group(cluster.anyFollowerId());
             TestCluster.awaitResult(follower.propose(TestCluster.incrementCommand(1)));
 
-            for (CompletionStage<?> request :
-                    List.of(follower.transferLeadership(0), follower.changeMembership(cluster.initialMembers, -1))) {
+            for (CompletionStage<?> request : List.of(
+                    follower.transferLeadershipIfLeader(0),
+                    follower.changeMembershipIfLeader(cluster.initialMembers, -1))) {
                 assertThatThrownBy(() -> TestCluster.awaitResult(request))
                         .hasMessageEndingWith("this member is not the leader; the leader is member " + leader)
                         .isInstanceOfSatisfying(
