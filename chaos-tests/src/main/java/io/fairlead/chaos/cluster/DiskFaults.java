@@ -32,6 +32,9 @@ public final class DiskFaults {
     /** The probability that a read fails. */
     public double readFailure;
 
+    /** Sees each operation first, and may crash the process at it. */
+    public SimDisk.Hook hook = (operation, path, bytes) -> {};
+
     private long stalledUntil;
     private long crashCount;
     private long failureCount;
@@ -77,6 +80,7 @@ public final class DiskFaults {
 
     void maybeInjectCrashOrError(SimMember<?> member, SimDisk.Operation operation, String path, int bytes)
             throws IOException {
+        hook.beforeOperation(operation, path, bytes);
         boolean reads = operation == SimDisk.Operation.READ;
         boolean changesDirectory =
                 operation == SimDisk.Operation.CHANGE || operation == SimDisk.Operation.SYNC_DIRECTORY;

@@ -1,11 +1,13 @@
 package io.fairlead.chaos.cluster;
 
+import io.fairlead.raft.spi.Checkpoints;
 import io.fairlead.raft.spi.Command;
 import io.fairlead.raft.spi.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The base class of decorators that forward all calls to another state machine. A single command is applied as a batch
@@ -56,6 +58,11 @@ public abstract class ForwardingMachine<M extends StateMachine<R>, R> implements
     @Override
     public Snapshot snapshot() {
         return delegate.snapshot();
+    }
+
+    @Override
+    public Optional<Checkpoints> checkpoints() {
+        return delegate.checkpoints();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.fairlead.chaos.cluster;
 
+import io.fairlead.raft.SnapshotFiles;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.SnapshotMeta;
 import io.fairlead.raft.spi.Disk;
@@ -34,9 +35,13 @@ final class ObservedStores implements Stores {
     @Override
     public SnapshotStore openSnapshots(Disk disk, String directory) throws IOException {
         SnapshotStore opened = real.openSnapshots(disk, directory);
-        log.checkRecoveredSnapshot(
-                opened.latest().map(SnapshotMeta::lastIncluded).orElse(EntryId.ZERO));
+        checkLatestSnapshot(opened);
         return new ObservedSnapshots(opened);
+    }
+
+    private void checkLatestSnapshot(SnapshotStore store) {
+        log.checkRecoveredSnapshot(
+                store.latest().map(SnapshotMeta::lastIncluded).orElse(EntryId.ZERO));
     }
 
     private final class ObservedSnapshots implements SnapshotStore {
@@ -77,6 +82,23 @@ final class ObservedStores implements Stores {
         }
 
         @Override
+        public void deleteContents(SnapshotMeta meta) throws IOException {
+            store.deleteContents(meta);
+        }
+
+        @Override
+        public boolean hasContents(SnapshotMeta meta) throws IOException {
+            return store.hasContents(meta);
+        }
+
+        @Override
+        public boolean verify(SnapshotMeta meta) throws IOException {
+            boolean intact = store.verify(meta);
+            checkLatestSnapshot(store);
+            return intact;
+        }
+
+        @Override
         public void close() throws IOException {
             store.close();
         }
@@ -92,6 +114,11 @@ final class ObservedStores implements Stores {
         @Override
         public OutputStream stream() {
             return draft.stream();
+        }
+
+        @Override
+        public void addFiles(SnapshotFiles files) throws IOException {
+            draft.addFiles(files);
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.fairlead.chaos.cluster;
 
 import io.fairlead.chaos.sim.Randomness;
 import io.fairlead.chaos.sim.SimDisk;
+import io.fairlead.chaos.sim.SimTransport;
 import io.fairlead.chaos.sim.SimWorkers;
 import io.fairlead.chaos.sim.Trace;
 import io.fairlead.raft.Membership;
@@ -13,6 +14,7 @@ import io.fairlead.raft.RaftStatus;
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.runtime.Group;
 import io.fairlead.raft.spi.Command;
+import io.fairlead.raft.spi.Disk;
 import io.fairlead.raft.spi.Metrics;
 import io.fairlead.raft.spi.StateMachine;
 import io.fairlead.raft.spi.Stores;
@@ -81,11 +83,12 @@ final class ProcessRun<R> {
 
     /** Starts the node and opens its groups. */
     void startNodeAndOpenGroups(Membership initial, Randomness random) {
+        Disk disk = member.disk().mount(this::beforeDiskOperation);
         StateMachine<R> created = cluster.newStateMachine(member.id());
         RaftNode node = RaftNode.builder()
                 .clusterId(member.clusterId())
                 .memberId(member.id())
-                .disk(member.disk().mount(this::beforeDiskOperation))
+                .disk(disk)
                 .stores(new PerGroupStores(this::createObservedStores))
                 .transport(cluster.network().createTransport(member.clusterId(), member.id(), workers))
                 .config(cluster.config())
@@ -99,8 +102,8 @@ final class ProcessRun<R> {
                 })
                 .build();
         for (Long peer : cluster.members().keySet()) {
-            if (peer != member.id()) {
-                node.addPeer(peer, SimCluster.addressOf(peer));
+            if (peer != member.id() && cluster.areAddressesPreconfigured()) {
+                node.addPeer(peer, SimTransport.addressOf(peer));
             }
         }
         RaftGroup<R> opened = node.openGroup(
@@ -181,7 +184,7 @@ final class ProcessRun<R> {
                             "is " + role + " in term " + term + ", leader " + leader + ":",
                             reason);
             if (number == member.processRun() && role == RaftStatus.Role.LEADER) {
-                cluster.notifyLeaderObservers(member);
+                cluster.runAndReportViolation(() -> cluster.notifyLeaderObservers(member));
             }
         }
 

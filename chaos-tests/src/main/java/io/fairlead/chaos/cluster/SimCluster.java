@@ -11,6 +11,7 @@ import io.fairlead.chaos.sim.Randomness;
 import io.fairlead.chaos.sim.Scheduler;
 import io.fairlead.chaos.sim.SimNetwork;
 import io.fairlead.chaos.sim.SimTasks;
+import io.fairlead.chaos.sim.SimTransport;
 import io.fairlead.chaos.sim.Trace;
 import io.fairlead.raft.Membership;
 import io.fairlead.raft.RaftConfig;
@@ -68,6 +69,7 @@ public final class SimCluster<R> {
     private final List<SecondaryGroup> secondaryGroups = new ArrayList<>();
     private final List<Consumer<SimMember<R>>> leaderObservers = new ArrayList<>();
     private @Nullable Throwable failure;
+    private boolean addressesPreconfigured = true;
 
     /**
      * Creates a cluster without starting its members.
@@ -96,7 +98,7 @@ public final class SimCluster<R> {
         List<Member> first = new ArrayList<>();
         for (long id = 1; id <= voters; id++) {
             int priority = preferences.chance(0.2) ? preferences.between(1, 3) : Member.DEFAULT_PRIORITY;
-            first.add(new Member(id, addressOf(id), 0, priority));
+            first.add(new Member(id, SimTransport.addressOf(id), 0, priority));
         }
         this.hasDifferentPriorities =
                 first.stream().mapToInt(Member::priority).distinct().count() > 1;
@@ -163,13 +165,18 @@ public final class SimCluster<R> {
         return hasDifferentPriorities;
     }
 
-    static String addressOf(long id) {
-        return "n" + id;
+    /** Makes members that start from now on learn the addresses of their peers from the group alone. */
+    public void omitPreconfiguredAddresses() {
+        addressesPreconfigured = false;
+    }
+
+    boolean areAddressesPreconfigured() {
+        return addressesPreconfigured;
     }
 
     /** Returns the member descriptor, with its simulated address, for an ID. */
     public static Member memberOf(long id) {
-        return Member.of(id, addressOf(id));
+        return Member.of(id, SimTransport.addressOf(id));
     }
 
     /** Returns the seed from which all random choices of the run are derived. */

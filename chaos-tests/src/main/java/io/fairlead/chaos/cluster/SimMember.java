@@ -9,6 +9,7 @@ import io.fairlead.chaos.sim.SimDisk;
 import io.fairlead.chaos.sim.SimWorkers;
 import io.fairlead.chaos.sim.SimulatedCrash;
 import io.fairlead.chaos.sim.Trace;
+import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.raft.Membership;
 import io.fairlead.raft.Metric;
 import io.fairlead.raft.RaftGroup;
@@ -222,6 +223,9 @@ public final class SimMember<R> implements MemberView {
             return;
         }
         cluster.trace().recordEvent(id, "stops:", cause);
+        if (cluster.config().stopsWhenRemoved() && cause instanceof GroupStoppedException stop && stop.isRemoval()) {
+            return;
+        }
         if (!mayFail) {
             cluster.reportFailure(
                     cause instanceof AssertionError

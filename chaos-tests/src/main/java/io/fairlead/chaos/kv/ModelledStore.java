@@ -7,12 +7,14 @@ import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStateMachine;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.proto.Event;
+import io.fairlead.raft.spi.Checkpoints;
 import io.fairlead.raft.spi.Command;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -49,6 +51,12 @@ final class ModelledStore extends ForwardingMachine<KvStateMachine, KvResult> {
 
     KvStore store() {
         return delegate().store();
+    }
+
+    /** Selects snapshots as streams, because RocksDB cannot write to the simulated disk. */
+    @Override
+    public Optional<Checkpoints> checkpoints() {
+        return Optional.empty();
     }
 
     @Override

@@ -4,11 +4,13 @@ import io.fairlead.chaos.cluster.ForwardingMachine;
 import io.fairlead.chaos.kv.SnapshotReferences;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStateMachine;
+import io.fairlead.raft.spi.Checkpoints;
 import io.fairlead.raft.spi.Command;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** The real store of one process, which reports what it has applied. */
@@ -24,6 +26,12 @@ final class ObservedStore extends ForwardingMachine<KvStateMachine, KvResult> {
         this.snapshotReferences = snapshotReferences;
         this.instanceTracker = instanceTracker;
         openedAtIndex = real.store().appliedIndex();
+    }
+
+    /** Selects snapshots as streams, because RocksDB cannot write to the simulated disk. */
+    @Override
+    public Optional<Checkpoints> checkpoints() {
+        return Optional.empty();
     }
 
     @Override

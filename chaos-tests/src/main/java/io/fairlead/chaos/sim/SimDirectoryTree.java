@@ -1,9 +1,14 @@
 package io.fairlead.chaos.sim;
 
+import java.nio.file.DirectoryNotEmptyException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -76,13 +81,14 @@ final class SimDirectoryTree {
         recordChange(new Change(directoryOf(to), to, file, from));
     }
 
-    /**
-     * Deletes a file or directory. Deleting a directory is durable immediately, because no code depends on when it is.
-     */
-    void delete(String path) {
+    /** Deletes a file or an empty directory. The directory returns if a crash brings back one of its files. */
+    void delete(String path) throws DirectoryNotEmptyException {
         if (names.containsKey(path)) {
             recordChange(new Change(directoryOf(path), path, null, null));
-        } else {
+        } else if (directories.contains(path)) {
+            if (!list(path).isEmpty()) {
+                throw new DirectoryNotEmptyException(path);
+            }
             directories.remove(path);
         }
     }
@@ -111,17 +117,27 @@ final class SimDirectoryTree {
         }
     }
 
+    /**
+     * Makes the changes of a directory durable. A rename is atomic, so a sync of either directory persists it, together
+     * with the earlier changes of both names.
+     */
     void sync(String directory) {
-        List<Change> later = new ArrayList<>();
-        for (Change change : pending) {
-            if (change.directory().equals(directory)) {
-                applyChange(change, durableNames);
-            } else {
-                later.add(change);
+        Set<String> renamed = new HashSet<>();
+        Deque<Change> synced = new ArrayDeque<>();
+        for (int i = pending.size() - 1; i >= 0; i--) {
+            Change change = pending.get(i);
+            String former = change.former();
+            if (change.directory().equals(directory)
+                    || renamed.contains(change.name())
+                    || (former != null && (directoryOf(former).equals(directory) || renamed.contains(former)))) {
+                synced.addFirst(pending.remove(i));
+                if (former != null) {
+                    renamed.add(former);
+                    renamed.add(change.name());
+                }
             }
         }
-        pending.clear();
-        pending.addAll(later);
+        synced.forEach(change -> applyChange(change, durableNames));
     }
 
     /**
@@ -133,6 +149,7 @@ final class SimDirectoryTree {
         pending.clear();
         names.clear();
         names.putAll(durableNames);
+        names.keySet().forEach(path -> createDirectories(directoryOf(path)));
     }
 
     /** Removes a file permanently, to simulate data loss. */

@@ -8,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,11 @@ public final class SimDisk {
     public Disk mount(Hook hook) {
         mount = new Mount(hook);
         return mount;
+    }
+
+    /** Returns the view of the disk for the running process. */
+    public Disk mounted() {
+        return Objects.requireNonNull(mount, "no process is running");
     }
 
     /** Sets the capacity in bytes. Writes that would exceed it fail. */
@@ -202,6 +208,12 @@ public final class SimDisk {
         }
 
         @Override
+        public boolean isDirectory(String path) throws IOException {
+            beforeOperation(Operation.READ, path, 0);
+            return tree.isDirectory(path);
+        }
+
+        @Override
         public List<String> list(String directory) throws IOException {
             beforeOperation(Operation.READ, directory, 0);
             return tree.list(directory);
@@ -219,6 +231,9 @@ public final class SimDisk {
             SimFile file = tree.file(from);
             if (file == null) {
                 throw new NoSuchFileException(from);
+            }
+            if (!tree.isDirectory(SimDirectoryTree.directoryOf(to))) {
+                throw new NoSuchFileException(to, null, "the directory does not exist");
             }
             tree.rename(from, to, file);
         }

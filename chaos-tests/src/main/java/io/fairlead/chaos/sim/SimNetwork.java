@@ -37,6 +37,7 @@ public final class SimNetwork {
     private final List<ObjLongConsumer<RaftMessage>> sendObservers = new ArrayList<>();
     private final NetworkCounts counts = new NetworkCounts();
     private Predicate<RaftMessage> interceptor = message -> false;
+    private final SimCalls calls;
     private boolean replaying = true;
 
     /** Creates a network that uses the scheduler's virtual time and its own random stream. */
@@ -45,9 +46,20 @@ public final class SimNetwork {
         this.tasks = tasks;
         this.trace = trace;
         this.random = random;
+        this.calls = new SimCalls(this, scheduler, tasks, trace, random);
         for (LinkFaults[] row : links) {
             Arrays.setAll(row, to -> new LinkFaults());
         }
+    }
+
+    /** Returns the carrier of calls, with which processes join a group. */
+    public SimCalls calls() {
+        return calls;
+    }
+
+    /** Returns the receiver of a member, or null if it is down or belongs to another cluster than {@code from}. */
+    Transport.@Nullable Receiver receiverFor(long from, long to) {
+        return isInCluster(clusters[(int) from], (int) to) ? receivers[(int) to] : null;
     }
 
     /** Returns the counters of sent, delivered and dropped messages. */

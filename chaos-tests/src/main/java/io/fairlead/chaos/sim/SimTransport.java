@@ -4,6 +4,7 @@ import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.spi.Transport;
 import java.util.BitSet;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,11 @@ public final class SimTransport implements Transport {
         this.workers = workers;
     }
 
+    /** Returns the address of a member. */
+    public static String addressOf(long member) {
+        return "n" + member;
+    }
+
     @Override
     public void start(Receiver newReceiver) {
         Receiver learning = new Receiver() {
@@ -35,6 +41,11 @@ public final class SimTransport implements Transport {
             public void onMessage(long groupId, RaftMessage message) {
                 callers.set((int) message.from());
                 newReceiver.onMessage(groupId, message);
+            }
+
+            @Override
+            public CompletableFuture<byte[]> onCall(long groupId, long callerId, byte[] request) {
+                return newReceiver.onCall(groupId, callerId, request);
             }
 
             @Override
@@ -67,6 +78,18 @@ public final class SimTransport implements Transport {
         if (workers.isAlive() && (peers.get(to) || callers.get(to))) {
             network.send(groupId, message);
         }
+    }
+
+    @Override
+    public String advertisedAddress() {
+        return addressOf(member);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> call(String address, long groupId, byte[] request) {
+        return workers.isAlive()
+                ? network.calls().call(member, Long.parseLong(address.substring(1)), groupId, request)
+                : new CompletableFuture<>();
     }
 
     @Override
