@@ -1,9 +1,7 @@
 package io.fairlead.raft.netty;
 
-import io.fairlead.raft.netty.codec.HandshakeRefusal;
 import io.fairlead.raft.netty.codec.Hello;
 import io.fairlead.raft.netty.codec.HelloReply;
-import io.fairlead.raft.netty.codec.Wire;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
@@ -18,20 +16,19 @@ import java.nio.channels.UnresolvedAddressException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Listens for inbound connections, validates their handshakes, and keeps one connection per peer and lane. */
+/** Listens for inbound connections, and keeps one connection per peer and lane. */
 @SuppressWarnings("FutureReturnValueIgnored") // Netty futures can be ignored: a failed operation closes the channel.
 final class Acceptor {
     /** Is notified on an event loop when a peer connects or disconnects. */
     interface Listener {
-        /** Called when a member has connected. {@code address} is its advertised address, or empty if it has none. */
-        void onConnected(long memberId, String address);
+        /** Called when a member has connected. */
+        void onConnected(Hello hello);
 
         /** Called when the last inbound connection of a member has closed. */
         void onDisconnected(long memberId);
@@ -42,12 +39,13 @@ final class Acceptor {
     private static final Logger LOG = LoggerFactory.getLogger(Acceptor.class);
     private static final int MAX_READ_BYTES = 256 << 10;
     /**
-     * The limit on connections that have not completed the handshake. Without it, any client could use up the file
-     * descriptors that the Raft log needs.
+     * The limit on connections that have not completed the handshake, which includes calls. Without it, any client
+     * could use up the file descriptors that the Raft log needs.
      */
     static final int MAX_PENDING_HANDSHAKES = 128;
 
     private final TransportContext context;
+    private final HandshakeResponder responder;
     private final Listener listener;
     private final Map<Key, Channel> connections = new ConcurrentHashMap<>();
     /** The connections whose handshake has not succeeded, the oldest first. Guarded by itself. */
@@ -55,7 +53,8 @@ final class Acceptor {
 
     private final List<Channel> servers = new CopyOnWriteArrayList<>();
 
-    Acceptor(TransportContext context, Listener listener) {
+    Acceptor(TransportContext context, HandshakeResponder responder, Listener listener) {
+        this.responder = responder;
         this.context = context;
         this.listener = listener;
     }
@@ -93,7 +92,7 @@ final class Acceptor {
                     protected void initChannel(Channel channel) {
                         limitPendingHandshakes(channel);
                         config.tls().ifPresent(tls -> channel.pipeline().addLast(tls.newServerHandler(channel)));
-                        channel.pipeline().addLast(new InboundConnection.Handler(context, self));
+                        channel.pipeline().addLast(new InboundConnection.Handler(context, self, responder));
                     }
                 });
         ChannelFuture bound = bootstrap
@@ -121,66 +120,6 @@ final class Acceptor {
                 + (message.contains("assign requested address")
                         ? ": specify an address of this machine, or 0.0.0.0 for all interfaces"
                         : ": stop the process that uses the port, or choose another address");
-    }
-
-    /** Validates a peer's handshake, and returns the response that accepts or rejects the connection. */
-    HelloReply validateHandshake(Hello hello) {
-        NettyTransportConfig config = context.config();
-        if (hello.minVersion() > Wire.MAX_VERSION || hello.maxVersion() < Wire.MIN_VERSION) {
-            return rejectionResponse(
-                    HandshakeRefusal.VERSION,
-                    "member " + hello.memberId() + " supports protocol versions " + hello.minVersion() + " to "
-                            + hello.maxVersion() + ", member " + config.memberId() + " supports " + Wire.MIN_VERSION
-                            + " to " + Wire.MAX_VERSION);
-        }
-        if (hello.clusterId() != config.clusterId()) {
-            return rejectionResponse(
-                    HandshakeRefusal.WRONG_CLUSTER,
-                    "member " + hello.memberId() + " belongs to cluster " + Long.toHexString(hello.clusterId())
-                            + ", member " + config.memberId() + " to " + Long.toHexString(config.clusterId())
-                            + ". One of the two was left out of a disaster recovery, or started a new cluster instead of"
-                            + " joining. A member without data only has to restart with the other ID. Otherwise, find out"
-                            + " which cluster has your data. The member of the other one is no longer"
-                            + " part of it: stop that member, move its data directory aside, and add it again with an"
-                            + " empty one");
-        }
-        if (hello.receiverId() != config.memberId()) {
-            return rejectionResponse(
-                    HandshakeRefusal.WRONG_MEMBER,
-                    "member " + hello.memberId() + " tried to connect to member " + hello.receiverId() + " but reached"
-                            + " member "
-                            + config.memberId());
-        }
-        if (hello.memberId() == 0 || hello.memberId() == config.memberId() || !Lane.isValidLaneNumber(hello.lane())) {
-            return rejectionResponse(
-                    HandshakeRefusal.BAD_SENDER,
-                    "invalid sender ID or lane: member " + hello.memberId() + " connected to member "
-                            + config.memberId()
-                            + " on lane " + hello.lane());
-        }
-        Optional<String> rejectionReason = config.peerCheck().refuse(hello.memberId(), hello.incarnation());
-        if (rejectionReason.isPresent()) {
-            return rejectionResponse(HandshakeRefusal.NOT_ADMITTED, rejectionReason.get());
-        }
-        int version = Math.min(hello.maxVersion(), Wire.MAX_VERSION);
-        return buildHandshakeResponse(HandshakeRefusal.NONE, "", version);
-    }
-
-    private HelloReply rejectionResponse(HandshakeRefusal code, String reason) {
-        return buildHandshakeResponse(code, reason, 0);
-    }
-
-    private HelloReply buildHandshakeResponse(HandshakeRefusal code, String reason, int version) {
-        NettyTransportConfig config = context.config();
-        return new HelloReply(
-                code,
-                reason,
-                version,
-                0,
-                config.clusterId(),
-                config.memberId(),
-                config.incarnation().getAsLong(),
-                config.maxFrameBytes());
     }
 
     void onHandshakeRejected(Hello hello, SocketAddress remote, HelloReply reply) {
@@ -229,7 +168,7 @@ final class Acceptor {
         if (older != null) {
             older.close();
         }
-        listener.onConnected(hello.memberId(), hello.address());
+        listener.onConnected(hello);
     }
 
     void onClosed(Hello hello, Channel channel) {

@@ -16,7 +16,10 @@ record Address(String host, int port) {
 
     /** Parses one or more addresses that are separated by commas. */
     static List<Address> parseAll(String text) {
-        return Stream.of(text.split(",", -1)).map(Address::parse).toList();
+        return Stream.of(text.split(",", -1))
+                .map(String::strip)
+                .map(Address::parse)
+                .toList();
     }
 
     static String format(List<Address> addresses) {
@@ -32,15 +35,21 @@ record Address(String host, int port) {
         if (text.startsWith(UNIX_PREFIX) && text.length() > UNIX_PREFIX.length()) {
             return new Address(text.substring(UNIX_PREFIX.length()), NO_PORT);
         }
+        if (text.contains("/") || text.contains("@")) {
+            throw new IllegalArgumentException("'" + text + "' is a URL: write only host:port");
+        }
+        if (text.chars().anyMatch(Character::isWhitespace)) {
+            throw new IllegalArgumentException("'" + text + "' contains a space: write host:port");
+        }
         int colon = text.lastIndexOf(':');
-        if (colon <= 0) {
-            throw new IllegalArgumentException("'" + text + "' is not of the form host:port");
+        if (colon < 0 || text.endsWith("]")) {
+            throw new IllegalArgumentException("'" + text + "' is not of the form host:port: the port is missing");
         }
         String host = text.substring(0, colon);
         if (host.startsWith("[") && host.endsWith("]")) {
             host = host.substring(1, host.length() - 1);
         } else if (host.indexOf(':') >= 0) {
-            throw new IllegalArgumentException("'" + text + "': write an IPv6 address in brackets");
+            throw new IllegalArgumentException("'" + text + "': write an IPv6 address in brackets, as in [::1]:7000");
         }
         int port;
         try {
@@ -59,6 +68,11 @@ record Address(String host, int port) {
 
     static Address of(InetSocketAddress address) {
         return new Address(address.getAddress().getHostAddress(), address.getPort());
+    }
+
+    /** Returns whether the host stands for all interfaces, so that it is useless to another machine. */
+    boolean isWildcard() {
+        return !isUnixSocket() && host.matches("[0.:]+|\\*");
     }
 
     boolean isUnixSocket() {

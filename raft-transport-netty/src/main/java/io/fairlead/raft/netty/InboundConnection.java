@@ -19,6 +19,8 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -34,21 +36,26 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // Netty futures can be ignored: a failed operation closes the channel.
 final class InboundConnection {
     private static final Logger LOG = LoggerFactory.getLogger(InboundConnection.class);
+    private static final byte TLS_HANDSHAKE_RECORD = 0x16;
 
     private final TransportContext context;
     private final Acceptor acceptor;
+    private final HandshakeResponder responder;
     private final ChannelHandlerContext ctx;
     private final FrameAssembler assembler = new FrameAssembler(Wire.MAX_HANDSHAKE_BYTES);
     private final FrameAssembler.Sink sink = this::onFrame;
     private final ScheduledFuture<?> handshakeTimer;
     private @Nullable MessageDecoder decoder;
     private @Nullable Hello acceptedHello;
+    private boolean helloReceived;
     private boolean closed;
     private int frames;
 
-    InboundConnection(TransportContext context, Acceptor acceptor, ChannelHandlerContext ctx) {
+    InboundConnection(
+            TransportContext context, Acceptor acceptor, HandshakeResponder responder, ChannelHandlerContext ctx) {
         this.context = context;
         this.acceptor = acceptor;
+        this.responder = responder;
         this.ctx = ctx;
         long timeoutNanos = context.config().handshakeTimeout().toNanos();
         handshakeTimer = ctx.executor().schedule(this::close, timeoutNanos, TimeUnit.NANOSECONDS);
@@ -94,16 +101,39 @@ final class InboundConnection {
     }
 
     private void onHello(Hello hello) {
-        handshakeTimer.cancel(false);
-        HelloReply reply = acceptor.validateHandshake(hello);
+        if (helloReceived) {
+            close(); // The peer must wait for the reply.
+            return;
+        }
+        helloReceived = true;
+        CompletableFuture<HelloReply> response = responder.respond(hello, Tls.peerCertificates(ctx.channel()));
+        Executor executor = response.isDone() ? Runnable::run : ctx.executor();
+        response.thenAcceptAsync(reply -> sendReply(hello, reply), executor)
+                .exceptionallyAsync(
+                        failure -> {
+                            LOG.debug("cannot reply to a handshake: peer={}", hello.memberId(), failure);
+                            close();
+                            return null;
+                        },
+                        executor);
+    }
+
+    private void sendReply(Hello hello, HelloReply reply) {
+        if (closed) {
+            return;
+        }
         ByteBuf out = ctx.alloc().ioBuffer();
         HandshakeCodec.encode(reply, out);
-        if (reply.refusal() != HandshakeRefusal.NONE) {
-            closed = true;
+        boolean isRejected = reply.refusal() != HandshakeRefusal.NONE;
+        if (isRejected) {
             acceptor.onHandshakeRejected(hello, ctx.channel().remoteAddress(), reply);
+        }
+        if (isRejected || hello.isCall()) {
+            closed = true;
             ctx.writeAndFlush(out).addListener(ChannelFutureListener.CLOSE);
             return;
         }
+        handshakeTimer.cancel(false);
         decoder = new MessageDecoder(hello.memberId(), context.config().memberId());
         acceptedHello = hello;
         assembler.setMaxFrameBytes(context.config().maxFrameBytes());
@@ -172,12 +202,14 @@ final class InboundConnection {
     static final class Handler extends ChannelInboundHandlerAdapter {
         private final TransportContext context;
         private final Acceptor acceptor;
+        private final HandshakeResponder responder;
         private @Nullable InboundConnection inbound;
         private boolean hasRead;
 
-        Handler(TransportContext context, Acceptor acceptor) {
+        Handler(TransportContext context, Acceptor acceptor, HandshakeResponder responder) {
             this.context = context;
             this.acceptor = acceptor;
+            this.responder = responder;
         }
 
         private InboundConnection requireConnection() {
@@ -189,7 +221,7 @@ final class InboundConnection {
 
         @Override
         public void handlerAdded(ChannelHandlerContext ctx) {
-            inbound = new InboundConnection(context, acceptor, ctx);
+            inbound = new InboundConnection(context, acceptor, responder, ctx);
         }
 
         @Override
@@ -197,6 +229,11 @@ final class InboundConnection {
             ByteBuf in = (ByteBuf) message;
             if (!hasRead && in.isReadable()) {
                 hasRead = true;
+                if (in.getByte(in.readerIndex()) == TLS_HANDSHAKE_RECORD) {
+                    // From these bytes, a TLS client learns that this port does not use TLS.
+                    ctx.writeAndFlush(
+                            ctx.alloc().ioBuffer().writeInt(Wire.MAGIC).writeZero(Wire.HEADER_BYTES));
+                }
                 if (context.config().guests().isPresent() && isTextProtocol(in.getByte(in.readerIndex()))) {
                     handOffToTextProtocolHandler(
                             ctx, in, context.config().guests().get());

@@ -1,12 +1,16 @@
 package io.fairlead.raft.netty;
 
+import io.fairlead.raft.netty.OutboundConnection.Ending;
+import io.fairlead.raft.netty.codec.Hello;
 import io.fairlead.raft.netty.codec.HelloReply;
 import io.fairlead.raft.netty.codec.MessageEncoder;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.net.SocketAddress;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> any thread may call {@link #send}; all other methods run on the event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Netty futures can be ignored: a failed operation closes the channel.
-final class Link {
+final class Link implements OutboundConnection.Owner {
     /** Frames are batched up to this size, so that one socket write carries many of them. */
     private static final int BATCH_BYTES = 64 << 10;
 
@@ -77,14 +81,6 @@ final class Link {
                 new Backoff(config.minBackoff().toNanos(), config.maxBackoff().toNanos());
     }
 
-    Peer peer() {
-        return peer;
-    }
-
-    Lane lane() {
-        return lane;
-    }
-
     /** Queues a message, or drops it if the send buffer is full. Any thread may call this method. */
     void send(OutboundMessage outgoing) {
         if (reserveCapacity(outgoing.size)) {
@@ -135,7 +131,8 @@ final class Link {
     }
 
     /** Encodes and writes queued messages while the socket is writable, then flushes once. */
-    void writeQueuedMessages() {
+    @Override
+    public void writeQueuedMessages() {
         assert loop.inEventLoop();
         writeScheduled = false;
         if (state == State.IDLE && !queued.isEmpty()) {
@@ -216,22 +213,39 @@ final class Link {
         state = State.CONNECTING;
         dialStartNanos = System.nanoTime();
         timer = null;
-        connection = new OutboundConnection(context, this, loop);
-        connection.dial(attempts++);
+        Peer.Target target = peer.selectAddressForAttempt(attempts++);
+        connection = new OutboundConnection(context, this, target.address(), loop);
+        connection.dial(target.attempt());
     }
 
-    /** Starts sending after the peer has accepted the handshake. */
-    void onHandshakeAccepted(OutboundConnection source, Channel accepted, HelloReply reply) {
+    @Override
+    public Hello createHello(SocketAddress local) {
+        return context.identity().hello(peer.memberId(), lane, local);
+    }
+
+    @Override
+    public void onReply(OutboundConnection source, Channel accepted, HelloReply reply) {
         if (connection != source) {
             return;
         }
+        Optional<String> problem = peer.checkReply(source.address(), reply);
+        if (problem.isPresent()) {
+            backoff.jumpToMax(); // The peer will probably reject the next handshake too.
+            source.end(Ending.REJECTED, "rejected: " + problem.get());
+        } else {
+            onHandshakeAccepted(accepted, reply);
+        }
+    }
+
+    /** Starts sending after the peer has accepted the handshake. */
+    void onHandshakeAccepted(Channel accepted, HelloReply reply) {
         state = State.READY;
         channel = accepted;
         maxFrameBytes = (int) Math.min(reply.maxFrameBytes(), Integer.MAX_VALUE - 1024);
         backoff.reset();
         attempts = 0;
         context.counters().connects.increment();
-        peer.onConnectionReady(lane);
+        peer.onConnectionReady(lane, reply.processId());
         if (lane.connectsOnDemand()) {
             lastUseNanos = System.nanoTime();
             closeWhenIdle();
@@ -239,20 +253,14 @@ final class Link {
         writeQueuedMessages();
     }
 
-    /**
-     * Switches to the maximum backoff after a rejected handshake, because the peer will probably reject the next one
-     * too.
-     */
-    void onHandshakeRejected(OutboundConnection source) {
-        if (connection == source) {
-            backoff.jumpToMax();
-        }
-    }
-
     /** Handles a failed attempt or a lost connection: drops the queued messages and schedules a retry. */
-    void onConnectionEnded(OutboundConnection source, String cause) {
+    @Override
+    public void onConnectionEnded(OutboundConnection source, Ending ending, String cause) {
         if (connection != source) {
             return;
+        }
+        if (ending != Ending.UNREACHABLE) {
+            peer.onHandshakeFailed(source.address(), cause);
         }
         boolean wasReady = state == State.READY;
         (wasReady ? context.counters().connectionsLost : context.counters().connectFailures).increment();
@@ -296,7 +304,7 @@ final class Link {
         return System.nanoTime() - dialStartNanos >= STUCK_NANOS;
     }
 
-    /** Reconnects after the peer's address has changed. */
+    /** Reconnects after the peer's address or process has changed. */
     void reconnectToNewAddress() {
         if (state != State.CLOSED) {
             disconnect(State.IDLE, DropCause.CONNECTION_LOST);

@@ -1,6 +1,7 @@
 package io.fairlead.raft.netty;
 
 import io.fairlead.raft.message.RaftMessage;
+import io.fairlead.raft.netty.codec.Hello;
 import io.fairlead.raft.spi.Transport;
 import io.fairlead.raft.spi.Workers;
 import io.netty.channel.EventLoop;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>Each member opens one connection per {@linkplain Lane lane} (traffic class) to each other member. It sends only on
  * its outbound connections and receives only on inbound ones. Urgent messages never wait for entries, and entries never
  * wait for snapshots. A peer that was not added with {@link #addPeer} still receives responses while it is connected,
- * if it advertises its address.
+ * at the address that it advertises.
  *
  * <p><b>Order:</b> messages that one thread sends to one peer in one lane may be lost, but are not reordered.
  *
@@ -53,6 +55,9 @@ public final class NettyTransport implements Transport {
     /** The addresses that connected members advertised in their handshakes. Writes are guarded by {@code this}. */
     private final Map<Long, List<Address>> advertisedAddresses = new ConcurrentHashMap<>();
 
+    /** Why the last address of a member could not be parsed, by member ID. */
+    private final Map<Long, String> addressErrors = new ConcurrentHashMap<>();
+
     /** A copy-on-write array of the peers. Writes are guarded by {@code this}. */
     private volatile Peer[] peers = NO_PEERS;
 
@@ -63,7 +68,11 @@ public final class NettyTransport implements Transport {
 
     /** The state that exists only while the transport is running. */
     private record RunningState(
-            TransportContext context, Acceptor acceptor, String boundAddress, Map<EventLoop, SendQueue> sendQueues) {}
+            TransportContext context,
+            Acceptor acceptor,
+            OutboundCalls calls,
+            String boundAddress,
+            Map<EventLoop, SendQueue> sendQueues) {}
 
     /**
      * Creates a transport, which is inactive until it is started.
@@ -93,11 +102,18 @@ public final class NettyTransport implements Transport {
             group = getOrCreateEventLoops();
         }
         Resolver resolver = new Resolver("raft-resolve-" + Long.toUnsignedString(config.memberId()));
-        TransportContext context = new TransportContext(config, io, resolver, counters, new LogSuppressor(), receiver);
-        Acceptor acceptor = new Acceptor(context, new InboundListener());
+        TransportContext context = new TransportContext(
+                config, new LocalIdentity(config), io, resolver, counters, new LogSuppressor(), receiver);
+        // next() is not used, because its order pairs the consensus loops with different event loops.
+        OutboundCalls calls =
+                new OutboundCalls(context, (EventLoop) group.iterator().next());
+        HandshakeResponder responder = new HandshakeResponder(context, calls, id -> Optional.ofNullable(findPeer(id)));
+        Acceptor acceptor = new Acceptor(context, responder, new InboundListener());
         String bound;
         try {
-            bound = Address.format(acceptor.listen(group)); // Blocks on an event loop, so no lock may be held here.
+            List<Address> addresses = acceptor.listen(group); // Blocks on an event loop, so no lock may be held here.
+            context.identity().onListening(addresses);
+            bound = Address.format(addresses);
         } catch (RuntimeException e) {
             resolver.close();
             throw e;
@@ -108,7 +124,7 @@ public final class NettyTransport implements Transport {
                 resolver.close();
                 return;
             }
-            running = new RunningState(context, acceptor, bound, new IdentityHashMap<>());
+            running = new RunningState(context, acceptor, calls, bound, new IdentityHashMap<>());
             configuredAddresses.forEach(this::connectToPeer);
         }
         LOG.info(
@@ -125,11 +141,34 @@ public final class NettyTransport implements Transport {
      * @throws IllegalStateException if the transport is not running
      */
     public String boundAddress() {
+        return requireRunning().boundAddress;
+    }
+
+    /** {@inheritDoc} Unless one is configured, it is the listen address with its actual port. */
+    @Override
+    public String advertisedAddress() {
+        return requireRunning().context.identity().advertisedAddress();
+    }
+
+    @Override
+    public CompletableFuture<byte[]> call(String address, long groupId, byte[] request) {
+        RunningState state = running;
+        return state == null
+                ? CompletableFuture.failedFuture(new IllegalStateException("the transport is not running"))
+                : state.calls.call(address, groupId, request);
+    }
+
+    @Override
+    public boolean authenticatesPeers() {
+        return config.tls().filter(Tls::requiresClientCertificate).isPresent();
+    }
+
+    private RunningState requireRunning() {
         RunningState state = running;
         if (state == null) {
             throw new IllegalStateException("the transport is not started");
         }
-        return state.boundAddress;
+        return state;
     }
 
     /** Returns the number of open inbound peer connections. */
@@ -164,9 +203,11 @@ public final class NettyTransport implements Transport {
         try {
             parsed = Address.parseAll(address);
         } catch (IllegalArgumentException e) {
+            addressErrors.put(memberId, "because its address is invalid: " + e.getMessage());
             LOG.error("invalid peer address: peer={} cause={}", memberId, e.getMessage());
             return;
         }
+        addressErrors.remove(memberId);
         configuredAddresses.put(memberId, parsed);
         Peer peer = findPeer(memberId);
         if (peer == null) {
@@ -178,8 +219,9 @@ public final class NettyTransport implements Transport {
 
     @Override
     public synchronized void removePeer(long memberId) {
+        // The advertised address stays: a removed member that is still connected must be able to learn of its removal.
         configuredAddresses.remove(memberId);
-        advertisedAddresses.remove(memberId);
+        addressErrors.remove(memberId);
         disconnectPeer(memberId);
     }
 
@@ -238,7 +280,10 @@ public final class NettyTransport implements Transport {
     @Override
     public Optional<String> problemWith(long memberId) {
         Peer peer = findPeer(memberId);
-        return Optional.ofNullable(peer).map(Peer::handshakeError).filter(problem -> !problem.isEmpty());
+        return Optional.ofNullable(peer)
+                .map(Peer::handshakeError)
+                .filter(problem -> !problem.isEmpty())
+                .or(() -> Optional.ofNullable(addressErrors.get(memberId)));
     }
 
     private @Nullable Peer findPeer(long memberId) {
@@ -302,6 +347,7 @@ public final class NettyTransport implements Transport {
             state = running;
             if (state != null) {
                 state.acceptor.close();
+                state.calls.close();
                 for (Peer peer : peers) {
                     disconnectPeer(peer.memberId());
                 }
@@ -352,13 +398,14 @@ public final class NettyTransport implements Transport {
      */
     private final class InboundListener implements Acceptor.Listener {
         @Override
-        public void onConnected(long memberId, String address) {
+        public void onConnected(Hello hello) {
+            long memberId = hello.memberId();
             synchronized (NettyTransport.this) {
-                recordAdvertisedAddress(memberId, address);
+                recordAdvertisedAddress(memberId, hello.address());
                 Peer peer = findPeer(memberId);
                 if (peer != null && running != null) {
                     List<Address> advertised = advertisedAddresses.getOrDefault(memberId, List.of());
-                    peer.eventLoop().execute(() -> peer.onInboundConnection(advertised));
+                    peer.eventLoop().execute(() -> peer.onInboundConnection(advertised, hello.processId()));
                 }
             }
         }

@@ -8,13 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of a {@link NettyTransport}. Instances are immutable. The defaults suit three members in one region. */
 public final class NettyTransportConfig {
-    private static final Pattern ANY_ADDRESS = Pattern.compile("(0\\.0\\.0\\.0|\\*|::|\\[[0:]+]):.*|.*:0");
 
     private final Builder values;
 
@@ -56,7 +53,8 @@ public final class NettyTransportConfig {
      */
     public String advertisedAddress() {
         return values.advertisedAddress.isEmpty()
-                        && Stream.of(values.listenAddress.split(",", -1)).noneMatch(ANY_ADDRESS.asMatchPredicate())
+                        && Address.parseAll(values.listenAddress).stream()
+                                .noneMatch(address -> address.isWildcard() || address.port() == 0)
                 ? values.listenAddress
                 : values.advertisedAddress;
     }

@@ -2,7 +2,6 @@ package io.fairlead.raft.netty;
 
 import io.fairlead.raft.netty.codec.FrameAssembler;
 import io.fairlead.raft.netty.codec.HandshakeCodec;
-import io.fairlead.raft.netty.codec.HandshakeRefusal;
 import io.fairlead.raft.netty.codec.Hello;
 import io.fairlead.raft.netty.codec.HelloReply;
 import io.fairlead.raft.netty.codec.MalformedFrameException;
@@ -24,58 +23,88 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.nio.channels.ClosedChannelException;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Establishes one outbound connection for a {@link Link}. It sends the handshake, waits for the response, and then
- * reports changes of the connection's state to the link. The peer sends nothing else on this connection.
+ * Establishes one outbound connection. It sends the handshake, waits for the response, and reports changes of the
+ * connection's state to its owner. The peer sends nothing else on this connection.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Netty futures can be ignored: a failed operation closes the channel.
 final class OutboundConnection extends ChannelInboundHandlerAdapter {
-    private static final Logger LOG = LoggerFactory.getLogger(OutboundConnection.class);
+    /** The user of a connection. It is called on the connection's event loop. */
+    interface Owner {
+        /** Creates the handshake request for a connection that has the given local address. */
+        Hello createHello(SocketAddress local);
+
+        /** Handles the handshake response, which may be a rejection. */
+        void onReply(OutboundConnection source, Channel channel, HelloReply reply);
+
+        /** Called when the attempt has failed or the connection has closed. */
+        void onConnectionEnded(OutboundConnection source, Ending ending, String cause);
+
+        /** Called when the socket accepts data again. */
+        default void writeQueuedMessages() {}
+    }
+
+    /** How a connection ended, from the least to the most informative. */
+    enum Ending {
+        /** Nothing responded, or an established connection was closed. */
+        UNREACHABLE,
+        /** The name lookup or the handshake failed, which may be temporary. */
+        FAILED,
+        /** One side does not accept the other, so another attempt would fail too. */
+        REJECTED
+    }
+
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(64 << 10, 256 << 10);
 
     private final TransportContext context;
-    private final Link link;
+    private final Owner owner;
+    private final Address address;
     private final EventLoop loop;
-    private final FrameAssembler assembler = new FrameAssembler(Wire.MAX_HANDSHAKE_BYTES);
+    private final FrameAssembler assembler = new FrameAssembler(Wire.MAX_REPLY_BYTES);
     private @Nullable ScheduledFuture<?> handshakeTimer;
     private @Nullable Channel channel;
     private boolean aborted;
     private boolean responseReceived;
-    private String closeCause = "closed by the peer";
+    private boolean ended;
 
-    OutboundConnection(TransportContext context, Link link, EventLoop loop) {
+    OutboundConnection(TransportContext context, Owner owner, Address address, EventLoop loop) {
         this.context = context;
-        this.link = link;
+        this.owner = owner;
+        this.address = address;
         this.loop = loop;
     }
 
+    Address address() {
+        return address;
+    }
+
     /**
-     * Starts connecting, and reports the result to the link.
+     * Starts connecting, and reports the result to the owner.
      *
-     * @param attempt the attempt number, which selects one of the peer's addresses
+     * @param attempt the attempt number, which selects one of the host's IP addresses
      */
     void dial(int attempt) {
-        Peer.Target target = link.peer().selectAddressForAttempt(attempt);
-        Address address = target.formatAddresses();
+
         if (address.isUnixSocket()) {
             loop.execute(() -> {
                 if (!aborted) {
-                    connect(context.io().unixSocketAddress(address.host()), address);
+                    connect(context.io().unixSocketAddress(address.host()));
                 }
             });
             return;
         }
-        Future<InetSocketAddress> resolved = context.resolver().resolve(address, target.attempt(), loop);
+        Future<InetSocketAddress> resolved = context.resolver().resolve(address, attempt, loop);
         resolved.addListener((Future<InetSocketAddress> done) -> {
             if (!done.isSuccess()) {
-                link.onConnectionEnded(this, "cannot resolve " + address.host() + ": " + done.cause());
+                end(Ending.FAILED, "cannot resolve " + address.host() + ": " + done.cause());
             } else if (!aborted) {
-                connect(done.getNow(), address);
+                connect(done.getNow());
             }
         });
     }
@@ -93,12 +122,12 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void connect(SocketAddress target, Address asConfigured) {
+    private void connect(SocketAddress target) {
         NettyTransportConfig config = context.config();
         Bootstrap bootstrap = new Bootstrap().group(loop);
         context.io()
                 .configureSocketOptions(
-                        bootstrap, asConfigured, config.deadPeerTimeout().toMillis());
+                        bootstrap, address, config.deadPeerTimeout().toMillis());
         bootstrap
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
                         config.connectTimeout().toMillis())
@@ -107,8 +136,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
                     @Override
                     protected void initChannel(Channel channel) {
                         config.tls()
-                                .ifPresent(
-                                        tls -> channel.pipeline().addLast(tls.newClientHandler(channel, asConfigured)));
+                                .ifPresent(tls -> channel.pipeline().addLast(tls.newClientHandler(channel, address)));
                         channel.pipeline().addLast(OutboundConnection.this);
                     }
                 });
@@ -117,8 +145,8 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
         connecting.addListener((ChannelFuture done) -> {
             if (!done.isSuccess()) {
                 // The native transport puts the system call and its error number before the reason.
-                link.onConnectionEnded(
-                        this,
+                end(
+                        Ending.UNREACHABLE,
                         String.valueOf(done.cause()).replaceFirst(".*(Connection refused|No route to host).*", "$1"));
             }
         });
@@ -128,7 +156,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
     public void channelActive(ChannelHandlerContext ctx) {
         handshakeTimer = ctx.executor()
                 .schedule(
-                        () -> close(ctx, "the handshake timed out"),
+                        () -> end(Ending.FAILED, "the handshake timed out"),
                         context.config().handshakeTimeout().toNanos(),
                         TimeUnit.NANOSECONDS);
         if (context.config().tls().isEmpty()) {
@@ -142,23 +170,13 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
             if (completion.isSuccess()) {
                 sendHandshake(ctx);
             } else {
-                failHandshake(ctx, "TLS: " + Tls.explain(completion.cause()));
+                onFailure(completion.cause());
             }
         }
     }
 
     private void sendHandshake(ChannelHandlerContext ctx) {
-        NettyTransportConfig config = context.config();
-        Hello hello = new Hello(
-                Wire.MIN_VERSION,
-                Wire.MAX_VERSION,
-                0,
-                config.clusterId(),
-                config.memberId(),
-                config.incarnation().getAsLong(),
-                link.peer().memberId(),
-                link.lane().wireNumber(),
-                config.advertisedAddress());
+        Hello hello = owner.createHello(ctx.channel().localAddress());
         ByteBuf out = ctx.alloc().ioBuffer();
         HandshakeCodec.encode(hello, out);
         ctx.writeAndFlush(out, ctx.voidPromise());
@@ -174,69 +192,30 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
                             + " that its address is the peer port of a member");
                 }
                 responseReceived = true;
-                onHandshakeResponse(ctx, HandshakeCodec.decodeReply(frame));
+                cancelHandshakeTimer();
+                owner.onReply(this, ctx.channel(), HandshakeCodec.decodeReply(frame));
             });
         } finally {
             ReferenceCountUtil.release(in);
         }
     }
 
-    private void onHandshakeResponse(ChannelHandlerContext ctx, HelloReply reply) {
+    private void cancelHandshakeTimer() {
         if (handshakeTimer != null) {
             handshakeTimer.cancel(false);
         }
-        String problem = validateHandshakeResponse(reply);
-        String logKey = "refused by " + link.peer().memberId();
-        if (problem.isEmpty()) {
-            context.logSuppressor().reset(logKey);
-            link.onHandshakeAccepted(this, ctx.channel(), reply);
-            return;
-        }
-        context.counters().handshakesRefusedByPeers.increment();
-        if (context.logSuppressor().recordOccurrence(logKey, System.nanoTime())) {
-            LOG.warn(
-                    "peer rejected the connection: peer={} address={} code={} reason={}",
-                    link.peer().memberId(),
-                    link.peer().formatAddresses(),
-                    reply.refusal(),
-                    problem);
-        }
-        link.onHandshakeRejected(this);
-        failHandshake(ctx, "rejected: " + problem);
-    }
-
-    /**
-     * Returns the reason why the connection cannot be used, or an empty string. A response that accepts the connection
-     * is validated too.
-     */
-    private String validateHandshakeResponse(HelloReply reply) {
-        NettyTransportConfig config = context.config();
-        if (reply.refusal() != HandshakeRefusal.NONE) {
-            return reply.reason();
-        }
-        if (reply.version() < Wire.MIN_VERSION || reply.version() > Wire.MAX_VERSION) {
-            return "the peer chose protocol version " + reply.version() + ", which was not offered";
-        }
-        if (reply.clusterId() != config.clusterId()
-                || reply.memberId() != link.peer().memberId()) {
-            return "the peer is member " + reply.memberId() + " of cluster " + Long.toHexString(reply.clusterId());
-        }
-        return reply.maxFrameBytes() > 0 ? "" : "the peer announced an invalid maximum frame size";
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (ctx.channel().isWritable()) {
-            link.writeQueuedMessages();
+            owner.writeQueuedMessages();
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        if (handshakeTimer != null) {
-            handshakeTimer.cancel(false);
-        }
-        link.onConnectionEnded(this, closeCause);
+        onClosedByPeer("closed by the peer");
     }
 
     @Override
@@ -245,22 +224,45 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
             (malformed.isOversized() ? context.counters().oversizedFrames : context.counters().malformedFrames)
                     .increment();
         }
+        onFailure(cause);
+    }
+
+    private void onFailure(Throwable cause) {
         // With TLS 1.3, a peer's rejection of our certificate arrives after the handshake has completed on this side.
-        if (cause instanceof DecoderException) {
-            failHandshake(ctx, "TLS: " + Tls.explain(cause));
+        Optional<String> rejection = Tls.describeRejection(cause);
+        if (rejection.isPresent()) {
+            end(Ending.REJECTED, "TLS: " + rejection.get());
+        } else if (cause instanceof MalformedFrameException) {
+            end(Ending.REJECTED, String.valueOf(cause.getMessage()));
+        } else if (cause instanceof DecoderException || cause instanceof SSLException) {
+            end(Ending.FAILED, "TLS: " + Tls.explain(cause));
         } else {
-            close(ctx, String.valueOf(cause));
+            onClosedByPeer(cause instanceof ClosedChannelException ? "closed by the peer" : cause.toString());
         }
     }
 
-    /** Closes the connection, and records why the handshake with a reachable peer failed. */
-    private void failHandshake(ChannelHandlerContext ctx, String cause) {
-        link.peer().onHandshakeFailed(cause);
-        close(ctx, cause);
+    private void onClosedByPeer(String cause) {
+        if (responseReceived) {
+            end(Ending.UNREACHABLE, cause);
+        } else {
+            end(
+                    Ending.FAILED,
+                    "the handshake ended without a response (" + cause
+                            + "); if this persists, check that this is the peer port of a member that "
+                            + (context.config().tls().isPresent()
+                                    ? "uses TLS and trusts the certificate of this member"
+                                    : "does not require TLS"));
+        }
     }
 
-    private void close(ChannelHandlerContext ctx, String cause) {
-        closeCause = cause;
-        ctx.close();
+    /** Closes the connection. Only the first cause is reported, because later ones are its consequences. */
+    void end(Ending ending, String cause) {
+        if (!ended) {
+            ended = true;
+            cancelHandshakeTimer();
+            abort();
+            // A write can fail at once, and its caller must not see the state change.
+            loop.execute(() -> owner.onConnectionEnded(this, ending, cause));
+        }
     }
 }

@@ -1,5 +1,8 @@
 package io.fairlead.raft.netty;
 
+import io.fairlead.raft.netty.codec.HandshakeRefusal;
+import io.fairlead.raft.netty.codec.HelloReply;
+import io.fairlead.raft.netty.codec.Wire;
 import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -7,6 +10,8 @@ import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,8 +19,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The outbound connections to another member: one link per lane, all on the same event loop.
  *
- * <p><b>Threads:</b> any thread may call {@link #linkForLane} and {@link #handshakeError}; all other methods run on the
- * event loop.
+ * <p><b>Threads:</b> any thread may call {@link #linkForLane}, {@link #addresses()}, {@link #handshakeError} and
+ * {@link #isConnectedToOtherProcess}; all other methods run on the event loop.
  */
 final class Peer {
     private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
@@ -28,7 +33,7 @@ final class Peer {
     private final Map<Lane, Link> links = new EnumMap<>(Lane.class);
     private final PeerCounters counters = new PeerCounters();
     /** The configured addresses. Connection attempts alternate between these and the fallback addresses. */
-    private List<Address> addresses;
+    private volatile List<Address> addresses;
     /** The addresses that the member advertised in its handshake, if any. */
     private List<Address> advertisedAddresses = List.of();
     /** The member's previously configured addresses, most recent first. */
@@ -40,6 +45,8 @@ final class Peer {
     private int failures;
     private boolean warned;
     private volatile String handshakeError = "";
+    /** The ID of the process that the entries lane is connected to. */
+    private volatile OptionalLong connectedProcess = OptionalLong.empty();
 
     Peer(TransportContext context, long memberId, List<Address> addresses, EventLoop loop, SendQueue sendQueue) {
         this.context = context;
@@ -64,12 +71,20 @@ final class Peer {
         return loop;
     }
 
-    String formatAddresses() {
+    List<Address> addresses() {
+        return addresses;
+    }
+
+    boolean isConnectedToOtherProcess(long processId) {
+        return connectedProcess.orElse(processId) != processId;
+    }
+
+    private String formatAddresses() {
         return Address.format(addresses);
     }
 
     /** An address to connect to, and the zero-based attempt number for that address. */
-    record Target(Address formatAddresses, int attempt) {}
+    record Target(Address address, int attempt) {}
 
     /**
      * Selects the address for a connection attempt, alternating between the configured and the fallback addresses. The
@@ -126,8 +141,13 @@ final class Peer {
             }
             addresses = newAddresses;
             updateFallbackAddresses();
-            links.values().forEach(Link::reconnectToNewAddress);
+            reconnect();
         }
+    }
+
+    private void reconnect() {
+        connectedProcess = OptionalLong.empty();
+        links.values().forEach(Link::reconnectToNewAddress);
     }
 
     /**
@@ -135,11 +155,16 @@ final class Peer {
      *
      * @param advertised the addresses that the member advertised, if any
      */
-    void onInboundConnection(List<Address> advertised) {
+    void onInboundConnection(List<Address> advertised, long processId) {
         assert loop.inEventLoop();
         advertisedAddresses = advertised;
         updateFallbackAddresses();
-        links.values().forEach(Link::reconnectWithoutBackoff);
+        if (isConnectedToOtherProcess(processId)) {
+            reconnect();
+            onLinkFailure(Lane.ENTRIES, "the member runs in another process now", true);
+        } else {
+            links.values().forEach(Link::reconnectWithoutBackoff);
+        }
     }
 
     void close() {
@@ -148,9 +173,45 @@ final class Peer {
         context.counters().peers.remove(memberId, counters);
     }
 
-    /** Records why the handshake with a reachable peer failed. */
-    void onHandshakeFailed(String cause) {
-        handshakeError = "at " + formatAddresses() + ": " + cause;
+    /** Returns why a handshake response cannot be used, after counting and logging it. */
+    Optional<String> checkReply(Address address, HelloReply reply) {
+        Optional<String> problem = findProblem(reply);
+        String logKey = "refused by " + memberId;
+        if (problem.isEmpty()) {
+            context.logSuppressor().reset(logKey);
+            return problem;
+        }
+        context.counters().handshakesRefusedByPeers.increment();
+        if (context.logSuppressor().recordOccurrence(logKey, System.nanoTime())) {
+            LOG.warn(
+                    "peer rejected the connection: peer={} address={} code={} reason={}",
+                    memberId,
+                    address,
+                    reply.refusal(),
+                    problem.get());
+        }
+        return problem;
+    }
+
+    private Optional<String> findProblem(HelloReply reply) {
+        if (reply.refusal() != HandshakeRefusal.NONE) {
+            return Optional.of(reply.reason());
+        }
+        if (reply.version() < Wire.MIN_VERSION || reply.version() > Wire.MAX_VERSION) {
+            return Optional.of("the peer chose protocol version " + reply.version() + ", which was not offered");
+        }
+        if (reply.clusterId() != context.config().clusterId() || reply.memberId() != memberId) {
+            return Optional.of(
+                    "the peer is member " + reply.memberId() + " of cluster " + Long.toHexString(reply.clusterId()));
+        }
+        return reply.maxFrameBytes() > 0
+                ? Optional.empty()
+                : Optional.of("the peer announced an invalid maximum frame size");
+    }
+
+    /** Records why the name lookup or the handshake failed. */
+    void onHandshakeFailed(Address address, String cause) {
+        handshakeError = "at " + address + ": " + cause;
     }
 
     /**
@@ -162,10 +223,11 @@ final class Peer {
     }
 
     /** Resets the failure state when a connection becomes ready for messages. */
-    void onConnectionReady(Lane lane) {
+    void onConnectionReady(Lane lane, long processId) {
         handshakeError = "";
         if (lane == Lane.ENTRIES) {
             counters.setConnected(true);
+            connectedProcess = OptionalLong.of(processId);
         }
         if (warned) {
             LOG.info(
@@ -191,6 +253,7 @@ final class Peer {
     void onLinkFailure(Lane lane, String cause, boolean lostMessages) {
         if (lane == Lane.ENTRIES) {
             counters.setConnected(false);
+            connectedProcess = OptionalLong.empty();
         }
         recordFailure(lane, cause, lostMessages);
     }

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -44,7 +45,11 @@ final class Resolver implements AutoCloseable {
             }
         }
         Promise<InetSocketAddress> promise = loop.newPromise();
-        executor.execute(() -> lookUpHostName(address, attempt, promise));
+        try {
+            executor.execute(() -> lookUpHostName(address, attempt, promise));
+        } catch (RejectedExecutionException e) {
+            return loop.newFailedFuture(e); // The transport is closing.
+        }
         return promise;
     }
 

@@ -1,6 +1,7 @@
 package io.fairlead.raft.netty;
 
 import io.fairlead.raft.InvalidConfigException;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.ClientAuth;
@@ -8,18 +9,25 @@ import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
 import java.io.File;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
  * The TLS settings for connections between members. TLS is always mutual (mTLS): both members present a certificate,
@@ -34,6 +42,7 @@ public final class Tls {
             "certificate_revoked",
             "certificate_expired",
             "certificate_unknown",
+            "certificate_required",
             "unknown_ca");
 
     /** The JDK's error message when OpenSSL rejects a certificate with an unencrypted alert, as it does in TLS 1.3. */
@@ -168,6 +177,48 @@ public final class Tls {
         String message = String.valueOf(unwrapDecoderException(failure).getMessage());
         Matcher alert = ALERT.matcher(message);
         return message.startsWith(PLAIN_ALERT) || (alert.matches() && CERTIFICATE_ALERTS.contains(alert.group(1)));
+    }
+
+    /** Describes a failure of an outbound connection if the TLS settings of the two sides do not match. */
+    static Optional<String> describeRejection(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof NotSslRecordException) {
+                return Optional.of(
+                        "the remote side does not use TLS, but this member does; enable TLS on both or on neither");
+            }
+            if (cause instanceof CertificateException) {
+                return Optional.of(
+                        "this member rejected the certificate of the remote side, which must be signed by a trusted CA and match the address: "
+                                + cause.getMessage());
+            }
+        }
+        return isRefusedCertificate(failure)
+                ? Optional.of(explain(failure) + "; it must be valid, and signed by a CA that the remote side trusts")
+                : Optional.empty();
+    }
+
+    /** Returns whether inbound connections need a certificate. An application's own context may not require one. */
+    boolean requiresClientCertificate() {
+        SSLEngine engine = server.newEngine(ByteBufAllocator.DEFAULT);
+        try {
+            return engine.getNeedClientAuth();
+        } finally {
+            ReferenceCountUtil.release(engine);
+        }
+    }
+
+    /** Returns the verified certificate chain of the remote side, or an empty list if it presented none. */
+    static List<X509Certificate> peerCertificates(Channel channel) {
+        SslHandler handler = channel.pipeline().get(SslHandler.class);
+        try {
+            return handler == null
+                    ? List.of()
+                    : Stream.of(handler.engine().getSession().getPeerCertificates())
+                            .map(X509Certificate.class::cast)
+                            .toList();
+        } catch (SSLPeerUnverifiedException e) {
+            return List.of();
+        }
     }
 
     private static Throwable unwrapDecoderException(Throwable failure) {

@@ -82,7 +82,7 @@ class HandshakeTest {
 
         @Test
         void peer_without_common_protocol_version_is_rejected() throws IOException {
-            HelloReply reply = sendRejectedHandshake(new Hello(2, 3, 0, Nodes.CLUSTER, 1, 0, 2, 0, ""));
+            HelloReply reply = sendRejectedHandshake(new Hello(2, 3, 0, Nodes.CLUSTER, 1, 0, 2, 0, "", 0));
 
             assertThat(reply.refusal()).isEqualTo(HandshakeRefusal.VERSION);
             assertThat(reply.reason()).contains("versions 2 to 3", "1 to 1");
@@ -90,7 +90,7 @@ class HandshakeTest {
 
         @Test
         void rejection_response_contains_reason() throws IOException {
-            HelloReply reply = sendRejectedHandshake(new Hello(1, 1, 0, 0xBAD, 1, 0, 2, 0, ""));
+            HelloReply reply = sendRejectedHandshake(new Hello(1, 1, 0, 0xBAD, 1, 0, 2, 0, "", 0));
 
             assertThat(reply.refusal()).isEqualTo(HandshakeRefusal.WRONG_CLUSTER);
             assertThat(reply.reason()).contains("cluster bad", "to c1");
@@ -103,7 +103,7 @@ class HandshakeTest {
                     .isEqualTo(HandshakeRefusal.BAD_SENDER);
             assertThat(sendRejectedHandshake(RawPeer.handshakeRequest(2, 2)).refusal())
                     .isEqualTo(HandshakeRefusal.BAD_SENDER);
-            assertThat(sendRejectedHandshake(new Hello(1, 1, 0, Nodes.CLUSTER, 1, 0, 2, 3, ""))
+            assertThat(sendRejectedHandshake(new Hello(1, 1, 0, Nodes.CLUSTER, 1, 0, 2, 3, "", 0))
                             .refusal())
                     .isEqualTo(HandshakeRefusal.BAD_SENDER);
         }
@@ -124,7 +124,7 @@ class HandshakeTest {
     void newer_peer_negotiates_common_protocol_version() throws IOException {
         Node node2 = nodes.startNode(2);
         try (Socket socket = RawPeer.dial(node2.address())) {
-            socket.getOutputStream().write(RawPeer.encode(new Hello(1, 9, -1, Nodes.CLUSTER, 1, 5, 2, 1, "")));
+            socket.getOutputStream().write(RawPeer.encode(new Hello(1, 9, -1, Nodes.CLUSTER, 1, 5, 2, 1, "", 0)));
 
             HelloReply reply = decodeResponse(RawPeer.readHandshake(socket));
 

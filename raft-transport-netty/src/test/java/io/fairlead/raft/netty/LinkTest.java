@@ -50,15 +50,20 @@ class LinkTest {
         assertThat(channel.isOpen()).as("open after a timeout without progress").isFalse();
     }
 
-    @SuppressWarnings("NullAway") // Passes null to match the link's current connection, since it never dials.
     private Link createLinkOnChannel(SlowChannel channel) {
         Nodes.Node receiver = new Nodes.Node(1, new NettyTransport(config));
-        TransportContext context =
-                new TransportContext(config, IoBackend.NIO, resolver, new Counters(), new LogSuppressor(), receiver);
+        TransportContext context = new TransportContext(
+                config,
+                new LocalIdentity(config),
+                IoBackend.NIO,
+                resolver,
+                new Counters(),
+                new LogSuppressor(),
+                receiver);
         Peer peer = new Peer(context, 2, List.of(), channel.eventLoop(), new SendQueue(channel.eventLoop()));
         Link link = peer.linkForLane(Lane.ENTRIES);
         link.onHandshakeAccepted(
-                null, channel, new HelloReply(HandshakeRefusal.NONE, "", 1, 0, Nodes.CLUSTER, 2, 0, 64 << 20));
+                channel, new HelloReply(HandshakeRefusal.NONE, "", 1, 0, Nodes.CLUSTER, 2, 0, 64 << 20, 0));
         return link;
     }
 

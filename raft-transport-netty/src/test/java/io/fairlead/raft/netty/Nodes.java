@@ -6,8 +6,10 @@ import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.spi.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -52,6 +54,13 @@ final class Nodes implements AutoCloseable {
         @Override
         public void onNotSent(long groupId, RaftMessage message) {
             notSent.add(message);
+        }
+
+        /** Responds with the group ID, the caller's ID and padding to the largest size. Group 0 never responds. */
+        @Override
+        public CompletableFuture<byte[]> onCall(long groupId, long callerId, byte[] request) {
+            byte[] response = Arrays.copyOf(new byte[] {(byte) groupId, (byte) callerId}, 64 << 10);
+            return groupId == 0 ? new CompletableFuture<>() : CompletableFuture.supplyAsync(() -> response);
         }
 
         void send(RaftMessage message) {

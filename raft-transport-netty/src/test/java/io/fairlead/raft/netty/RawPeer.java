@@ -40,7 +40,7 @@ final class RawPeer {
 
     /** Returns a valid handshake request from member {@code from} to member {@code to}. */
     static Hello handshakeRequest(long from, long to) {
-        return new Hello(1, 1, 0, Nodes.CLUSTER, from, 0, to, 0, "");
+        return new Hello(1, 1, 0, Nodes.CLUSTER, from, 0, to, 0, "", 0);
     }
 
     static byte[] encode(Hello hello) {
@@ -126,7 +126,7 @@ final class RawPeer {
                                     urgent.set(HandshakeCodec.decodeHello(frame).lane() == 0));
             ByteBuf reply = Unpooled.buffer();
             HandshakeCodec.encode(
-                    new HelloReply(HandshakeRefusal.NONE, "", 1, 0, Nodes.CLUSTER, memberId, 0, 64 << 20), reply);
+                    new HelloReply(HandshakeRefusal.NONE, "", 1, 0, Nodes.CLUSTER, memberId, 0, 64 << 20, 0), reply);
             socket.getOutputStream().write(ByteBufUtil.getBytes(reply));
             while (urgent.get() && socket.getInputStream().read() >= 0) {
                 urgentBytes.incrementAndGet();

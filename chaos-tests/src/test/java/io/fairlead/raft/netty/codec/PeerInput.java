@@ -52,14 +52,14 @@ public final class PeerInput {
                 new Decoder(
                         "peer: hello",
                         List.of(encodeWithoutFrameHeader(out -> HandshakeCodec.encode(
-                                new Hello(1, 1, 3, 0xC1, 0xA, 0xF00D, 0xB, 2, "10.0.0.1:2380"), out))),
+                                new Hello(1, 1, 3, 0xC1, 0xA, 0xF00D, 0xB, 2, "10.0.0.1:2380", 0), out))),
                         MalformedFrameException.class,
                         body -> encodeWithoutFrameHeader(
                                 out -> HandshakeCodec.encode(decodeFrame(body, HandshakeCodec::decodeHello), out))),
                 new Decoder(
                         "peer: hello response",
                         List.of(encodeWithoutFrameHeader(out -> HandshakeCodec.encode(
-                                new HelloReply(HandshakeRefusal.VERSION, "too old", 1, 0, 0xC1, 0xB, 7, 1 << 20),
+                                new HelloReply(HandshakeRefusal.VERSION, "too old", 1, 0, 0xC1, 0xB, 7, 1 << 20, 0),
                                 out))),
                         MalformedFrameException.class,
                         body -> encodeWithoutFrameHeader(

@@ -7,14 +7,16 @@ import static io.fairlead.raft.netty.codec.BackwardWriter.VARINT;
 import io.fairlead.raft.netty.codec.FieldReader.Schema;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /** Encodes and decodes the handshake request and response. */
 @SuppressWarnings("EnumOrdinal") // The enum ordinals are part of the wire format; a test pins them.
 public final class HandshakeCodec {
-    private static final Schema HELLO =
-            new Schema(VARINT, VARINT, VARINT, FIXED64, FIXED64, FIXED64, FIXED64, VARINT, BYTES);
-    private static final Schema REPLY = new Schema(VARINT, BYTES, VARINT, VARINT, FIXED64, FIXED64, FIXED64, VARINT);
+    private static final Schema HELLO = new Schema(
+            VARINT, VARINT, VARINT, FIXED64, FIXED64, FIXED64, FIXED64, VARINT, BYTES, FIXED64, VARINT, BYTES);
+    private static final Schema REPLY =
+            new Schema(VARINT, BYTES, VARINT, VARINT, FIXED64, FIXED64, FIXED64, VARINT, FIXED64, BYTES);
 
     private static final HandshakeRefusal[] REFUSALS = HandshakeRefusal.values();
 
@@ -23,6 +25,9 @@ public final class HandshakeCodec {
     /** Appends the magic and a frame with {@code hello} to {@code out}. */
     public static void encode(Hello hello, ByteBuf out) {
         BackwardWriter fields = new BackwardWriter();
+        fields.writeBytes(12, hello.request());
+        fields.writeVarint(11, hello.groupId());
+        fields.writeFixed64(10, hello.processId());
         fields.writeBytes(9, hello.address().getBytes(StandardCharsets.UTF_8));
         fields.writeVarint(8, hello.lane());
         fields.writeFixed64(7, hello.receiverId());
@@ -38,6 +43,8 @@ public final class HandshakeCodec {
     /** Appends the magic and a frame with {@code reply} to {@code out}. */
     public static void encode(HelloReply reply, ByteBuf out) {
         BackwardWriter fields = new BackwardWriter();
+        fields.writeBytes(10, reply.response());
+        fields.writeFixed64(9, reply.processId());
         fields.writeVarint(8, reply.maxFrameBytes());
         fields.writeFixed64(7, reply.incarnation());
         fields.writeFixed64(6, reply.memberId());
@@ -74,7 +81,10 @@ public final class HandshakeCodec {
                 in.getLong(6),
                 in.getLong(7),
                 in.getNonNegativeInt(8),
-                readString(frame, in, 9));
+                readString(frame, in, 9),
+                in.getLong(10),
+                in.getLong(11),
+                readBytes(frame, in, 12));
     }
 
     /**
@@ -93,7 +103,9 @@ public final class HandshakeCodec {
                 in.getLong(5),
                 in.getLong(6),
                 in.getLong(7),
-                in.getLong(8));
+                in.getLong(8),
+                in.getLong(9),
+                readBytes(frame, in, 10));
     }
 
     private static FieldReader verifyAndParseFields(Frame frame, Schema schema) {
@@ -104,7 +116,13 @@ public final class HandshakeCodec {
     }
 
     private static String readString(Frame frame, FieldReader in, int field) {
+        return new String(readBytes(frame, in, field), StandardCharsets.UTF_8);
+    }
+
+    private static byte[] readBytes(Frame frame, FieldReader in, int field) {
         int length = in.fieldLength(field);
-        return length == 0 ? "" : new String(frame.array(), in.fieldOffset(field), length, StandardCharsets.UTF_8);
+        return length == 0
+                ? new byte[0]
+                : Arrays.copyOfRange(frame.array(), in.fieldOffset(field), in.fieldOffset(field) + length);
     }
 }

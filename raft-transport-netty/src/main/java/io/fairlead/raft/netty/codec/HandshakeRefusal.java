@@ -10,7 +10,7 @@ public enum HandshakeRefusal {
     WRONG_CLUSTER,
     /** The receiver is not the member that the sender intended to reach. */
     WRONG_MEMBER,
-    /** The sender's ID is 0 or equals the receiver's, or the requested lane does not exist. */
+    /** The sender's ID is 0 or in use by another process, or the requested lane does not exist. */
     BAD_SENDER,
     /** The receiver's {@code PeerCheck} rejected this member or its incarnation. */
     NOT_ADMITTED,

@@ -11,7 +11,10 @@ package io.fairlead.raft.netty.codec;
  * @param memberId the responder's member ID
  * @param incarnation the responder's incarnation, or 0 if unknown
  * @param maxFrameBytes the largest frame body that the responder accepts
+ * @param processId a random number that identifies the responder's process, or 0 if its release sends none
+ * @param response the response to a call
  */
+@SuppressWarnings("ArrayRecordComponent") // Handshakes are never compared.
 public record HelloReply(
         HandshakeRefusal refusal,
         String reason,
@@ -20,4 +23,36 @@ public record HelloReply(
         long clusterId,
         long memberId,
         long incarnation,
-        long maxFrameBytes) {}
+        long maxFrameBytes,
+        long processId,
+        byte[] response) {
+    /** Creates a reply without the response to a call. */
+    public HelloReply(
+            HandshakeRefusal refusal,
+            String reason,
+            int version,
+            long features,
+            long clusterId,
+            long memberId,
+            long incarnation,
+            long maxFrameBytes,
+            long processId) {
+        this(
+                refusal,
+                reason,
+                version,
+                features,
+                clusterId,
+                memberId,
+                incarnation,
+                maxFrameBytes,
+                processId,
+                new byte[0]);
+    }
+
+    /** Returns a copy that carries the response to a call. */
+    public HelloReply withResponse(byte[] bytes) {
+        return new HelloReply(
+                refusal, reason, version, features, clusterId, memberId, incarnation, maxFrameBytes, processId, bytes);
+    }
+}

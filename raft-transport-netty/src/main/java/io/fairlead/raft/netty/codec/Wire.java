@@ -14,8 +14,14 @@ public final class Wire {
     /** The size of the frame header, which holds the length and the checksum. */
     public static final int HEADER_BYTES = 8;
 
-    /** The largest body that a handshake frame may have. */
+    /** The largest body that a handshake request may have. */
     public static final int MAX_HANDSHAKE_BYTES = 4096;
+
+    /** The largest request of a call. */
+    public static final int MAX_CALL_BYTES = 3 << 10;
+
+    /** The largest body that a handshake reply may have, including the response to a call. */
+    public static final int MAX_REPLY_BYTES = MAX_HANDSHAKE_BYTES + (64 << 10);
 
     static final int GROUP = 1;
     static final int APPEND_ENTRIES = 2;

@@ -82,6 +82,14 @@ class CodecTest {
                 actual.put(message.getClass().getSimpleName(), ByteBufUtil.hexDump(frame));
             }
 
+            ByteBuf call = Unpooled.buffer();
+            HandshakeCodec.encode(new Hello(1, 1, 0, 7, 4, 0, 0, 0, "", 9).asCall(GROUP, new byte[] {1, 2}), call);
+            actual.put("Hello", ByteBufUtil.hexDump(call));
+            ByteBuf reply = Unpooled.buffer();
+            HandshakeCodec.encode(
+                    new HelloReply(HandshakeRefusal.NONE, "", 1, 0, 7, 1, 0, 64, 8, new byte[] {3}), reply);
+            actual.put("HelloReply", ByteBufUtil.hexDump(reply));
+
             assertThat(actual).as("the wire format is frozen").isEqualTo(expected);
         }
 

@@ -2,6 +2,7 @@ package io.fairlead.raft.netty.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.ProtocolMessageEnum;
 import io.fairlead.raft.message.InstallSnapshotReply;
@@ -85,8 +86,9 @@ class SchemaTest {
 
     @Test
     void handshake_encoding_matches_schema() throws Exception {
-        Hello hello = new Hello(1, 3, 5, -7, 9, 11, -13, 2, "host:1");
-        HelloReply reply = new HelloReply(HandshakeRefusal.WRONG_MEMBER, "why", 1, 5, -7, 9, 11, 1 << 26);
+        Hello hello = new Hello(1, 3, 5, -7, 9, 11, -13, 2, "host:1", 15, 17, new byte[] {19});
+        HelloReply reply =
+                new HelloReply(HandshakeRefusal.WRONG_MEMBER, "why", 1, 5, -7, 9, 11, 1 << 26, 15, new byte[] {21});
         ByteBuf helloBytes = Unpooled.buffer();
         ByteBuf replyBytes = Unpooled.buffer();
         HandshakeCodec.encode(hello, helloBytes);
@@ -108,6 +110,9 @@ class SchemaTest {
                         .setReceiverId(-13)
                         .setLane(io.fairlead.raft.netty.proto.Lane.LANE_SNAPSHOT)
                         .setAddress("host:1")
+                        .setProcessId(15)
+                        .setGroup(17)
+                        .setRequest(ByteString.copyFrom(hello.request()))
                         .build());
         assertThat(generatedReply)
                 .isEqualTo(io.fairlead.raft.netty.proto.HelloReply.newBuilder()
@@ -119,15 +124,21 @@ class SchemaTest {
                         .setMemberId(9)
                         .setIncarnation(11)
                         .setMaxFrameBytes(1 << 26)
+                        .setProcessId(15)
+                        .setResponse(ByteString.copyFrom(reply.response()))
                         .build());
         new FrameAssembler(4096)
                 .readFrames(
                         helloBytes,
-                        frame -> assertThat(HandshakeCodec.decodeHello(frame)).isEqualTo(hello));
+                        frame -> assertThat(HandshakeCodec.decodeHello(frame))
+                                .usingRecursiveComparison()
+                                .isEqualTo(hello));
         new FrameAssembler(4096)
                 .readFrames(
                         replyBytes,
-                        frame -> assertThat(HandshakeCodec.decodeReply(frame)).isEqualTo(reply));
+                        frame -> assertThat(HandshakeCodec.decodeReply(frame))
+                                .usingRecursiveComparison()
+                                .isEqualTo(reply));
     }
 
     private static byte[] encodeBody(RaftMessage message) {
