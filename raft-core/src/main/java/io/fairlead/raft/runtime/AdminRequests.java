@@ -7,12 +7,16 @@ import io.fairlead.raft.RaftException;
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.LeaderAnswer;
+import io.fairlead.raft.message.LeaderQuestion;
 import io.fairlead.raft.message.Member;
+import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.message.Refusal;
 import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.runtime.AdminMessage.Kind;
 import io.fairlead.raft.runtime.AdminMessage.Reply;
 import io.fairlead.raft.runtime.AdminMessage.Request;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -151,8 +155,25 @@ final class AdminRequests {
         }
     }
 
-    /** Handles a message from a member that has the request ID {@link AdminMessage#ENVELOPE_ID}. */
-    void onMessage(LeaderAnswer envelope, long now) {
+    /** Handles an {@link AdminMessage}, or rejects a non-member's question. Returns false for any other message. */
+    boolean tryHandleMessage(RaftMessage message, long now) {
+        if (message instanceof LeaderAnswer envelope && envelope.requestId() == AdminMessage.ENVELOPE_ID) {
+            onMessage(envelope, now);
+            return true;
+        }
+        if (message instanceof LeaderQuestion question
+                && server.isLeader()
+                && !server.configuration().contains(question.from())) {
+            ByteBuffer reason = StandardCharsets.UTF_8.encode("member " + question.from() + " is not in the group");
+            LeaderAnswer rejection = new LeaderAnswer(
+                    context.self, question.from(), question.requestId(), Refusal.REMOVED, false, reason);
+            context.group.host().transport().send(context.group.groupId(), rejection);
+            return true;
+        }
+        return false;
+    }
+
+    private void onMessage(LeaderAnswer envelope, long now) {
         AdminMessage message = AdminMessage.unwrap(envelope);
         if (message instanceof Request request) {
             forwardedRequests.onRequest(envelope.from(), request, now);

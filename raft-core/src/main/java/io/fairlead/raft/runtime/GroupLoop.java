@@ -5,7 +5,6 @@ import io.fairlead.raft.RaftException.Effect;
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.ForwardProposals;
 import io.fairlead.raft.message.HeartbeatReply;
-import io.fairlead.raft.message.LeaderAnswer;
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.spi.Worker;
 import java.util.List;
@@ -134,10 +133,9 @@ final class GroupLoop<R> {
             pendingRequests.addToBatch(proposal);
         } else if (input instanceof ForwardProposals forwarded && server.isLeader()) {
             pendingRequests.addToBatch(forwarded);
-        } else if (input instanceof LeaderAnswer envelope && envelope.requestId() == AdminMessage.ENVELOPE_ID) {
-            adminRequests.onMessage(envelope, now);
         } else if (input instanceof RaftMessage message) {
-            if (!leaderRequests.tryHandleMessage(message, server.isLeader(), now)) {
+            if (!adminRequests.tryHandleMessage(message, now)
+                    && !leaderRequests.tryHandleMessage(message, server.isLeader(), now)) {
                 recordRoundTrip(message, now);
                 server.onMessage(message, now);
             }

@@ -55,6 +55,9 @@ final class LocalChanges {
     }
 
     void onChangeEnded(long changeId, Refusal refusal, String reason) {
+        if (changeId == 0 && refusal == Refusal.NONE) {
+            expireToken(); // The leader made this change by itself, for example to store new addresses.
+        }
         end(
                 changeId,
                 refusal == Refusal.NONE

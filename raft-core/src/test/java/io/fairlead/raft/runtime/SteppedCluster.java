@@ -40,6 +40,9 @@ final class SteppedCluster {
     /** The messages that {@link #holdMessages} has kept back. */
     final List<RaftMessage> held = new ArrayList<>();
 
+    /** The requests of all calls, in order. */
+    final List<byte[]> calls = new ArrayList<>();
+
     private final MemoryNetwork network = new MemoryNetwork();
     private final Transport wire = network.newTransport(0);
     private final Map<Long, SteppedNode> nodes = new TreeMap<>();
@@ -84,6 +87,27 @@ final class SteppedCluster {
 
     SteppedNode node(long id) {
         return requireNonNull(nodes.get(id));
+    }
+
+    /** Starts a process with an empty disk and no membership. */
+    SteppedNode startNewNode(long id) {
+        SteppedNode node = new SteppedNode(this, id);
+        nodes.put(id, node);
+        node.start(Membership.of());
+        return node;
+    }
+
+    /** Delivers a call. The address "old" runs an earlier release, and one without a running node never replies. */
+    CompletableFuture<byte[]> call(long caller, String address, byte[] request) {
+        calls.add(request);
+        if (address.equals("old")) {
+            return CompletableFuture.failedFuture(new UnsupportedOperationException("it runs an earlier release"));
+        }
+        return nodes.values().stream()
+                .filter(node -> node.isUp() && node.address.equals(address))
+                .findFirst()
+                .map(node -> requireNonNull(node.receiver).onCall(TestCluster.GROUP, caller, request))
+                .orElseGet(CompletableFuture::new);
     }
 
     List<SteppedNode> nodes() {

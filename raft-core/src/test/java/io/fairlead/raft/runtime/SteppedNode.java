@@ -61,6 +61,9 @@ final class SteppedNode {
     /** The corruption that the log reports until its repair ends, or null. */
     @Nullable Damage corruption;
 
+    String address;
+    Transport.@Nullable Receiver receiver;
+
     private final SteppedCluster cluster;
     private final Random random;
     private MemoryDisk disk = new MemoryDisk();
@@ -73,6 +76,7 @@ final class SteppedNode {
     SteppedNode(SteppedCluster cluster, long id) {
         this.cluster = cluster;
         this.id = id;
+        this.address = "member-" + id;
         this.random = new Random(id);
     }
 
@@ -297,7 +301,18 @@ final class SteppedNode {
         private final class Connection implements Transport {
             @Override
             public void start(Receiver receiver) {
+                SteppedNode.this.receiver = receiver;
                 cluster.newTransport(id).start(receiver);
+            }
+
+            @Override
+            public String advertisedAddress() {
+                return address;
+            }
+
+            @Override
+            public CompletableFuture<byte[]> call(String target, long groupId, byte[] request) {
+                return isAlive ? cluster.call(id, target, request) : new CompletableFuture<>();
             }
 
             @Override

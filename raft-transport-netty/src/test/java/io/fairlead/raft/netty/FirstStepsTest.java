@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fairlead.raft.Consistency;
 import io.fairlead.raft.Membership;
+import io.fairlead.raft.RaftConfig;
 import io.fairlead.raft.RaftException;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftNode;
@@ -36,6 +37,7 @@ class FirstStepsTest {
     private final Map<Integer, RaftGroup<Long>> groups = new TreeMap<>();
     private final String[] addresses = new String[5];
     private Membership initialMembers;
+    private RaftConfig settings = RaftConfig.defaults();
 
     @BeforeEach
     void findFreePorts() throws IOException {
@@ -72,6 +74,7 @@ class FirstStepsTest {
                 .memberId(member)
                 .dataDirectory(directory.resolve("n" + member))
                 .transport(network)
+                .config(settings)
                 .build();
         nodes.put(member, node);
         return node;
@@ -133,6 +136,25 @@ class FirstStepsTest {
         CompletionStage<Configuration> shrunk =
                 leader.changeMembership(present.without(5), leader.status().configurationIndex());
         assertThat(Membership.of(awaitResult(shrunk))).isEqualTo(Membership.at(addresses[0]));
+    }
+
+    @Test
+    void members_join_and_leave_by_themselves() throws Exception {
+        RaftConfig config = RaftConfig.builder().allowsJoining(true).build();
+        settings = config;
+        RaftGroup<Long> founder = startMember(1, 1, Membership.at(addresses[0]));
+        awaitResult(startMember(2, 1, Membership.of()).join(addresses));
+
+        RaftNode node = createNode(3, 1);
+        RaftGroup<Long> group = node.openGroup(Membership.of(), new Counter());
+        node.start();
+        CompletionStage<Configuration> joined = group.join(addresses);
+        assertThat(awaitResult(joined).voters()).containsExactly(1L, 2L, 3L);
+
+        CompletionStage<Void> left = group.leave();
+        awaitResult(founder.leave());
+        awaitResult(left);
+        assertThat(raftGroupOnMember(2).configuration().voters()).containsExactly(2L);
     }
 
     private void startJoiningMember(int member) {
