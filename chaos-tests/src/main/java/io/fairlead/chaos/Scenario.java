@@ -259,6 +259,9 @@ public record Scenario(
                 .maxUncommittedBytes(random.logUniform(2_000, 1 << 24))
                 .maxPendingProposals((int) random.logUniform(4, 8192))
                 .logCacheBytes(random.chance(0.2) ? 0 : random.logUniform(256, 1 << 20))
+
+                // From 512 bytes to 16 MiB. Drawing another number would change the scenarios of recorded seeds.
+                .logMemoryBytes(512L << (election % 16))
                 .segmentBytes((int) random.logUniform(4096, 1 << 17))
                 .snapshotEveryEntries(random.logUniform(10, 3_000))
                 .retainedEntries(random.chance(0.3) ? 0 : random.logUniform(1, 500))

@@ -3,6 +3,7 @@ package io.fairlead.raft;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Instances are immutable and are created with {@link #builder()}. The defaults suit three members in one region.
  */
 public final class RaftConfig {
+    private static final long DEFAULT_LOG_CACHE_BYTES = 64L << 20;
+
     private final Builder values;
 
     private RaftConfig(Builder values) {
@@ -102,13 +105,25 @@ public final class RaftConfig {
     /**
      * {@return the size of the in-memory cache of recent log entries, in bytes per group} The whole cache is used only
      * while followers or the state machine still need the entries. Entries that all of them already have use at most
-     * 1/32 of it.
+     * 1/32 of it. {@link #logMemoryBytes()} limits all groups together.
      */
     public long logCacheBytes() {
-        return values.logCacheBytes;
+        return Objects.requireNonNullElse(values.logCacheBytes, DEFAULT_LOG_CACHE_BYTES);
     }
 
-    /** {@return the size of one segment file of the write-ahead log, in bytes} */
+    /**
+     * {@return the heap for the log entries of all groups of a node, in bytes} Above it, followers and state machines
+     * get their entries from disk. A leader's uncommitted entries count toward it, but always stay in memory.
+     */
+    public long logMemoryBytes() {
+        if (values.logMemoryBytes != null) {
+            return values.logMemoryBytes;
+        }
+        long heapShare = Math.max(16L << 20, Runtime.getRuntime().maxMemory() / 8);
+        return Math.max(heapShare, Objects.requireNonNullElse(values.logCacheBytes, 0L));
+    }
+
+    /** {@return the full size of one segment file of the write-ahead log, in bytes} Only a busy log uses files of this size. */
     public int segmentBytes() {
         return values.segmentBytes;
     }
@@ -259,7 +274,8 @@ public final class RaftConfig {
         private long maxUncommittedBytes = 256L << 20;
         private int maxPendingProposals = 8192;
         private long maxPendingBytes = 64L << 20;
-        private long logCacheBytes = 64L << 20;
+        private @Nullable Long logCacheBytes;
+        private @Nullable Long logMemoryBytes;
         private int segmentBytes = 64 << 20;
         private long snapshotEveryEntries = 100_000;
         private long snapshotBytesPerSecond = 128L << 20;
@@ -288,6 +304,7 @@ public final class RaftConfig {
             maxPendingProposals = other.maxPendingProposals;
             maxPendingBytes = other.maxPendingBytes;
             logCacheBytes = other.logCacheBytes;
+            logMemoryBytes = other.logMemoryBytes;
             segmentBytes = other.segmentBytes;
             snapshotEveryEntries = other.snapshotEveryEntries;
             snapshotBytesPerSecond = other.snapshotBytesPerSecond;
@@ -430,6 +447,17 @@ public final class RaftConfig {
          */
         public Builder logCacheBytes(long logCacheBytes) {
             this.logCacheBytes = logCacheBytes;
+            return this;
+        }
+
+        /**
+         * Sets the {@linkplain RaftConfig#logMemoryBytes() heap for the log entries of all groups}.
+         *
+         * @param logMemoryBytes at least 0; the default is the largest of 1/8 of the maximum heap, 16 MiB, and {@code logCacheBytes} if that is set
+         * @return this builder
+         */
+        public Builder logMemoryBytes(long logMemoryBytes) {
+            this.logMemoryBytes = logMemoryBytes;
             return this;
         }
 
@@ -606,7 +634,8 @@ public final class RaftConfig {
             checkMinimum(problems, "max-uncommitted-bytes", maxUncommittedBytes, 1);
             checkMinimum(problems, "max-pending-proposals", maxPendingProposals, 1);
             checkMinimum(problems, "max-pending-bytes", maxPendingBytes, 1);
-            checkMinimum(problems, "log-cache-bytes", logCacheBytes, 0);
+            checkMinimum(problems, "log-cache-bytes", Objects.requireNonNullElse(logCacheBytes, 0L), 0);
+            checkMinimum(problems, "log-memory-bytes", Objects.requireNonNullElse(logMemoryBytes, 0L), 0);
             checkMinimum(problems, "segment-bytes", segmentBytes, 4096);
             checkMinimum(problems, "snapshot-every-entries", snapshotEveryEntries, 1);
             checkMinimum(problems, "snapshot-bytes-per-second", snapshotBytesPerSecond, 64 << 10);

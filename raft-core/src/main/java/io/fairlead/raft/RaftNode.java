@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * counter.propose(command).thenAccept(System.out::println);
  * }</pre>
  *
- * <p><b>Threads:</b> may be called from any thread. {@link #openGroup} and {@link #close} block on disk I/O. No other
+ * <p><b>Threads:</b> may be called from any thread. {@link #openGroup}, {@link #storedGroups}, {@link #deleteGroup} and {@link #close} block on disk I/O. No other
  * method blocks.
  */
 public final class RaftNode implements AutoCloseable {
@@ -188,6 +188,40 @@ public final class RaftNode implements AutoCloseable {
      */
     public <R> SessionGroup<R> openGroup(Membership initial, StateMachine<R> stateMachine, SessionConfig<R> sessions) {
         return openGroup(0, initial, stateMachine, sessions);
+    }
+
+    /**
+     * {@return the IDs of the groups that have data on this node, open or not, in ascending unsigned order}
+     *
+     * @throws UncheckedIOException if an I/O error occurs
+     */
+    public List<Long> storedGroups() {
+        try {
+            return host.storedGroups();
+        } catch (IOException e) {
+            throw new UncheckedIOException("the stored groups cannot be listed: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Deletes this node's log, snapshots and membership of a group that is not open. After a crash, the group is either
+     * intact or deleted. Delete a state machine's own files too, before the group ID is used again.
+     *
+     * <p>The other members are not notified, so first remove this member from a group that continues. To them, a deletion is the loss of a
+     * disk: if the group is opened here again, this member does not vote until the leader has restored its data.
+     *
+     * @param groupId the group ID
+     * @return whether the group was stored
+     * @throws IllegalStateException if the group is open or being opened, or if the node is closed
+     * @throws UnsupportedOperationException if custom stores do not implement {@link Stores#delete}; the group is kept
+     * @throws UncheckedIOException if an I/O error occurs; the call can be repeated
+     */
+    public boolean deleteGroup(long groupId) {
+        try {
+            return host.deleteGroup(groupId);
+        } catch (IOException e) {
+            throw new UncheckedIOException("group " + groupId + " cannot be deleted: " + e.getMessage(), e);
+        }
     }
 
     /**
@@ -476,6 +510,7 @@ public final class RaftNode implements AutoCloseable {
             try {
                 MemberFile member = OfflineGroups.finishDisasterRecovery(
                         files, stores, MemberFile.openOrCreate(files, clusterId, memberId, randomness));
+                OfflineGroups.finishDeletions(files, stores, memberId);
                 Host host = new Host(
                         memberId,
                         member.incarnation(),

@@ -137,6 +137,11 @@ final class ObservedLog implements LogStore {
     }
 
     @Override
+    public void trim(long recentBytes) throws IOException {
+        real.trim(recentBytes);
+    }
+
+    @Override
     public void beginRepair() throws IOException {
         real.beginRepair();
     }

@@ -33,6 +33,11 @@ final class ObservedStores implements Stores {
     }
 
     @Override
+    public void delete(Disk disk, String logDirectory, String snapshotDirectory) throws IOException {
+        real.delete(disk, logDirectory, snapshotDirectory);
+    }
+
+    @Override
     public SnapshotStore openSnapshots(Disk disk, String directory) throws IOException {
         SnapshotStore opened = real.openSnapshots(disk, directory);
         checkLatestSnapshot(opened);

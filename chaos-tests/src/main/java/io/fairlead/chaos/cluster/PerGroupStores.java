@@ -21,6 +21,11 @@ final class PerGroupStores implements Stores {
     }
 
     @Override
+    public void delete(Disk disk, String logDirectory, String snapshotDirectory) throws IOException {
+        storesFor(logDirectory).delete(disk, logDirectory, snapshotDirectory);
+    }
+
+    @Override
     public SnapshotStore openSnapshots(Disk disk, String directory) throws IOException {
         return storesFor(directory).openSnapshots(disk, directory);
     }

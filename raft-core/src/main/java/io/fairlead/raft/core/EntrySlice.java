@@ -25,6 +25,10 @@ final class EntrySlice extends AbstractList<Entry> implements RandomAccess {
         return from == first && entries.length == last + 1 - first;
     }
 
+    boolean startsAt(long index) {
+        return from == index;
+    }
+
     @Override
     public Entry get(int position) {
         return requireNonNull(entries[position]);

@@ -56,10 +56,11 @@ final class LogReplicator {
         sendEntries(progress, List.of(), now);
     }
 
-    void onEntriesRead(long peer, long from, List<Entry> entries, long now) {
+    /** Sends entries that were read from disk if the peer still needs them, and returns whether it did. */
+    boolean onEntriesRead(long peer, long from, List<Entry> entries, long now) {
         Progress progress = leadership.progressOf(peer);
         if (progress == null || !progress.diskReadPending) {
-            return;
+            return false;
         }
         progress.diskReadPending = false;
         if (entries.isEmpty()) {
@@ -79,7 +80,9 @@ final class LogReplicator {
             // The peer or the log may have changed during the read. Entries that do not follow nextIndex - 1 in the
             // current log would break Log Matching (§5.3).
             sendEntries(progress, entries, now);
+            return true;
         }
+        return false;
     }
 
     private void sendEntries(Progress progress, List<Entry> entries, long now) {

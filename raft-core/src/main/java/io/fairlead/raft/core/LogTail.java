@@ -14,6 +14,9 @@ final class LogTail {
     /** Entries that no peer is known to need may use 1/32 of the cache, in case a slightly lagging peer needs them. */
     private static final int RECENT_DIVISOR = 32;
 
+    /** The heap that an entry needs in addition to its bytes: its object, its array's header and its slots here. */
+    private static final int ENTRY_OVERHEAD_BYTES = 80;
+
     private final long cacheBytes;
     private final long recentBytes;
 
@@ -114,7 +117,17 @@ final class LogTail {
         }
     }
 
-    /** Returns whether the cache is large enough that {@link #evict} may remove entries. */
+    /** Returns about how much heap the cached entries use. */
+    long heapBytes() {
+        return bytesInRange(first, last) + (last + 1 - first) * ENTRY_OVERHEAD_BYTES;
+    }
+
+    /** Returns the size up to which the cache may keep entries that no peer needs. */
+    long recentBytes() {
+        return recentBytes;
+    }
+
+    /** Returns whether the cache is larger than {@link #recentBytes}. */
     boolean isAboveEvictionThreshold() {
         return bytesInRange(first, last) > recentBytes;
     }
@@ -132,13 +145,16 @@ final class LogTail {
             dropFirst();
         }
         if (ring.length > INITIAL_CAPACITY && last + 1 - first < ring.length / 8) {
-            resize(ring.length / 4);
+            resize(4 * Integer.highestOneBit((int) (last + 1 - first)));
         }
     }
 
     private void dropFirst() {
         startOffset = endOffsets[ringSlotOf(first)];
         ring[ringSlotOf(first)] = null;
+        if (lastSlice.startsAt(first)) {
+            lastSlice = EntrySlice.EMPTY;
+        }
         first++;
     }
 

@@ -92,6 +92,9 @@ public interface Outbox {
      */
     default void onBootstrapMismatch(long member, String reason) {}
 
+    /** Reports that a log compaction has ended, so that the log may have disk space to give back. */
+    default void onLogCompacted() {}
+
     /** Reports a change of the role, the term or the known leader. {@code leader} is 0 if none is known. */
     void onRoleChanged(String role, long term, long leader, String reason);
 

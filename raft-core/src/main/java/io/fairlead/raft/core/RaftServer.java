@@ -172,13 +172,11 @@ public final class RaftServer {
 
     /**
      * Receives the result of {@link Outbox#readEntries}. An empty list means that the entries are compacted or
-     * unreadable.
+     * unreadable. Returns whether the entries were sent.
      */
-    public void onEntriesRead(long peer, long from, List<Entry> entries, long now) {
+    public boolean onEntriesRead(long peer, long from, List<Entry> entries, long now) {
         Leadership leadership = leadership();
-        if (leadership != null) {
-            leadership.logReplicator().onEntriesRead(peer, from, entries, now);
-        }
+        return leadership != null && leadership.logReplicator().onEntriesRead(peer, from, entries, now);
     }
 
     /** Called when a local snapshot is ready to be offered to followers. */
@@ -232,6 +230,7 @@ public final class RaftServer {
     public void onCompacted(long firstIndex) {
         log.compactTo(firstIndex);
         configurations.compactTo(log.entryBeforeFirst().index());
+        outbox.onLogCompacted();
     }
 
     /** Rejects forwarded proposals that the transport dropped before sending, so that they can be retried safely. */
@@ -332,14 +331,30 @@ public final class RaftServer {
         forwarder.flush();
         appendHandler.flush();
         persistent.persist();
+        evictCachedEntries(leadership, now);
         // The snapshot replaces the state. Entries that were applied after it could take effect twice (§7).
         if (!snapshotHandler.isInstalling()) {
             log.applyCommitted(settings.maxApplyBytes(), outbox);
         }
-        log.evictCachedEntries(
-                leadership == null || !log.tail().isAboveEvictionThreshold()
-                        ? Long.MAX_VALUE
-                        : leadership.minMatchIndexOfActivePeers(log.lastIndex(), now) + 1);
+    }
+
+    private void evictCachedEntries(@Nullable Leadership leadership, long now) {
+        CacheBudget budget = settings.cacheBudget();
+        // A single received entry can keep its whole message in memory.
+        boolean keepsRecent = budget.allowsInEveryGroup(log.tail().recentBytes() + settings.maxAppendBytes());
+        long neededFrom = leadership == null || (keepsRecent && !log.tail().isAboveEvictionThreshold())
+                ? Long.MAX_VALUE
+                : leadership.minMatchIndexOfActivePeers(log.lastIndex(), now) + 1;
+        if (!keepsRecent) {
+            log.evictUnneededEntries(neededFrom);
+        }
+        long excess = budget.excessOf(log.heapBytes());
+        if (excess > 0) {
+            // A leader needs the sizes of its uncommitted entries to enforce their limit.
+            log.freeHeap(excess, leadership == null ? log.lastIndex() : log.commitIndex());
+        }
+        log.evictCachedEntries(neededFrom);
+        budget.recordUsage(log.heapBytes());
     }
 
     /**
@@ -355,7 +370,9 @@ public final class RaftServer {
 
     /** Returns whether {@link #onApplied} could produce an output now. If not, the caller may defer that call. */
     public boolean isWaitingForApply() {
-        return leadership() != null ? log.hasMoreToApply() : hasPendingFollowerWork();
+        return leadership() != null
+                ? log.hasMoreToApply() || settings.cacheBudget().isAboveShare()
+                : hasPendingFollowerWork();
     }
 
     /**
@@ -373,6 +390,7 @@ public final class RaftServer {
                 || !persistent.isTermDurable()
                 || repair.isActive()
                 || snapshotHandler.isInProgress()
+                || settings.cacheBudget().isAboveShare()
                 || log.hasMoreToApply();
     }
 

@@ -30,6 +30,11 @@ final class ReplicatedLog {
     private long applyingIndex;
     private long appliedIndex;
 
+    /** The heap of evicted entries that stay in the state machine's queue until {@link #evictedQueuedIndex} is applied. */
+    private long evictedQueuedBytes;
+
+    private long evictedQueuedIndex;
+
     /** A disk write in flight, with the last index that it makes durable. Truncation lowers that index. */
     private static final class PendingWrite {
         final long batch;
@@ -262,6 +267,9 @@ final class ReplicatedLog {
         while (applyingIndex < limit && unappliedBytesUpTo(applyingIndex) < Math.max(1, maxBytes)) {
             long from = applyingIndex + 1;
             if (from < tail.firstIndex()) {
+                if (appliedIndex < applyingIndex) {
+                    return; // Wait for the state machine, so that it reads one long range instead of many short ones.
+                }
                 applyingIndex = Math.min(limit, tail.firstIndex() - 1);
                 outbox.apply(from, applyingIndex, List.of());
             } else {
@@ -302,6 +310,38 @@ final class ReplicatedLog {
      * @param neededFrom the first index that a peer still needs; those entries are evicted only if the cache is full
      */
     void evictCachedEntries(long neededFrom) {
-        tail.evict(Math.min(durableIndex, Math.min(applyingIndex, appliedIndex)), neededFrom);
+        tail.evict(lastDurableAppliedIndex(), neededFrom);
+    }
+
+    /** Evicts all durable, applied entries before {@code neededFrom}, however small the cache is. */
+    void evictUnneededEntries(long neededFrom) {
+        tail.dropBefore(Math.min(lastDurableAppliedIndex() + 1, neededFrom));
+    }
+
+    private long lastDurableAppliedIndex() {
+        return Math.min(durableIndex, Math.min(applyingIndex, appliedIndex));
+    }
+
+    /** Returns about how much heap the entries in the cache and in the state machine's queue use. */
+    long heapBytes() {
+        return tail.heapBytes() + queuedBytesOutsideCache();
+    }
+
+    private long queuedBytesOutsideCache() {
+        return appliedIndex < evictedQueuedIndex ? evictedQueuedBytes : 0;
+    }
+
+    /** Frees heap by evicting the oldest durable entries up to {@code limit}, even if they must be read from disk again. */
+    void freeHeap(long bytes, long limit) {
+        long target = heapBytes() - bytes;
+        while (heapBytes() > target && tail.firstIndex() <= Math.min(limit, durableIndex)) {
+            long index = tail.firstIndex();
+            long before = tail.heapBytes();
+            tail.dropBefore(index + 1);
+            if (index > appliedIndex && index <= applyingIndex) {
+                evictedQueuedBytes = queuedBytesOutsideCache() + before - tail.heapBytes();
+                evictedQueuedIndex = index;
+            }
+        }
     }
 }

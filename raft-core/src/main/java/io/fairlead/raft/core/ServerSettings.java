@@ -12,6 +12,7 @@ package io.fairlead.raft.core;
  * @param maxUncommittedBytes the maximum size of the uncommitted payloads on a leader
  * @param maxApplyBytes the maximum size of the entries that are queued for the state machine
  * @param logCacheBytes the size of the recent entries that are kept in memory while a peer needs them
+ * @param cacheBudget the memory that the cache shares with other groups
  */
 public record ServerSettings(
         long memberId,
@@ -22,4 +23,29 @@ public record ServerSettings(
         long maxInflightBytes,
         long maxUncommittedBytes,
         long maxApplyBytes,
-        long logCacheBytes) {}
+        long logCacheBytes,
+        CacheBudget cacheBudget) {
+    /** Creates the settings of a member that shares no memory with other groups. */
+    public ServerSettings(
+            long memberId,
+            long electionTimeoutNanos,
+            long heartbeatIntervalNanos,
+            int maxAppendBytes,
+            int maxInflightMessages,
+            long maxInflightBytes,
+            long maxUncommittedBytes,
+            long maxApplyBytes,
+            long logCacheBytes) {
+        this(
+                memberId,
+                electionTimeoutNanos,
+                heartbeatIntervalNanos,
+                maxAppendBytes,
+                maxInflightMessages,
+                maxInflightBytes,
+                maxUncommittedBytes,
+                maxApplyBytes,
+                logCacheBytes,
+                CacheBudget.UNLIMITED);
+    }
+}

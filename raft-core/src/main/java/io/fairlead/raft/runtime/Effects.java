@@ -4,6 +4,7 @@ import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.raft.RaftConfig;
 import io.fairlead.raft.RaftException.Effect;
 import io.fairlead.raft.RaftStatus.Role;
+import io.fairlead.raft.core.CacheBudget;
 import io.fairlead.raft.core.Outbox;
 import io.fairlead.raft.core.PersistBatch;
 import io.fairlead.raft.core.RaftServer;
@@ -51,6 +52,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
     private final AdminRequests adminRequests;
     private final Applier<R> applier;
     private final LogWriter logWriter;
+    private final CacheBudget cacheBudget;
     private final SnapshotCoordinator snapshots;
     private final RaftServer server;
     private final GroupAddresses addresses;
@@ -115,7 +117,9 @@ final class Effects<R> implements Outbox, Applier.Listener {
                 new InlineSyncPolicy(
                         host.inlineSyncActive(), host.config().electionTimeout().toNanos()),
                 host.config().segmentBytes(),
+                host.logMemory(),
                 batch -> inbox.queuePersistedReport(now -> onPersisted(batch, now)),
+                firstIndex -> inbox.offer(now -> server().onCompacted(firstIndex)),
                 inbox,
                 host.clock(),
                 events,
@@ -123,6 +127,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
                 recovery.restored().standing() == Standing.WHOLE);
         this.snapshots = new SnapshotCoordinator(
                 context, recovery, inbox, events, published, proposals, applier::queueTask, this::server);
+        this.cacheBudget = host.logMemory().newGroupBudget();
         this.server = new RaftServer(
                 toServerSettings(host.memberId(), host.config()),
                 recovery.restored(),
@@ -139,7 +144,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
         this.committed = server.configuration();
     }
 
-    private static ServerSettings toServerSettings(long memberId, RaftConfig config) {
+    private ServerSettings toServerSettings(long memberId, RaftConfig config) {
         return new ServerSettings(
                 memberId,
                 config.electionTimeout().toNanos(),
@@ -149,7 +154,8 @@ final class Effects<R> implements Outbox, Applier.Listener {
                 config.maxInflightBytes(),
                 config.maxUncommittedBytes(),
                 MAX_APPLY_BYTES,
-                config.logCacheBytes());
+                config.logCacheBytes(),
+                cacheBudget);
     }
 
     /** Returns the diagnostics that explain a missing or slow leader. */
@@ -218,7 +224,20 @@ final class Effects<R> implements Outbox, Applier.Listener {
     @Override
     public void persist(PersistBatch batch) {
         diskMonitor.onWriteQueued(batch.number(), host.clock().nanoTime());
+        if (!server.isLeader()) {
+            logWriter.countReceivedEntries(batch.entries());
+        }
         logWriter.queueBatch(batch, host.config().loopWaitsForDisk() || isSoleVoter());
+    }
+
+    @Override
+    public void onLogCompacted() {
+        logWriter.scheduleTrim();
+    }
+
+    /** Returns the memory of the log cache to the other groups, after the loop has stopped. */
+    void releaseLogMemory() {
+        cacheBudget.recordUsage(0);
     }
 
     private boolean isSoleVoter() {
@@ -294,12 +313,20 @@ final class Effects<R> implements Outbox, Applier.Listener {
 
     @Override
     public void readEntries(long peer, long from, long to, int maxBytes) {
-        context.workers().background().execute(() -> {
-            List<Entry> read = readLogEntriesOrEmpty(from, to, maxBytes);
-            inbox.offer(now -> server.onEntriesRead(peer, from, read, now));
-        });
+        host.catchUpReads()
+                .submit(
+                        peer,
+                        new CatchUpReads.Read(
+                                groupId,
+                                () -> readLogEntriesOrEmpty(from, to, maxBytes),
+                                (entries, notSent) -> inbox.offer(now -> {
+                                    if (!server.onEntriesRead(peer, from, entries, now)) {
+                                        notSent.run();
+                                    }
+                                })));
     }
 
+    @SuppressWarnings("CatchingUnchecked") // Any other failure must stop this group, but not the reads of others.
     private List<Entry> readLogEntriesOrEmpty(long from, long to, int maxBytes) {
         try {
             return context.log().read(from, to, maxBytes);
@@ -312,6 +339,9 @@ final class Effects<R> implements Outbox, Applier.Listener {
                     host.memberId(),
                     from,
                     e.toString());
+            return List.of();
+        } catch (Throwable e) {
+            inbox.onFatalError("the log could not be read", e);
             return List.of();
         }
     }

@@ -630,6 +630,7 @@ public final class Group<R> implements RaftGroup<R> {
     /** Closes the remaining stages one after another when the loop has stopped. The log writer is closed last. */
     private void closeRemainingStages(@Nullable Throwable cause) {
         onEnding.run();
+        effects.releaseLogMemory();
         GroupWorkers workers = context.workers();
         effects.applier()
                 .queueTask(new ApplierTask.Close(error -> workers.background().execute(() -> {

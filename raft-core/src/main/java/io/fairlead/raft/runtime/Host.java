@@ -3,6 +3,8 @@ package io.fairlead.raft.runtime;
 import io.fairlead.raft.Membership;
 import io.fairlead.raft.RaftConfig;
 import io.fairlead.raft.core.SplitMix;
+import io.fairlead.raft.message.AppendEntries;
+import io.fairlead.raft.message.AppendEntriesReply;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Configuration.Sessions;
 import io.fairlead.raft.message.ForwardProposals;
@@ -24,7 +26,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -46,6 +50,7 @@ public final class Host implements Transport.Receiver {
     private final MemberFile.Origin origin;
     private final Disk disk;
     private final Stores stores;
+    private final StoredGroups storedGroups;
     private final LongSupplier randomness;
     private final @Nullable NodeHeartbeat nodeHeartbeat;
     private final WorkerPool loops;
@@ -57,6 +62,10 @@ public final class Host implements Transport.Receiver {
     private final WorkerPool sessions;
     private final WorkerPool handlers;
     private final ConcurrentSkipListMap<Long, Group<?>> groups = new ConcurrentSkipListMap<>();
+
+    /** The groups that a thread is opening or deleting. */
+    private final Set<Long> reservedGroups = ConcurrentHashMap.newKeySet();
+
     private final AtomicInteger opened = new AtomicInteger();
     private final AtomicInteger openGroups = new AtomicInteger();
     private final LongAdder droppedMessages = new LongAdder();
@@ -117,6 +126,7 @@ public final class Host implements Transport.Receiver {
         this.origin = origin;
         this.disk = disk;
         this.stores = stores;
+        this.storedGroups = new StoredGroups(disk, stores, memberId);
         this.randomness = randomness;
         this.loops = new WorkerPool(transport.loops(workers), "raft-loop", loops);
         this.logWriters = new WorkerPool(workers, "raft-log", loops);
@@ -143,6 +153,8 @@ public final class Host implements Transport.Receiver {
                 metrics,
                 () -> handlers.getOrStartWorker(0),
                 SnapshotThrottles.of(config.snapshotBytesPerSecond(), clock),
+                new LogMemory(config, openGroups::get),
+                new CatchUpReads(config, () -> background.getOrStartWorker(0)),
                 new AtomicBoolean(),
                 new AtomicBoolean());
         this.nodeHeartbeat = config.idleGroupsGoQuiet() ? newNodeHeartbeat() : null;
@@ -185,17 +197,53 @@ public final class Host implements Transport.Receiver {
     public <R> Group<R> openGroup(
             long groupId, String directory, Membership initial, StateMachine<R> stateMachine, Sessions sessions)
             throws IOException {
+        reserveGroup(groupId, "is already open");
+        try {
+            return recoverAndStartGroup(groupId, directory, initial, stateMachine, sessions);
+        } finally {
+            reservedGroups.remove(groupId);
+        }
+    }
+
+    /** Returns the IDs of the groups that have data on this node. */
+    public List<Long> storedGroups() throws IOException {
+        return StoredGroups.list(disk);
+    }
+
+    /** Deletes the data of a group that is not open, and returns whether there was any. */
+    public boolean deleteGroup(long groupId) throws IOException {
+        synchronized (storedGroups) {
+            reserveGroup(groupId, "is open: close it before deleting it");
+            try {
+                return storedGroups.delete(groupId);
+            } finally {
+                reservedGroups.remove(groupId);
+            }
+        }
+    }
+
+    private void reserveGroup(long groupId, String problemIfOpen) {
         if (closed) {
             throw new IllegalStateException("the node is closed");
         }
-        if (groups.containsKey(groupId)) {
-            throw new IllegalStateException("group " + groupId + " is already open");
+        if (!reservedGroups.add(groupId)) {
+            throw new IllegalStateException("group " + groupId + " is being opened or deleted by another call");
         }
+        if (groups.containsKey(groupId)) {
+            reservedGroups.remove(groupId);
+            throw new IllegalStateException("group " + groupId + " " + problemIfOpen);
+        }
+    }
+
+    private <R> Group<R> recoverAndStartGroup(
+            long groupId, String directory, Membership initial, StateMachine<R> stateMachine, Sessions sessions)
+            throws IOException {
         Configuration configuration =
                 Memberships.toConfiguration(initial, Configuration.empty()).with(sessions);
+        storedGroups.prepareToOpen(groupId, configuration);
         Stores.LogSettings settings = new Stores.LogSettings(
                 context.config().segmentBytes(),
-                context.config().logCacheBytes(),
+                0, // The applier reads the entries that it replays, one batch at a time.
                 origin.clusterId(),
                 groupId,
                 context.memberId(),
@@ -231,9 +279,7 @@ public final class Host implements Transport.Receiver {
                     new SplitMix(randomness.getAsLong()));
             Recovery recovery = Recovery.recover(groupContext, configuration);
             Group<R> group = new Group<>(groupContext, recovery, this::onGroupStopping, () -> unregisterGroup(groupId));
-            if (groups.putIfAbsent(groupId, group) != null) {
-                throw new IllegalStateException("group " + groupId + " is already open");
-            }
+            groups.put(groupId, group);
             openGroups.incrementAndGet();
             assembled.complete(group.failureHandler());
             group.start();
@@ -285,8 +331,14 @@ public final class Host implements Transport.Receiver {
             bundle.parts().forEach(part -> onMessage(part.groupId(), part.message()));
             return;
         }
+        if (message instanceof AppendEntriesReply reply) {
+            context.catchUpReads().onReply(groupId, reply);
+        }
         Group<?> group = groups.get(groupId);
-        if (group == null || message.to() != context.memberId() || !group.tryAcceptMessage(message)) {
+        if (group == null
+                || lacksMemoryFor(message)
+                || message.to() != context.memberId()
+                || !group.tryAcceptMessage(message)) {
             droppedMessages.increment();
             log.trace("message dropped: member={} group={} message={}", context.memberId(), groupId, message);
         }
@@ -304,6 +356,13 @@ public final class Host implements Transport.Receiver {
                 callerId,
                 request,
                 groups.values().stream().map(Group::configuration).toList());
+    }
+
+    /** Returns whether entries must be dropped because the disk lags. The leader sends them again. */
+    private boolean lacksMemoryFor(RaftMessage message) {
+        return message instanceof AppendEntries append
+                && !append.entries().isEmpty()
+                && !context.logMemory().acceptsEntries();
     }
 
     @Override
@@ -376,6 +435,9 @@ public final class Host implements Transport.Receiver {
 
     /** Stops all workers. No task of any group is running when this method returns. */
     public void closeWorkers() {
+        synchronized (storedGroups) { // A deletion must end before the data directory is unlocked.
+            closed = true;
+        }
         for (WorkerPool pool :
                 List.of(sessions, loops, handlers, logWriters, appliers, background, snapshots, notifiers)) {
             pool.close();

@@ -28,5 +28,7 @@ record HostContext(
         Metrics metrics,
         Supplier<Worker> handlerWorker,
         SnapshotThrottles snapshotThrottles,
+        LogMemory logMemory,
+        CatchUpReads catchUpReads,
         AtomicBoolean timeoutWarningLogged,
         AtomicBoolean inlineSyncActive) {}

@@ -5,16 +5,17 @@ import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryKind;
+import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.spi.Clock;
 import io.fairlead.raft.spi.LogStore;
 import io.fairlead.raft.spi.Transport;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes the Raft log. It appends all queued batches, syncs once, sends the messages that were waiting for the sync,
@@ -32,7 +33,8 @@ import org.slf4j.LoggerFactory;
  * <p><b>Memory:</b> the core limits the bytes in flight.
  */
 final class LogWriter {
-    private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
+    /** Larger batches are written in parts, because writing and recovery need a buffer for a whole write. */
+    private static final int MAX_WRITE_BYTES = 2 << 20;
 
     private final long groupId;
     private final LogStore log;
@@ -42,16 +44,30 @@ final class LogWriter {
     private final Listeners listeners;
     private final FailureHandler failures;
     private final GroupWorkers workers;
-    private final long prepareEveryBytes;
-    private final Stage<PersistBatch> stage;
+    private final long maxWriteBytes;
+    private final LogSpaceManager space;
+    private final LogMemory memory;
+
+    /** The size of the queued entries that were received from a leader. */
+    private final AtomicLong receivedBytes = new AtomicLong();
+
+    /** Holds {@link PersistBatch}es and {@link SpaceTask}s. */
+    private final Stage<Object> stage;
+
     private final InlineSyncPolicy inlineSync;
+    private final List<PersistBatch> queuedBatches = new ArrayList<>();
     private long bytes;
-    private long preparedAtBytes;
+
     private boolean failed;
     private long lastNumber;
     private final MetadataStore metadata;
     private boolean mustClearRepairMarkers;
     private @Nullable Entry newConfiguration;
+
+    private enum SpaceTask {
+        SCHEDULE_TRIM,
+        TRIM
+    }
 
     /** Updates the metadata files that accompany the log. Each change is durable when its method returns. */
     interface MetadataStore {
@@ -69,6 +85,7 @@ final class LogWriter {
      * @param inlineSync decides when the loop may write and sync the log itself
      * @param segmentBytes the size of a log segment
      * @param persisted receives the number of the newest durable batch, on the worker that wrote it
+     * @param trimmed receives the log's first index after trimming has removed compacted entries
      * @param isIntact whether the member needs no repair; if so, leftover markers are deleted after the first sync
      */
     LogWriter(
@@ -78,7 +95,9 @@ final class LogWriter {
             GroupWorkers workers,
             InlineSyncPolicy inlineSync,
             long segmentBytes,
+            LogMemory memory,
             LongConsumer persisted,
+            LongConsumer trimmed,
             FailureHandler failures,
             Clock clock,
             Listeners listeners,
@@ -95,9 +114,26 @@ final class LogWriter {
         this.listeners = listeners;
         this.workers = workers;
         this.inlineSync = inlineSync;
-        // The next segment is preallocated when the small first segment after a start is half full.
-        this.prepareEveryBytes = segmentBytes / 128;
-        this.stage = new Stage<>(workers.logWriter(), this::writeAndSyncBatches);
+        this.memory = memory;
+        this.maxWriteBytes = Math.min(MAX_WRITE_BYTES, segmentBytes);
+        this.stage = new Stage<>(workers.logWriter(), this::handle);
+        this.space =
+                new LogSpaceManager(groupId, log, workers, segmentBytes, () -> stage.offer(SpaceTask.TRIM), trimmed);
+    }
+
+    /** Counts entries from a leader against the node's memory until they are written. Call it before queuing their batch. */
+    void countReceivedEntries(List<Entry> entries) {
+        long size = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            size += entries.get(i).encodedLength();
+        }
+        memory.addUnwrittenBytes(size);
+        receivedBytes.addAndGet(size);
+    }
+
+    /** Lets the log give back the space of compacted entries once it is no longer busy. */
+    void scheduleTrim() {
+        stage.offer(SpaceTask.SCHEDULE_TRIM);
     }
 
     /**
@@ -121,14 +157,55 @@ final class LogWriter {
         workers.loop()
                 .execute(() -> workers.logWriter().execute(() -> {
                     failed = true;
-                    @Nullable IOException error = null;
-                    try {
-                        log.close();
-                    } catch (IOException e) {
-                        error = e;
-                    }
-                    done.onComplete(error);
+                    space.stop(() -> closeLog(done));
                 }));
+    }
+
+    @SuppressWarnings("CatchingUnchecked") // The group must finish closing whatever a custom store throws.
+    private void closeLog(CompletionCallback done) {
+        @Nullable Throwable error = null;
+        try {
+            log.close();
+        } catch (Throwable e) {
+            error = e;
+        }
+        done.onComplete(error);
+    }
+
+    @SuppressWarnings("CatchingUnchecked") // Any failure must stop this group, but not the shared worker.
+    private void handle(List<Object> tasks) {
+        assert workers.logWriter().isCurrent() || workers.loop().isCurrent();
+        long received = receivedBytes.get();
+        try {
+            if (!failed) {
+                runTasks(tasks);
+            }
+        } catch (Throwable e) {
+            failed = true;
+            failures.onFatalError("the log could not be written", e);
+        } finally {
+            queuedBatches.clear();
+            if (received != 0) {
+                receivedBytes.addAndGet(-received);
+                memory.addUnwrittenBytes(-received);
+            }
+        }
+    }
+
+    private void runTasks(List<Object> tasks) throws IOException {
+        for (int i = 0; i < tasks.size(); i++) {
+            Object task = tasks.get(i);
+            if (task instanceof PersistBatch batch) {
+                queuedBatches.add(batch);
+            } else if (task == SpaceTask.TRIM) {
+                space.trim();
+            } else {
+                space.scheduleTrim();
+            }
+        }
+        if (!queuedBatches.isEmpty()) {
+            writeAndSyncBatches(queuedBatches);
+        }
     }
 
     /**
@@ -137,46 +214,34 @@ final class LogWriter {
      * leader in the same term. If entries were acknowledged before the sync, a crash could lose entries that count as
      * committed.
      */
-    @SuppressWarnings("CatchingUnchecked") // Any failure must stop this group, but not the shared worker.
-    private void writeAndSyncBatches(List<PersistBatch> batches) {
-        assert workers.logWriter().isCurrent() || workers.loop().isCurrent();
-        if (failed) {
-            return;
+    private void writeAndSyncBatches(List<PersistBatch> batches) throws IOException {
+        long startNanos = clock.nanoTime();
+        boolean sync = false;
+        int entries = 0;
+        long bytesBefore = bytes;
+        for (int i = 0; i < batches.size(); i++) {
+            PersistBatch batch = batches.get(i);
+            if (batch.number() <= lastNumber) {
+                throw new IllegalStateException("batch " + batch.number() + " follows batch " + lastNumber);
+            }
+            lastNumber = batch.number();
+            mustClearRepairMarkers |= batch.endsRepair();
+            if (batch.mustSync() || batch.hardState() != null) {
+                append(batch);
+                sync |= batch.mustSync();
+                entries += batch.entries().size();
+            }
         }
-        try {
-            long startNanos = clock.nanoTime();
-            boolean sync = false;
-            int entries = 0;
-            long bytesBefore = bytes;
-            for (int i = 0; i < batches.size(); i++) {
-                PersistBatch batch = batches.get(i);
-                if (batch.number() <= lastNumber) {
-                    throw new IllegalStateException("batch " + batch.number() + " follows batch " + lastNumber);
-                }
-                lastNumber = batch.number();
-                mustClearRepairMarkers |= batch.endsRepair();
-                if (batch.mustSync() || batch.hardState() != null) {
-                    log.append(new LogStore.Write(
-                            batch.reset(), batch.truncateFrom(), batch.entries(), batch.hardState()));
-                    sync |= batch.mustSync();
-                    entries += batch.entries().size();
-                    trackAppendedEntries(batch.entries());
-                }
-            }
-            if (sync) {
-                syncLogAndMetadata(startNanos, entries, bytes - bytesBefore);
-            }
-            for (int i = 0; i < batches.size(); i++) {
-                for (RaftMessage message : batches.get(i).messagesAfterSync()) {
-                    transport.send(groupId, message);
-                }
-            }
-            persisted.accept(lastNumber);
-            prepareNextSegment();
-        } catch (Throwable e) {
-            failed = true;
-            failures.onFatalError("the log could not be written", e);
+        if (sync) {
+            syncLogAndMetadata(startNanos, entries, bytes - bytesBefore);
         }
+        for (int i = 0; i < batches.size(); i++) {
+            for (RaftMessage message : batches.get(i).messagesAfterSync()) {
+                transport.send(groupId, message);
+            }
+        }
+        persisted.accept(lastNumber);
+        space.onWritten(bytes);
     }
 
     /**
@@ -202,30 +267,40 @@ final class LogWriter {
         }
     }
 
-    private void trackAppendedEntries(List<Entry> entries) {
+    /**
+     * Appends a batch, in parts if it is large. A crash may keep only the first parts. That is the state that a smaller
+     * batch would have left, because the first part has the truncation, the term and the vote.
+     */
+    private void append(PersistBatch batch) throws IOException {
+        List<Entry> entries = batch.entries();
+        int from = 0;
+        long partStartBytes = bytes;
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
+            if (i > from && bytes - partStartBytes + entry.encodedLength() > maxWriteBytes) {
+                appendPart(batch, from == 0, entries.subList(from, i), entry.index() - 1);
+                from = i;
+                partStartBytes = bytes;
+            }
             bytes += entry.encodedLength();
             if (entry.kind() == EntryKind.CONFIGURATION) {
                 newConfiguration = entry;
             }
         }
+        appendPart(batch, from == 0, from == 0 ? entries : entries.subList(from, entries.size()), Long.MAX_VALUE);
+        if (batch.reset() != null) {
+            space.scheduleTrim();
+        }
     }
 
-    /** Preallocates the next log segment once enough has been written, so that idle groups use no space for one. */
-    private void prepareNextSegment() {
-        if (bytes - preparedAtBytes >= prepareEveryBytes && log.needsNextSegment()) {
-            preparedAtBytes = bytes;
-            workers.background().execute(() -> {
-                try {
-                    log.prepareNextSegment();
-                } catch (IOException e) {
-                    LOG.warn(
-                            "failed to preallocate the next log segment; writes will wait for it: group={}",
-                            groupId,
-                            e);
-                }
-            });
+    private void appendPart(PersistBatch batch, boolean isFirst, List<Entry> entries, long maxCommitIndex)
+            throws IOException {
+        HardState state = batch.hardState();
+        if (state != null && state.commitIndex() > maxCommitIndex) {
+            // Recovery takes a commit index after the last entry for a sign of lost data.
+            state = new HardState(state.term(), state.votedFor(), maxCommitIndex);
         }
+        log.append(
+                new LogStore.Write(isFirst ? batch.reset() : null, isFirst ? batch.truncateFrom() : 0, entries, state));
     }
 }

@@ -22,11 +22,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class OfflineGroups {
     private static final Logger log = LoggerFactory.getLogger(OfflineGroups.class);
-    private static final String ROOT = "raft";
+
     // A small segment is enough, because recovery writes only one entry.
     private static final int SEGMENT_BYTES = 1 << 20;
 
@@ -48,25 +45,12 @@ public final class OfflineGroups {
 
     /** Returns the directory of a group's files, relative to the data directory. */
     public static String directoryOf(long groupId) {
-        return groupId == 0 ? ROOT : ROOT + "/" + Long.toUnsignedString(groupId);
+        return groupId == 0 ? StoredGroups.ROOT : StoredGroups.ROOT + "/" + Long.toUnsignedString(groupId);
     }
 
-    private static SortedMap<Long, String> findGroupDirectories(Disk disk) throws IOException {
-        SortedMap<Long, String> found = new TreeMap<>(Long::compareUnsigned);
-        if (isGroupDirectory(disk, ROOT)) {
-            found.put(0L, ROOT);
-        }
-        for (String name : disk.list(ROOT)) {
-            if (name.matches("[1-9][0-9]*") && isGroupDirectory(disk, ROOT + "/" + name)) {
-                found.put(Long.parseUnsignedLong(name), ROOT + "/" + name);
-            }
-        }
-        return found;
-    }
-
-    private static boolean isGroupDirectory(Disk disk, String directory) throws IOException {
-        return disk.exists(directory + "/configuration")
-                || disk.list(directory + "/log").stream().anyMatch(name -> name.endsWith(".log"));
+    /** Finishes the deletions of groups that a crash has interrupted. */
+    public static void finishDeletions(Disk disk, Stores stores, long memberId) throws IOException {
+        new StoredGroups(disk, stores, memberId).finishDeletions();
     }
 
     /**
@@ -93,8 +77,8 @@ public final class OfflineGroups {
      */
     public static <T> List<T> inspectGroups(Disk disk, GroupStateFactory<T> factory) throws IOException {
         List<T> states = new ArrayList<>();
-        for (Map.Entry<Long, String> group : findGroupDirectories(disk).entrySet()) {
-            states.add(inspectGroup(disk, group.getKey(), group.getValue(), factory));
+        for (long groupId : StoredGroups.list(disk)) {
+            states.add(inspectGroup(disk, groupId, directoryOf(groupId), factory));
         }
         return states;
     }
@@ -169,8 +153,8 @@ public final class OfflineGroups {
         if (!member.recoveryPending()) {
             return member;
         }
-        for (Map.Entry<Long, String> group : findGroupDirectories(disk).entrySet()) {
-            forceSingleVoter(disk, stores, member, group.getKey(), group.getValue());
+        for (long groupId : StoredGroups.list(disk)) {
+            forceSingleVoter(disk, stores, member, groupId, directoryOf(groupId));
         }
         MemberFile finished = member.withRecoveryFinished();
         finished.write(disk);

@@ -77,6 +77,15 @@ public interface LogStore extends AutoCloseable {
     }
 
     /**
+     * Gives back disk space that the log does not need at its current write rate: preallocated space, and entries that
+     * {@link #compact} has left. The writer calls it every few seconds after a preallocation or a compaction, until the log is idle.
+     *
+     * @param recentBytes the size of the entries that were appended in those seconds; 0 if the log is idle
+     * @throws IOException if an I/O error has made the store unusable
+     */
+    default void trim(long recentBytes) throws IOException {}
+
+    /**
      * Starts the repair of a corrupt log and makes it writable. The log now ends at {@code recovered().last()}, and the
      * files after the corruption are kept under other names. The corruption is recorded first, so that it is reported
      * each time the log is opened until {@link #endRepair} is called.

@@ -29,10 +29,26 @@ public interface Stores {
     SnapshotStore openSnapshots(Disk disk, String directory) throws IOException;
 
     /**
+     * Durably deletes what the closed stores of a group keep outside their directories. The node then deletes the
+     * directories, so stores that use nothing else need only an empty method. After a crash or a failure, it is called again
+     * before the group is next opened.
+     *
+     * @param disk the disk that contains the directories
+     * @param logDirectory the path that is passed to {@link #openLog}
+     * @param snapshotDirectory the path that is passed to {@link #openSnapshots}
+     * @throws IOException if an I/O error occurs
+     * @throws UnsupportedOperationException if nothing was deleted and the group must be kept, which is the default
+     */
+    default void delete(Disk disk, String logDirectory, String snapshotDirectory) throws IOException {
+        throw new UnsupportedOperationException(
+                "cannot delete the group: " + getClass().getName() + " does not implement Stores.delete");
+    }
+
+    /**
      * The settings and the owner of a log.
      *
      * @param segmentBytes the target size of one log file
-     * @param cacheBytes how many bytes of the newest entries to load into memory when the log is opened
+     * @param cacheBytes how many bytes of the newest entries to load into memory when the log is opened; a node passes 0, and reads entries when it needs them
      * @param clusterId the cluster ID
      * @param groupId the group ID
      * @param memberId the member ID

@@ -14,6 +14,11 @@ public final class FileStores implements Stores {
     }
 
     @Override
+    public void delete(Disk disk, String logDirectory, String snapshotDirectory) {
+        // All data is in the two directories, which the node deletes.
+    }
+
+    @Override
     public SnapshotStore openSnapshots(Disk disk, String directory) throws IOException {
         return SnapshotDirectory.open(disk, directory);
     }

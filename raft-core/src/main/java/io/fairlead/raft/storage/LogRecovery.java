@@ -392,7 +392,7 @@ final class LogRecovery {
             SegmentIndex index = segment.sparseIndex();
             for (long next = index.firstIndex(); next <= index.lastIndex(); ) {
                 List<Entry> entries = new ArrayList<>();
-                segment.readEntries(next, Long.MAX_VALUE, READ_BYTES, entries);
+                segment.readEntries(segment.file, next, Long.MAX_VALUE, READ_BYTES, entries);
                 for (Entry entry : entries) {
                     tail.addLast(entry);
                     tailBytes += entry.encodedLength();

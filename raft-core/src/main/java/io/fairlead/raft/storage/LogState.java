@@ -100,7 +100,7 @@ final class LogState {
     }
 
     /** Returns the term of the entry at {@code index}, which must be in the log. */
-    private long termAt(long index) {
+    long termAt(long index) {
         long term = beforeFirst.term();
         for (int i = 0; i < terms.size() && terms.get(i).index() <= index; i++) {
             term = terms.get(i).term();

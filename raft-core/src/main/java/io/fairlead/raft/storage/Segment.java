@@ -5,6 +5,7 @@ import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.spi.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 
@@ -15,13 +16,18 @@ import java.util.List;
  */
 final class Segment implements AutoCloseable {
     static final String SUFFIX = ".log";
+    private static final int MAX_READ_AHEAD_BYTES = 1 << 20;
 
     final String path;
     final SegmentHeader header;
+
+    /** The handle for recovery and writing. A running log keeps it open only for its newest segment. */
     final DiskFile file;
+
     private final int salt;
 
     private volatile SegmentIndex index = SegmentIndex.EMPTY;
+    private volatile boolean closed;
     private volatile long bytes;
     private volatile long usedBytes = SegmentHeader.BYTES;
     private volatile long lowestTruncationIndex = Long.MAX_VALUE;
@@ -79,6 +85,14 @@ final class Segment implements AutoCloseable {
         return usedBytes;
     }
 
+    /** Returns about how many bytes of the file precede an entry; all used bytes if the entry is in a later segment. */
+    long bytesBefore(long entryIndex) {
+        SegmentIndex marks = index;
+        return marks.isEmpty() || entryIndex > marks.lastIndex()
+                ? usedBytes
+                : marks.fileOffsetAtMark(marks.findMarkAtOrBefore(Math.max(entryIndex, marks.firstIndex())));
+    }
+
     /** Returns the lowest index from which a batch in this segment has truncated the log. */
     long lowestTruncationIndex() {
         return lowestTruncationIndex;
@@ -115,19 +129,20 @@ final class Segment implements AutoCloseable {
     }
 
     /** Adds the entries in {@code [from, to)} to {@code target}, stopping after about {@code maxBytes}. */
-    void readEntries(long from, long to, int maxBytes, List<Entry> target) throws IOException {
+    void readEntries(DiskFile source, long from, long to, int maxBytes, List<Entry> target) throws IOException {
         SegmentIndex sparseIndex = index;
         long end = Math.min(to, sparseIndex.lastIndex() + 1);
         if (sparseIndex.isEmpty() || from < sparseIndex.firstIndex() || from >= end) {
             return;
         }
-        new EntryCursor(sparseIndex, from, end, maxBytes).readEntriesInto(target);
+        new EntryCursor(source, sparseIndex, from, end, maxBytes).readEntriesInto(target);
     }
 
     /**
      * Reads entries sequentially from the nearest position in the sparse index, with a single disk read where possible.
      */
     private final class EntryCursor {
+        private final DiskFile source;
         private final SegmentIndex sparseIndex;
         private final long end;
         private final int maxBytes;
@@ -139,7 +154,8 @@ final class Segment implements AutoCloseable {
         private ByteBuffer block = ByteBuffer.allocate(0);
         private long blockOffset;
 
-        EntryCursor(SegmentIndex sparseIndex, long from, long end, int maxBytes) {
+        EntryCursor(DiskFile source, SegmentIndex sparseIndex, long from, long end, int maxBytes) {
+            this.source = source;
             this.sparseIndex = sparseIndex;
             this.nextRequested = from;
             this.end = end;
@@ -203,7 +219,11 @@ final class Segment implements AutoCloseable {
         private Entry decodeEntry(int length) throws IOException {
             Entry entry;
             try {
-                entry = Entry.decode(block.array(), (int) (position - blockOffset), length);
+                int at = (int) (position - blockOffset);
+                // A small entry gets its own array, or it would keep the whole block in memory.
+                entry = length == block.capacity()
+                        ? Entry.decode(block.array(), at, length)
+                        : Entry.decode(Arrays.copyOfRange(block.array(), at, at + length), 0, length);
             } catch (IllegalArgumentException e) {
                 throw corruptionError(e);
             }
@@ -225,8 +245,10 @@ final class Segment implements AutoCloseable {
             if (isBuffered(length)) {
                 return;
             }
-            long probable = Math.min((long) maxBytes + SegmentIndex.MARK_EVERY_BYTES, readAheadLimit() - position);
-            block = DiskFiles.readFully(file, ByteBuffer.allocate((int) Math.max(length, probable)), position);
+            long probable = Math.min(
+                    (long) Math.min(maxBytes, MAX_READ_AHEAD_BYTES) + SegmentIndex.MARK_EVERY_BYTES,
+                    readAheadLimit() - position);
+            block = DiskFiles.readFully(source, ByteBuffer.allocate((int) Math.max(length, probable)), position);
             blockOffset = position;
             if (block.limit() < length) {
                 throw corruptionError(null);
@@ -236,7 +258,7 @@ final class Segment implements AutoCloseable {
         /** Returns an upper bound for the file offset at which the requested entries end. */
         private long readAheadLimit() {
             int beyond = sparseIndex.findMarkAtOrBefore(end - 1) + 1;
-            return beyond < sparseIndex.markCount() ? sparseIndex.fileOffsetAtMark(beyond) : bytes;
+            return beyond < sparseIndex.markCount() ? sparseIndex.fileOffsetAtMark(beyond) : usedBytes;
         }
 
         private IOException corruptionError(@org.jspecify.annotations.Nullable Throwable cause) {
@@ -244,8 +266,17 @@ final class Segment implements AutoCloseable {
         }
     }
 
+    /** Records that the caller has closed {@link #file}. */
+    Segment markClosed() {
+        closed = true;
+        return this;
+    }
+
     @Override
     public void close() throws IOException {
-        file.close();
+        if (!closed) {
+            closed = true;
+            file.close();
+        }
     }
 }

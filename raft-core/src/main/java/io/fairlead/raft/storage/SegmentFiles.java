@@ -5,6 +5,7 @@ import io.fairlead.raft.spi.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentFiles implements AutoCloseable {
     private static final String SPARE = "spare";
-    private static final String TEMP_SUFFIX = ".new";
+    static final String TEMP_SUFFIX = ".new";
     private static final int CHUNK_BYTES = 1 << 20;
     /**
      * Zeros for preallocation. The buffer is direct to avoid a copy for each write, and small enough to stay in the CPU
@@ -25,11 +26,10 @@ final class SegmentFiles implements AutoCloseable {
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(128 << 10).asReadOnlyBuffer();
 
     private static final int SYNC_EVERY_BYTES = 8 << 20;
-    private static final int SMALLEST_BYTES = 64 << 10;
 
     private final Disk disk;
     private final String directory;
-    private final int segmentBytes;
+    private final SegmentSizing sizing;
     private final AtomicReference<@Nullable Spare> spare = new AtomicReference<>();
 
     /** A preallocated file for the next segment. A null file means that a thread has claimed the spare file. */
@@ -37,10 +37,10 @@ final class SegmentFiles implements AutoCloseable {
 
     private static final Spare BUSY = new Spare(null, 0);
 
-    SegmentFiles(Disk disk, String directory, int segmentBytes) {
+    SegmentFiles(Disk disk, String directory, SegmentSizing sizing) {
         this.disk = disk;
         this.directory = directory;
-        this.segmentBytes = segmentBytes;
+        this.sizing = sizing;
     }
 
     /**
@@ -50,9 +50,11 @@ final class SegmentFiles implements AutoCloseable {
      * @param minBytes the minimum size of the file
      */
     Segment createSegment(SegmentHeader header, long minBytes) throws IOException {
+        // A spare file that the writes have outgrown would keep a larger one from being prepared.
+        deleteSpareFileIf(bytes -> bytes < Math.min(minBytes, sizing.spareBytes()));
         Spare ready = spare.get();
         if (ready == null || ready.file == null || ready.bytes < minBytes || !spare.compareAndSet(ready, BUSY)) {
-            return createSegmentInNewFile(header, Math.max(minBytes, smallSegmentBytes()));
+            return createSegmentInNewFile(header, Math.max(minBytes, sizing.immediateBytes(0)));
         }
         try {
             return publishSegment(SPARE, ready.file, header.withFileBytes(ready.bytes));
@@ -102,13 +104,9 @@ final class SegmentFiles implements AutoCloseable {
             }
             file.write(chunk.duplicate(), at);
         }
-        long bytes = Math.max(Math.min(segmentBytes, end + smallSegmentBytes()), end);
+        long bytes = sizing.immediateBytes(end);
         writeZeros(file, end, bytes);
         return publishSegment(tempName, file, segment.header.withFileBytes(bytes), segment);
-    }
-
-    private long smallSegmentBytes() {
-        return Math.min(segmentBytes, Math.max(segmentBytes / 64, SMALLEST_BYTES));
     }
 
     private Segment publishSegment(String from, DiskFile file, SegmentHeader header) throws IOException {
@@ -155,6 +153,19 @@ final class SegmentFiles implements AutoCloseable {
         return spare.get() != null;
     }
 
+    /** Deletes the spare file if it is ready and its size matches. */
+    void deleteSpareFileIf(LongPredicate size) throws IOException {
+        Spare ready = spare.get();
+        if (ready != null && ready.file != null && size.test(ready.bytes) && spare.compareAndSet(ready, BUSY)) {
+            try {
+                ready.file.close();
+                disk.delete(resolvePath(SPARE));
+            } finally {
+                spare.set(null);
+            }
+        }
+    }
+
     /** Preallocates the spare file, unless it is ready or another thread has claimed it. */
     void preallocateSpareFile() throws IOException {
         if (!spare.compareAndSet(null, BUSY)) {
@@ -162,7 +173,8 @@ final class SegmentFiles implements AutoCloseable {
         }
         Spare prepared = null;
         try {
-            prepared = new Spare(preallocateFile(SPARE, segmentBytes), segmentBytes);
+            long bytes = sizing.spareBytes();
+            prepared = new Spare(preallocateFile(SPARE, bytes), bytes);
         } finally {
             spare.set(prepared);
         }
@@ -191,7 +203,7 @@ final class SegmentFiles implements AutoCloseable {
      */
     void recycleOrDelete(Segment segment) throws IOException {
         segment.close();
-        if (segment.fileSizeBytes() < segmentBytes
+        if (segment.fileSizeBytes() < sizing.spareBytes()
                 || !disk.exists(segment.path) // A failed attempt may have renamed the file already.
                 || !spare.compareAndSet(null, BUSY)) {
             disk.delete(segment.path);

@@ -132,6 +132,7 @@ final class SegmentScanner {
         }
         int readBytes = (int) Math.min(Math.max(length, WINDOW_BYTES), size - position);
         if (window.capacity() < readBytes || window.capacity() > WINDOW_BYTES) {
+            window = ByteBuffer.allocate(0); // The heap may be too small for two large batches.
             window = ByteBuffer.allocate(readBytes);
         }
         DiskFiles.readFully(file, window.clear().limit(readBytes), position);

@@ -3,6 +3,7 @@ package io.fairlead.raft.storage;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.spi.Disk;
+import io.fairlead.raft.spi.DiskFile;
 import io.fairlead.raft.spi.LogStore;
 import io.fairlead.raft.spi.Stores.LogSettings;
 import java.io.IOException;
@@ -14,6 +15,8 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The write-ahead log: an append-only sequence of {@linkplain Batch batches} in preallocated segment files. Entries are
@@ -24,18 +27,21 @@ import org.jspecify.annotations.Nullable;
  * Opening the log copies and syncs the newest segment, so all recovered entries are durable even if an earlier sync
  * failed.
  *
- * <p><b>Threads:</b> a single writer calls {@link #append} and {@link #sync}; other methods may be called concurrently
+ * <p><b>Threads:</b> a single writer calls {@link #append}, {@link #sync} and {@link #trim}; other methods may be called concurrently
  * with it.
  */
 public final class SegmentedLog implements LogStore {
-    private static final int INITIAL_BUFFER_BYTES = 16 * 1024;
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentedLog.class);
     private static final int BLOCK_BYTES = 4096;
     private static final byte[] ZEROS = new byte[BLOCK_BYTES];
-    private static final int MAX_RETAINED_BUFFER_BYTES = 8 << 20;
+
+    /** Trimming copies at most this much of a segment, because writes wait for it. */
+    private static final int MAX_COPY_BYTES = 8 << 20;
 
     private final Disk disk;
     private final String directory;
     private final SegmentHeader.Owner owner;
+    private final SegmentSizing sizing;
     private final SegmentFiles files;
     private final LogState state;
     private final Recovered recovered;
@@ -44,13 +50,15 @@ public final class SegmentedLog implements LogStore {
     /** An immutable list of the segments, oldest first. */
     private final AtomicReference<List<Segment>> segments;
 
-    /** Compacted segments whose files have yet to be recycled or deleted. */
+    /** Compacted segments whose files have yet to be recycled or deleted. Its lock is held to remove or replace a file, and to open one for reading. Appends never take it. */
     private final Queue<Segment> pendingRemoval = new ArrayDeque<>();
 
     private final AtomicReference<EntryId> beforeFirst;
     private volatile long syncedIndex;
 
-    private ByteBuffer buffer = ByteBuffer.allocateDirect(INITIAL_BUFFER_BYTES);
+    /** The first entry that the last compaction had to keep. */
+    private volatile long firstNeededIndex;
+
     private @Nullable Segment current;
     private long position;
     private long lastBatch;
@@ -95,7 +103,8 @@ public final class SegmentedLog implements LogStore {
         this.disk = disk;
         this.directory = directory;
         this.owner = owner;
-        this.files = new SegmentFiles(disk, directory, settings.segmentBytes());
+        this.sizing = new SegmentSizing(settings.segmentBytes());
+        this.files = new SegmentFiles(disk, directory, sizing);
         this.state = recovery.recoveredLogState();
         this.recovered = recovered;
         this.unusableFiles = recovery.unusableFiles();
@@ -116,14 +125,25 @@ public final class SegmentedLog implements LogStore {
         if (found.isEmpty()) {
             beginSegment(0);
         } else {
-            Segment newest = files.replaceWithSyncedCopy(found.get(found.size() - 1), position);
-            List<Segment> all = new ArrayList<>(found);
-            all.set(all.size() - 1, newest);
-            segments.set(List.copyOf(all));
-            current = newest;
+            replaceNewestWithSyncedCopy();
+            for (Segment segment : found) {
+                segment.close();
+            }
         }
         markSynced();
         failed = false;
+    }
+
+    private void replaceNewestWithSyncedCopy() throws IOException {
+        Segment newest = segments().get(segments().size() - 1);
+        current = files.replaceWithSyncedCopy(newest, position);
+        replaceSegment(newest, current);
+    }
+
+    private void replaceSegment(Segment before, Segment after) {
+        segments.set(segments().stream()
+                .map(each -> each.equals(before) ? after : each)
+                .toList());
     }
 
     @Override
@@ -178,6 +198,7 @@ public final class SegmentedLog implements LogStore {
         }
         failed = true; // Stays set if the write throws, because appending after a partial write could corrupt the log.
         int length = Batch.encodedLength(write);
+        sizing.onWritten(length);
         if (!fitsInSegment(length)) {
             rollSegment(length);
         }
@@ -192,9 +213,7 @@ public final class SegmentedLog implements LogStore {
 
     private void writeBatch(Write write, int length, boolean closing) throws IOException {
         int padding = paddingToBlockBoundary(length);
-        if (buffer.capacity() < length + padding) {
-            buffer = ByteBuffer.allocateDirect(Math.max(length + padding, buffer.capacity() * 2));
-        }
+        ByteBuffer buffer = WriteBuffers.withCapacity(length + padding);
         Batch.Header header = Batch.encode(
                 write, closing, lastBatch + 1, syncedBatch, activeSegment().checksumSalt(), position, buffer);
         buffer.limit(length + padding).put(length, ZEROS, 0, padding);
@@ -202,9 +221,6 @@ public final class SegmentedLog implements LogStore {
         lastBatch++;
         applyWriteToMetadata(write, position + header.entriesOffset(), position + length);
         position += length;
-        if (buffer.capacity() > MAX_RETAINED_BUFFER_BYTES) {
-            buffer = ByteBuffer.allocateDirect(INITIAL_BUFFER_BYTES);
-        }
     }
 
     /**
@@ -225,6 +241,7 @@ public final class SegmentedLog implements LogStore {
             syncedIndex = Math.min(syncedIndex, reset.index());
             // The log start can move backward if the state machine's data was lost. No compaction runs in that case.
             beforeFirst.set(reset);
+            firstNeededIndex = 0;
         }
         if (write.truncateFrom() != 0) {
             syncedIndex = Math.min(syncedIndex, write.truncateFrom() - 1);
@@ -244,6 +261,8 @@ public final class SegmentedLog implements LogStore {
         activeSegment().seal(lastBatch, state.lastEntryId(), position);
         activeSegment().file.sync();
         markSynced();
+        activeSegment().close();
+        sizing.updateSpareSize(neededBytes());
         beginSegment(length);
     }
 
@@ -292,28 +311,42 @@ public final class SegmentedLog implements LogStore {
 
     @Override
     public List<Entry> read(long from, long to, int maxBytes) throws IOException {
-        List<Entry> entries = new ArrayList<>();
         long end = Math.min(to, syncedIndex + 1);
+        Segment segment;
+        DiskFile file;
+        synchronized (pendingRemoval) {
+            segment = findSegment(from);
+            if (segment == null || from >= end) {
+                return List.of();
+            }
+            file = disk.open(segment.path, false);
+        }
+        try (file) {
+            List<Entry> entries = new ArrayList<>();
+            segment.readEntries(file, from, end, maxBytes, entries);
+            return entries;
+        } catch (IOException e) {
+            if (findSegment(from) != null) {
+                throw e;
+            }
+            return List.of(); // The segment was compacted during the read.
+        }
+    }
+
+    private @Nullable Segment findSegment(long entryIndex) {
         for (Segment segment : segments()) {
             SegmentIndex index = segment.sparseIndex();
-            if (!index.isEmpty() && index.firstIndex() <= from && from <= index.lastIndex()) {
-                try {
-                    segment.readEntries(from, end, maxBytes, entries);
-                } catch (IOException e) {
-                    if (segments().contains(segment)) {
-                        throw e;
-                    }
-                    return List.of(); // The segment was compacted during the read.
-                }
-                break;
+            if (index.firstIndex() <= entryIndex && entryIndex <= index.lastIndex()) {
+                return segment;
             }
         }
-        return entries;
+        return null;
     }
 
     @Override
     public void compact(long firstIndex) throws IOException {
-        synchronized (pendingRemoval) { // Only compactions take this lock, so it never blocks reads or appends.
+        synchronized (pendingRemoval) {
+            firstNeededIndex = firstIndex;
             List<Segment> all = segments();
             int removable = all.size() - 1;
             while (removable > 0 && !canCompactBefore(all, removable, firstIndex)) {
@@ -341,6 +374,75 @@ public final class SegmentedLog implements LogStore {
     private static boolean canCompactBefore(List<Segment> all, int position, long firstIndex) {
         long start = all.get(position).previousEntryId().index();
         return start < firstIndex && all.stream().skip(position).allMatch(each -> each.lowestTruncationIndex() > start);
+    }
+
+    @Override
+    public void trim(long recentBytes) throws IOException {
+        sizing.limitToRecentRate(recentBytes);
+        sizing.updateSpareSize(neededBytes());
+        files.deleteSpareFileIf(sizing::isExcessive);
+        // Trimming first needs more space. It must not stop a log that could continue in the space it has.
+        if (failed
+                || !(segments().stream().anyMatch(this::isMostlyObsolete) || isActiveSegmentOversized())
+                || disk.usableBytes() < 4L * MAX_COPY_BYTES) {
+            return;
+        }
+        synchronized (pendingRemoval) {
+            sync();
+            failed = true;
+            if (isMostlyObsolete(activeSegment())) {
+                rollSegment(0);
+            }
+            dropObsoleteEntries();
+            if (isActiveSegmentOversized()) {
+                replaceNewestWithSyncedCopy();
+            }
+            failed = false;
+        }
+    }
+
+    private long neededBytes() {
+        return segments().stream()
+                .mapToLong(each -> each.usedBytes() - obsoleteBytes(each))
+                .sum();
+    }
+
+    private long obsoleteBytes(Segment segment) {
+        return segment.bytesBefore(firstNeededIndex);
+    }
+
+    private boolean isMostlyObsolete(Segment segment) {
+        long obsolete = obsoleteBytes(segment);
+        return sizing.isExcessive(obsolete) && segment.usedBytes() - obsolete <= Math.min(obsolete, MAX_COPY_BYTES);
+    }
+
+    private boolean isActiveSegmentOversized() {
+        return position <= MAX_COPY_BYTES
+                && sizing.isExcessive(activeSegment().fileSizeBytes() - sizing.immediateBytes(position));
+    }
+
+    /** Removes compacted entries from the sealed segments. The log stays intact if this fails. */
+    private void dropObsoleteEntries() {
+        long first = Math.max(firstNeededIndex, firstIndex());
+        try {
+            compact(first);
+            files.deleteSpareFileIf(sizing::isExcessive);
+            List<Segment> all = segments();
+            Segment oldest = all.get(0);
+            // If a later batch has truncated the segment, the copy would not end where the next segment starts.
+            if (all.size() > 1
+                    && isMostlyObsolete(oldest)
+                    && oldest.equals(findSegment(first))
+                    && oldest.sparseIndex().lastIndex()
+                            == all.get(1).previousEntryId().index()) {
+                EntryId prev = new EntryId(state.termAt(first - 1), first - 1);
+                replaceSegment(oldest, SegmentRewriter.keepEntriesAfter(disk, oldest, prev, all.get(1).header));
+                advanceLogStart(prev);
+                disk.syncDirectory(directory);
+            }
+        } catch (IOException e) {
+            LOG.warn("failed to free the disk space of compacted log entries: directory={}", directory, e);
+        }
     }
 
     @Override

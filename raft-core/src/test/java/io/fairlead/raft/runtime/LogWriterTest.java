@@ -2,6 +2,7 @@ package io.fairlead.raft.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fairlead.raft.RaftConfig;
 import io.fairlead.raft.core.PersistBatch;
 import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.HardState;
@@ -28,7 +29,9 @@ class LogWriterTest {
             new GroupWorkers(worker, worker, worker, worker, worker, worker),
             new InlineSyncPolicy(new AtomicBoolean(), 1_000_000),
             1 << 20,
+            new LogMemory(RaftConfig.defaults(), () -> 1),
             persisted::add,
+            firstIndex -> {},
             (description, cause) -> failures.add(cause),
             worker,
             event -> {},

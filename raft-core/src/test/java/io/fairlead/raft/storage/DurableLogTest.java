@@ -171,6 +171,7 @@ class DurableLogTest {
             if (operation.startsWith("read ")) {
                 disk.setOperationHook(any -> {});
                 log.compact(20);
+                appendAndSyncEntries(log, 21, 30); // Overwrites the recycled file.
             }
         });
         assertThat(log.read(2, 20, 1 << 20)).isEmpty();
@@ -344,14 +345,14 @@ class DurableLogTest {
     }
 
     @Test
-    void new_segment_is_small_and_preallocated_segment_has_full_size() throws IOException {
+    void new_segment_is_small_and_preallocated_segment_of_busy_log_has_full_size() throws IOException {
         SegmentedLog log = SegmentedLog.open(disk, "log", LARGE);
-        assertThat(disk.readFileBytes("log/0000000000000001.log")).hasSize(128 << 10);
+        assertThat(disk.readFileBytes("log/0000000000000001.log")).hasSize(64 << 10);
         log.append(writeOfEntries(entry(1, 1, 100)));
         log.close();
         log = SegmentedLog.open(disk, "log", LARGE);
-        assertThat(disk.readFileBytes("log/0000000000000001.log")).hasSizeBetween(128 << 10, 129 << 10);
-        log.append(writeOfEntries(entry(1, 2, 200 << 10)));
+        assertThat(disk.readFileBytes("log/0000000000000001.log")).hasSizeBetween(64 << 10, 65 << 10);
+        log.append(writeOfEntries(entry(1, 2, 3 << 20)));
         log.compact(2);
         assertThat(disk.exists("log/spare")).as("a file that is too small").isFalse();
 
@@ -523,7 +524,7 @@ class DurableLogTest {
         try (SegmentedLog log = SegmentedLog.open(disk, "log", LARGE)) {
             Random random = new Random(1);
             long written = 4096; // Writing the segment header has already touched the first block.
-            for (int index = 1; index <= 40; index++) {
+            for (int index = 1; index <= 20; index++) {
                 long position = log.activeSegment().usedBytes();
                 log.append(Writes.writeOfEntries(entry(1, index, random.nextInt(5000))));
 

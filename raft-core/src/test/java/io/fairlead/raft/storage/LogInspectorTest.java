@@ -59,7 +59,7 @@ class LogInspectorTest {
                 .isEqualTo(end.bytes());
         assertThat(numbers).containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L);
         assertThat(disk.drainRecordedOperations()).as("changes").isEmpty();
-        assertThat(disk.openFilePaths()).as("the log itself").hasSize(2);
+        assertThat(disk.openFilePaths()).as("the log itself").hasSize(1);
     }
 
     @Test

@@ -122,7 +122,7 @@ class ReadEntriesTest {
         for (int from = 1; from <= count; from++) {
             disk.wipe();
             SegmentedLog log = SegmentedLog.open(disk, "log", new LogSettings(1 << 20, 1 << 20, 1, 1, 2, 7));
-            log.prepareNextSegment();
+            Writes.growNextSegment(log, 1 << 20);
             Entry[] old = new Entry[count];
             Arrays.setAll(old, i -> entry(1, i + 1L, SegmentIndex.MARK_EVERY_BYTES / 2));
             log.append(writeOfEntries(old));
@@ -147,7 +147,7 @@ class ReadEntriesTest {
         SegmentedLog log = openLog();
         appendAndSyncEntries(log, 1, 8);
         List<Entry> found = new ArrayList<>();
-        log.activeSegment().readEntries(6, 9, 1 << 20, found);
+        log.activeSegment().readEntries(log.activeSegment().file, 6, 9, 1 << 20, found);
         assertThat(found).isEmpty();
     }
 }

@@ -265,7 +265,7 @@ class SegmentedLogTest {
     void sparse_index_finds_any_entry_with_one_disk_read() throws IOException {
         LogSettings large = new LogSettings(32 << 20, 1 << 20, 1, 1, 2, 7);
         try (SegmentedLog log = SegmentedLog.open(disk, "log", large)) {
-            log.prepareNextSegment();
+            Writes.growNextSegment(log, 5 << 20);
             long index = 0;
             for (int batch = 0; batch < 40; batch++) {
                 Entry[] batchEntries = new Entry[100];
@@ -288,7 +288,7 @@ class SegmentedLogTest {
             for (long index = segment.sparseIndex().firstIndex(); index <= 4000; index += 7) {
                 List<Entry> found = new ArrayList<>();
                 reads.set(0);
-                counting.readEntries(index, index + 20, 10_000, found);
+                counting.readEntries(counting.file, index, index + 20, 10_000, found);
                 assertThat(found).isNotEmpty();
                 assertThat(found.get(0).index()).isEqualTo(index);
                 assertThat(reads).as("reads for entry %d", index).hasValue(1);

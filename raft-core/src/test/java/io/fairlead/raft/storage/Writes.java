@@ -1,6 +1,7 @@
 package io.fairlead.raft.storage;
 
 import io.fairlead.raft.message.Entry;
+import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.spi.LogStore.Write;
@@ -23,6 +24,13 @@ final class Writes {
 
     static Write hardStateWrite(long term, long votedFor, long commitIndex) {
         return new Write(null, 0, List.of(), new HardState(term, votedFor, commitIndex));
+    }
+
+    /** Writes enough to an empty log that its next segment has at least this size, and empties the log again. */
+    static void growNextSegment(SegmentedLog log, int bytes) throws IOException {
+        log.append(writeOfEntries(entry(1, 1, bytes / 3)));
+        log.prepareNextSegment();
+        log.append(new Write(EntryId.ZERO, 0, List.of(), null));
     }
 
     /** Appends and syncs 500-byte entries of term 1, one at a time. Six of them fill a 4 KiB segment. */
