@@ -41,7 +41,7 @@ public interface RaftListener {
 
     /**
      * Called when this member is the leader and has applied every entry that was committed before its term.
-     * Leadership ends with the next {@link #onRoleChanged}. Another member may become the leader before that, so pass
+     * Leadership ends when {@link #onRoleChanged} reports another role. Another member may become the leader before that, so pass
      * the term to other systems as a fencing token.
      *
      * @param term the term in which this member is the leader

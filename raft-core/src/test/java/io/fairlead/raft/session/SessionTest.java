@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the client side of exactly-once commands (rules in docs/internals/raft.md). */
@@ -63,6 +64,41 @@ class SessionTest {
 
     private static ByteBuffer incrementCommand(long amount) {
         return Ledger.incrementCommand(amount);
+    }
+
+    @Test
+    void short_timeouts_end_commands_in_flight_and_in_the_queue_on_time() {
+        Session<Long> session = openSession();
+        raft.scriptOutcomes(ScriptedOutcome.HELD, ScriptedOutcome.HELD, ScriptedOutcome.HELD);
+        List<CompletionStage<Long>> commands = Stream.of(9000, 20, 9000, 10)
+                .map(millis -> session.propose(incrementCommand(1), Duration.ofMillis(millis)))
+                .toList();
+        raft.advanceTime(Duration.ofMillis(10));
+        assertThat(failureOf(commands.get(3)).effect()).isEqualTo(Effect.NONE);
+        raft.advanceTime(Duration.ofMillis(10));
+        assertThat(failureOf(commands.get(1)).effect()).isEqualTo(Effect.UNKNOWN);
+    }
+
+    @Test
+    void opening_and_closing_time_out_during_an_attempt() {
+        Session<Long> session = openSession();
+        raft.scriptOutcomes(ScriptedOutcome.HELD, ScriptedOutcome.HELD);
+        List<CompletionStage<?>> requests = List.of(session.close(), group.openSession());
+        raft.advanceTime(COMMAND_TIMEOUT);
+        requests.forEach(request -> assertThat(failureOf(request).effect()).isEqualTo(Effect.UNKNOWN));
+    }
+
+    @Test
+    void queued_commands_fail_when_the_group_stops() {
+        Session<Long> session = openSession();
+        raft.scriptOutcomes(ScriptedOutcome.LOST, ScriptedOutcome.LOST, ScriptedOutcome.LOST);
+        List<CompletionStage<Long>> commands = Stream.generate(() -> session.propose(incrementCommand(1)))
+                .limit(4)
+                .toList();
+        raft.close();
+        assertThat(commands)
+                .extracting(command -> failureOf(command).effect())
+                .containsExactly(Effect.UNKNOWN, Effect.UNKNOWN, Effect.UNKNOWN, Effect.NONE);
     }
 
     @Test
