@@ -129,6 +129,7 @@ nav:
       - State machine contract: library/state-machine.md
       - Writes, retries and exactly-once: library/writes.md
       - Linearizable and stale reads: library/reads.md
+      - Exceptions and timeouts: library/failures.md
       - Membership changes: library/membership.md
       - Settings: library/settings.md
       - TLS, custom transports and storage: library/transport-and-storage.md

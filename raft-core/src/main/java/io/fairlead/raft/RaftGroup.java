@@ -20,7 +20,8 @@ import java.util.function.Supplier;
  * apply thread, so a callback that blocks delays every later command.
  *
  * <p><b>Failure:</b> failures are reported through the returned stage, always as a {@link RaftException} that tells
- * what is known about the effect.
+ * what is known about the effect. Proposals and reads fail after {@link RaftConfig#requestTimeout()}, also while the
+ * state machine or a listener blocks.
  *
  * @param <R> the result type of the state machine
  */
@@ -141,7 +142,7 @@ public interface RaftGroup<R> extends AutoCloseable {
      * <p>A failure of the handler is returned to the requesting member. A {@link NotAcceptedException} keeps its type
      * and reason. Any other exception is passed on as text.
      *
-     * @param answerer the handler, which replaces the previous one. It is called on the group's notifier thread and
+     * @param answerer the handler, which replaces the previous one. It is called on a thread that all groups share, and
      *     must not block. Its response is limited to {@value #MAX_QUESTION_BYTES} bytes and is copied as soon as it is
      *     available
      */
@@ -329,7 +330,8 @@ public interface RaftGroup<R> extends AutoCloseable {
 
     /**
      * Takes a snapshot of the state that this member has applied. No snapshot is taken if nothing has been applied
-     * since the last one, or if nothing has been applied at all.
+     * since the last one, or if nothing has been applied at all. Writing may take any time, but the stage fails if the
+     * apply thread is blocked for {@link RaftConfig#requestTimeout()}.
      *
      * @return the last index in the snapshot, once the snapshot is durable; if none was taken, the index of the
      *     previous snapshot, or 0
@@ -337,7 +339,9 @@ public interface RaftGroup<R> extends AutoCloseable {
     CompletionStage<Long> takeSnapshot();
 
     /**
-     * Stops the group on this member. If this member is the leader, it first tries to transfer leadership.
+     * Stops the group on this member. If this member is the leader, it first tries to transfer leadership. If the
+     * apply thread is blocked, leadership and proposals still end in time, but this method waits until the state
+     * machine can be closed.
      *
      * @param patience the timeout for the leadership transfer; zero or greater
      */

@@ -268,7 +268,8 @@ public final class RaftNode implements AutoCloseable {
     }
 
     /**
-     * Closes all groups, and then the transport, the threads and the data directory.
+     * Closes all groups, and then the transport, the threads and the data directory. It waits for application code that
+     * is still running on those threads; {@link #beginClose} does not block.
      *
      * @throws IllegalStateException if it is called from a callback or listener while a group is running, because it
      *     would wait for the thread that runs them
@@ -277,8 +278,15 @@ public final class RaftNode implements AutoCloseable {
     public void close() {
         host.checkCloseWouldNotDeadlock();
         host.beginClose(config.shutdownPatience()).join();
-        transport.close();
-        host.closeWorkers();
+        try {
+            transport.close();
+        } finally {
+            host.closeWorkers();
+            unlockDirectory();
+        }
+    }
+
+    private void unlockDirectory() {
         try {
             lock.close();
         } catch (Exception e) {
@@ -526,7 +534,7 @@ public final class RaftNode implements AutoCloseable {
                         randomness);
                 host.setNewAddresses(newAddresses);
                 return new RaftNode(memberId, member.incarnation(), config, workers, network, lock, host);
-            } catch (IOException | RuntimeException e) {
+            } catch (Throwable e) {
                 try {
                     lock.close();
                 } catch (Exception suppressed) {

@@ -332,8 +332,10 @@ public final class Group<R> implements RaftGroup<R> {
         return result;
     }
 
+    /** Has the same reason as a read that the loop times out, so that callers try another member. */
     private NotAcceptedException readTimeoutException() {
-        return blockedException("consensus or apply");
+        return new NotAcceptedException(
+                Refusal.NOT_LEADER, published.status().leader(), describeBlockedThread("consensus or apply"));
     }
 
     private <T> T callReadFunction(Supplier<T> read) {
@@ -491,6 +493,7 @@ public final class Group<R> implements RaftGroup<R> {
     }
 
     private CompletionStage<Configuration> requestChange(Membership target, long version, boolean mayForward) {
+        Objects.requireNonNull(target, "target");
         CompletableFuture<Configuration> done = new GuardedFuture<>(loopGuard);
         // The callbacks of existing programs expect a failure inside a CompletionException, as a copy reports it.
         return submitToLoop(

@@ -1,6 +1,5 @@
 package io.fairlead.raft.runtime;
 
-
 import io.fairlead.raft.RaftListener;
 import io.fairlead.raft.RaftStatus;
 import java.util.concurrent.CompletableFuture;
