@@ -91,6 +91,8 @@ final class Acceptor {
                     @Override
                     protected void initChannel(Channel channel) {
                         limitPendingHandshakes(channel);
+                        channel.pipeline()
+                                .addLast(new TlsMismatchHandler(config.tls().isPresent()));
                         config.tls().ifPresent(tls -> channel.pipeline().addLast(tls.newServerHandler(channel)));
                         channel.pipeline().addLast(new InboundConnection.Handler(context, self, responder));
                     }

@@ -36,7 +36,6 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // Netty futures can be ignored: a failed operation closes the channel.
 final class InboundConnection {
     private static final Logger LOG = LoggerFactory.getLogger(InboundConnection.class);
-    private static final byte TLS_HANDSHAKE_RECORD = 0x16;
 
     private final TransportContext context;
     private final Acceptor acceptor;
@@ -229,11 +228,6 @@ final class InboundConnection {
             ByteBuf in = (ByteBuf) message;
             if (!hasRead && in.isReadable()) {
                 hasRead = true;
-                if (in.getByte(in.readerIndex()) == TLS_HANDSHAKE_RECORD) {
-                    // From these bytes, a TLS client learns that this port does not use TLS.
-                    ctx.writeAndFlush(
-                            ctx.alloc().ioBuffer().writeInt(Wire.MAGIC).writeZero(Wire.HEADER_BYTES));
-                }
                 if (context.config().guests().isPresent() && isTextProtocol(in.getByte(in.readerIndex()))) {
                     handOffToTextProtocolHandler(
                             ctx, in, context.config().guests().get());

@@ -104,7 +104,7 @@ public final class NettyTransport implements Transport {
         Resolver resolver = new Resolver("raft-resolve-" + Long.toUnsignedString(config.memberId()));
         TransportContext context = new TransportContext(
                 config, new LocalIdentity(config), io, resolver, counters, new LogSuppressor(), receiver);
-        // next() is not used, because its order pairs the consensus loops with different event loops.
+        // Calling next() here would change which event loops the consensus loops and the peers get.
         OutboundCalls calls =
                 new OutboundCalls(context, (EventLoop) group.iterator().next());
         HandshakeResponder responder = new HandshakeResponder(context, calls, id -> Optional.ofNullable(findPeer(id)));

@@ -75,8 +75,8 @@ final class OutboundCalls {
             case NONE -> null;
             case WRONG_MEMBER ->
                 new UnsupportedOperationException(
-                        peer
-                                + " runs an earlier release that does not support joining: upgrade it, or add this member with changeMembership() on the leader");
+                        peer + " runs an earlier release that does not support joining: upgrade it,"
+                                + " or add this member with changeMembership() on the leader");
             case WRONG_CLUSTER ->
                 new IllegalArgumentException(peer + " has the cluster ID " + reply.clusterId()
                         + ", but this process has " + context.config().clusterId()

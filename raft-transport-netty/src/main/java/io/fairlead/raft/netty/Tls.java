@@ -187,9 +187,8 @@ public final class Tls {
                         "the remote side does not use TLS, but this member does; enable TLS on both or on neither");
             }
             if (cause instanceof CertificateException) {
-                return Optional.of(
-                        "this member rejected the certificate of the remote side, which must be signed by a trusted CA and match the address: "
-                                + cause.getMessage());
+                return Optional.of("this member rejected the certificate of the remote side, which must"
+                        + " be signed by a trusted CA and match the address: " + cause.getMessage());
             }
         }
         return isRefusedCertificate(failure)
