@@ -107,7 +107,8 @@ public final class RaftNode implements AutoCloseable {
 
     /**
      * Opens a group. On the first start, this bootstraps the group with {@code initial} as its members. If this member
-     * already has data for the group, it resumes with the stored membership, and logs a warning if {@code initial} has other addresses; see {@link Builder#newAddresses}. If bootstrapping has not finished because
+     * already has data for the group, it resumes with the stored membership, and logs a warning if {@code initial} has
+     * other addresses; see {@link Builder#newAddresses}. If bootstrapping has not finished because
      * a member never started, all members can be restarted with a different membership.
      *
      * <p>With an empty membership, this member joins an existing group. It waits for the leader to contact it, which
@@ -384,7 +385,8 @@ public final class RaftNode implements AutoCloseable {
          * Replaces the stored addresses of members in all groups, for a restart after the members have moved. The node
          * uses the addresses at once, and the leader of each group stores them. By default, the stored addresses apply.
          *
-         * @param newAddresses the members at their current addresses, the same on every node; only IDs and addresses are used, so no member is added or removed
+         * @param newAddresses the members at their current addresses, the same on every node; only IDs and addresses
+         *     are used, so no member is added or removed
          * @return this builder
          */
         public Builder newAddresses(Membership newAddresses) {

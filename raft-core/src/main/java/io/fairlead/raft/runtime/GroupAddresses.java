@@ -128,7 +128,10 @@ final class GroupAddresses {
         if (unused.isPresent()) {
             return List.of(unused.get());
         }
-        if (server.leader() != 0 || server.term() == 0 || stored.members().size() < 2) {
+        if (server.leader() != 0
+                || server.lastLeaderContactNanos() >= 0
+                || server.term() == 0
+                || stored.members().size() < 2) {
             return List.of();
         }
         SortedMap<Long, String> addresses = new TreeMap<>();

@@ -94,7 +94,7 @@ public interface Transport extends AutoCloseable {
      *
      * @param address the address in this transport's format; it may be this process's own
      * @param groupId the group ID
-     * @param request the request, at most 3 KiB
+     * @param request the request, from 1 byte to 3 KiB
      * @return the response. The caller cancels the future when it stops waiting. It retries after a failure, except
      *     after {@link IllegalArgumentException} (the address is invalid, or the process there rejects this one) and
      *     {@link UnsupportedOperationException} (that process does not support calls)
@@ -144,7 +144,10 @@ public interface Transport extends AutoCloseable {
          */
         default void onNotSent(long groupId, RaftMessage message) {}
 
-        /** Called when the transport is closed. If the application has closed it before the node, the node's groups stop. A transport does not have to report this. */
+        /**
+         * Called when the transport is closed. If the application has closed it before the node, the node's groups
+         * stop. A transport does not have to report this.
+         */
         default void onClosed() {}
 
         /**

@@ -4,6 +4,7 @@ import static io.fairlead.raft.netty.LoopbackCluster.await;
 import static io.fairlead.raft.netty.LoopbackCluster.freeAddresses;
 import static io.fairlead.raft.netty.LoopbackCluster.increment;
 import static io.fairlead.raft.netty.LoopbackCluster.network;
+import static io.fairlead.raft.netty.LoopbackCluster.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,8 +12,11 @@ import io.fairlead.raft.Consistency;
 import io.fairlead.raft.InvalidConfigException;
 import io.fairlead.raft.Membership;
 import io.fairlead.raft.RaftGroup;
+import io.fairlead.raft.RaftNode;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -85,6 +89,25 @@ class NewAddressesTest {
 
         assertThat(await(group.explain()))
                 .anySatisfy(finding -> assertThat(finding).contains(addresses[1], "newAddresses"));
+    }
+
+    @Test
+    void member_that_joins_at_every_start_can_move() throws Exception {
+        for (Membership members : List.of(at("01"), at("23"))) {
+            UnaryOperator<RaftNode.Builder> options = builder ->
+                    builder.config(settings().allowsJoining(true).build()).newAddresses(members);
+            RaftNode node = cluster.createNode(network(2, members.addressOf(2)), options);
+            RaftGroup<Long> group = node.openGroup(Membership.of(), new Counter());
+            node.start();
+            CompletionStage<?> joined = group.join(members.addressOf(1));
+            cluster.start(members.without(2), options);
+
+            await(joined);
+            Nodes.awaitCondition(
+                    "the address",
+                    () -> Membership.of(group.configuration()).addressOf(2).equals(members.addressOf(2)));
+            cluster.stopAll();
+        }
     }
 
     @Test
