@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> the loop; futures are completed on the notifier.
  */
 final class AdminContext {
+    private static final Duration MIN_REPLY_TIMEOUT = Duration.ofSeconds(1);
+
     final GroupContext<?> group;
     final RaftServer server;
     final Inbox inbox;
@@ -67,6 +69,11 @@ final class AdminContext {
 
     Worker.Timer schedule(Duration delay, LoopTask task) {
         return group.workers().loop().schedule(delay.toNanos(), () -> inbox.offer(task));
+    }
+
+    /** Returns how long a running member may be silent. An election timeout can be too short for it to reconnect. */
+    Duration replyTimeout() {
+        return config.electionTimeout().compareTo(MIN_REPLY_TIMEOUT) > 0 ? config.electionTimeout() : MIN_REPLY_TIMEOUT;
     }
 
     /** Returns the index of the active configuration. */

@@ -142,6 +142,7 @@ sealed interface AdminMessage {
 
     Configuration configuration();
 
+    @SuppressWarnings("EnumOrdinal") // The order of the constants is part of the wire format.
     default byte[] encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {

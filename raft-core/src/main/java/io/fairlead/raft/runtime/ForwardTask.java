@@ -21,7 +21,7 @@ final class ForwardTask implements AdminTask {
     ForwardTask(AdminContext context, Request request, CompletableFuture<?> done, Consumer<Reply> onEnded, long now) {
         this.context = context;
         this.request = request;
-        this.forwarded = new ForwardedRequest(context, request, context.config.electionTimeout(), now);
+        this.forwarded = new ForwardedRequest(context, request, context.replyTimeout(), now);
         this.done = done;
         this.onEnded = onEnded;
     }
@@ -33,8 +33,7 @@ final class ForwardTask implements AdminTask {
             return false;
         }
         // Wait briefly until this member sees the effect, because callers base their next request on its view.
-        completeByNanos =
-                Math.min(completeByNanos, now + context.config.electionTimeout().toNanos());
+        completeByNanos = Math.min(completeByNanos, now + context.replyTimeout().toNanos());
         if (result.isSuccess() && now < completeByNanos && !isEffectVisible(result)) {
             return false;
         }

@@ -104,7 +104,7 @@ final class ForwardedRequest {
 
     private @Nullable Reply checkReceiverResponds(long now) {
         boolean stillLeads = server.leader() == receiver && server.term() == firstToken.term();
-        Duration limit = stillLeads ? context.config.requestTimeout() : context.config.electionTimeout();
+        Duration limit = stillLeads ? context.config.requestTimeout() : context.replyTimeout();
         return now - silentSinceNanos >= limit.toNanos()
                 ? Reply.of(State.UNKNOWN, "member " + receiver + ", which was the leader, did not report the result")
                 : null;

@@ -97,7 +97,7 @@ final class JoinCalls {
             CompletableFuture<byte[]> call = endpoint.call;
             if (call != null && call.isDone()) {
                 endpoint.call = null;
-                endpoint.deadlineNanos = now + context.config.electionTimeout().toNanos() / 2;
+                endpoint.deadlineNanos = now + context.replyTimeout().toNanos() / 4;
                 Reply reply = call.handle((bytes, failure) -> readReply(endpoint, bytes, failure))
                         .join()
                         .orElse(null);

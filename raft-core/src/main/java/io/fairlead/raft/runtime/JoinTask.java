@@ -85,7 +85,7 @@ final class JoinTask implements AdminTask {
             end();
         }
         boolean isLeaderSilent = now - Math.max(startNanos, contactNanos)
-                > context.config.electionTimeout().toNanos();
+                > context.replyTimeout().toNanos();
         if (!ended && host.transportStarted().get() && (isLeaderSilent || (!isMember && admittedVersion == 0))) {
             callLeader(now);
         } else if (calls != null) {

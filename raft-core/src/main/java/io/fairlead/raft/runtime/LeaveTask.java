@@ -44,7 +44,7 @@ final class LeaveTask implements AdminTask {
         if (attempt == null && now >= nextAttemptNanos) {
             Request request = context.newRequest(Kind.LEAVE, server.commitIndex(), Configuration.empty());
             attempt = new ForwardedRequest(
-                    context, request, context.config.electionTimeout().multipliedBy(3), now);
+                    context, request, context.replyTimeout().multipliedBy(2), now);
         }
         ForwardedRequest current = attempt;
         if (current != null) {
@@ -89,8 +89,7 @@ final class LeaveTask implements AdminTask {
         return server.repairState() == Standing.WHOLE
                 && context.isConfigurationCommitted()
                 && !server.configuration().contains(context.self)
-                && context.lastLeaderContact(now)
-                        < now - context.config.electionTimeout().toNanos();
+                && context.lastLeaderContact(now) < now - context.replyTimeout().toNanos();
     }
 
     private boolean giveUp() {

@@ -39,7 +39,7 @@ final class Promotion {
     void advance(long now) {
         if (attempt == null && now >= nextAttemptNanos) {
             Request request = context.newRequest(Kind.CHANGE, context.version(), withSelfAsVoter());
-            attempt = new ForwardedRequest(context, request, context.config.electionTimeout(), now);
+            attempt = new ForwardedRequest(context, request, context.replyTimeout(), now);
         }
         Reply result = attempt == null ? null : attempt.advance(now);
         if (result != null) {

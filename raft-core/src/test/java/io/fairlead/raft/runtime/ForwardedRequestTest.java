@@ -91,7 +91,7 @@ class ForwardedRequestTest {
         cluster.dropMessages(message -> message instanceof LeaderAnswer && message.to() == 1);
         List<CompletionStage<?>> requests = List.of(
                 group(2).transferLeadership(0), group(2).changeMembership(cluster.initial, -1), group(3).leave());
-        cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT.multipliedBy(4));
+        cluster.advanceTime(Duration.ofMillis(2_500));
 
         for (CompletionStage<?> request : requests) {
             assertThat(request.toCompletableFuture()).isDone();

@@ -115,8 +115,7 @@ class TutorialTest {
         start(4, TLS);
         assertEquals("leader=0 voters=[]", type(4, "status"));
 
-        int leader = Integer.parseInt(type(1, "status").split("[= ]")[1]);
-        assertEquals("voters=[1, 2, 3, 4]", type(leader, "add-member 4 " + addresses.get(3)));
+        assertEquals("voters=[1, 2, 3, 4]", type(1, "add-member 4 " + addresses.get(3)));
         assertEquals("7", retry(4, "get pears"));
     }
 
