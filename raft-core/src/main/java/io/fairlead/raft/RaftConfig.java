@@ -137,6 +137,13 @@ public final class RaftConfig {
     }
 
     /**
+     * {@return the size of the applied entries, in bytes, that triggers an automatic snapshot} If the previous snapshot is larger, its size is used instead. This applies to a state machine that keeps its state in memory, and to one with file snapshots while its durable index does not advance.
+     */
+    public long snapshotEveryBytes() {
+        return values.snapshotEveryBytes;
+    }
+
+    /**
      * {@return the rate limit for snapshot transfers, in bytes per second} The limit is shared by all groups of a node.
      * It applies separately to sending and to receiving.
      */
@@ -278,6 +285,7 @@ public final class RaftConfig {
         private @Nullable Long logMemoryBytes;
         private int segmentBytes = 64 << 20;
         private long snapshotEveryEntries = 100_000;
+        private long snapshotEveryBytes = 128L << 20;
         private long snapshotBytesPerSecond = 128L << 20;
         private long retainedEntries = 10_000;
         private long retainedBytes = 64L << 20;
@@ -307,6 +315,7 @@ public final class RaftConfig {
             logMemoryBytes = other.logMemoryBytes;
             segmentBytes = other.segmentBytes;
             snapshotEveryEntries = other.snapshotEveryEntries;
+            snapshotEveryBytes = other.snapshotEveryBytes;
             snapshotBytesPerSecond = other.snapshotBytesPerSecond;
             retainedEntries = other.retainedEntries;
             retainedBytes = other.retainedBytes;
@@ -485,6 +494,17 @@ public final class RaftConfig {
         }
 
         /**
+         * Sets the size of the applied entries between {@linkplain RaftConfig#snapshotEveryBytes() automatic snapshots}.
+         *
+         * @param snapshotEveryBytes at least 1; the default is 128 MiB
+         * @return this builder
+         */
+        public Builder snapshotEveryBytes(long snapshotEveryBytes) {
+            this.snapshotEveryBytes = snapshotEveryBytes;
+            return this;
+        }
+
+        /**
          * Sets the {@linkplain RaftConfig#snapshotBytesPerSecond() rate limit} for snapshot transfers.
          *
          * @param snapshotBytesPerSecond at least 64 KiB; the default is 128 MiB
@@ -638,6 +658,7 @@ public final class RaftConfig {
             checkMinimum(problems, "log-memory-bytes", Objects.requireNonNullElse(logMemoryBytes, 0L), 0);
             checkMinimum(problems, "segment-bytes", segmentBytes, 4096);
             checkMinimum(problems, "snapshot-every-entries", snapshotEveryEntries, 1);
+            checkMinimum(problems, "snapshot-every-bytes", snapshotEveryBytes, 1);
             checkMinimum(problems, "snapshot-bytes-per-second", snapshotBytesPerSecond, 64 << 10);
             checkMinimum(problems, "retained-entries", retainedEntries, 0);
             checkMinimum(problems, "retained-bytes", retainedBytes, 0);

@@ -55,6 +55,7 @@ class SnapshotCorruptionTest {
 
     private static long latestSnapshotId(Map<String, byte[]> files) throws IOException {
         try (SnapshotDirectory found = SnapshotDirectory.open(DiskImages.createDisk(DIRECTORY, files), DIRECTORY)) {
+            found.verify(found.latest().orElseThrow());
             return found.latest().map(SnapshotMeta::id).orElse(0L);
         }
     }

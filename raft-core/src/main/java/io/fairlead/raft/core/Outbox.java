@@ -56,6 +56,9 @@ public interface Outbox {
      */
     void requestSnapshot(long peer, long atLeast);
 
+    /** Reports that a peer is offered a snapshot, and will need the entries after it. */
+    default void onSnapshotOffered(long peer, SnapshotMeta snapshot) {}
+
     /**
      * Fetches and stores a snapshot from member {@code from}, and then reports {@link RaftServer#onSnapshotReceived} or
      * {@link RaftServer#onSnapshotFailed}. Cancels any fetch of another snapshot.

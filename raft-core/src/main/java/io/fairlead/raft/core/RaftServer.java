@@ -192,6 +192,28 @@ public final class RaftServer {
         }
     }
 
+    /** Called when the newest snapshot can no longer be offered. Another is requested when a follower needs one. */
+    public void onSnapshotUnavailable() {
+        newestSnapshot = null;
+    }
+
+    /** Returns whether this member leads, and waits for a peer to fetch and install a snapshot. */
+    public boolean isSendingSnapshotTo(long peer) {
+        Progress progress = progressOf(peer);
+        return progress != null && progress.state() == Progress.State.SNAPSHOT;
+    }
+
+    /** Returns a peer's match index, or 0 if this member does not replicate to it. */
+    public long matchIndexOf(long peer) {
+        Progress progress = progressOf(peer);
+        return progress == null ? 0 : progress.matchIndex();
+    }
+
+    private @Nullable Progress progressOf(long peer) {
+        Leadership leadership = leadership();
+        return leadership == null ? null : leadership.progressOf(peer);
+    }
+
     /** Called when the snapshot requested by {@link Outbox#fetchSnapshot} has been fetched and is durable. */
     public void onSnapshotReceived(SnapshotMeta snapshot, long now) {
         snapshotHandler.onSnapshotReceived(snapshot);

@@ -31,6 +31,7 @@ final class SnapshotOffers {
             }
         } else {
             progress.becomeSnapshot(snapshot.lastIncluded().index(), now);
+            server.outbox.onSnapshotOffered(progress.peer, snapshot);
             server.sendWhenTermDurable(
                     new InstallSnapshot(server.settings.memberId(), progress.peer, server.term(), snapshot));
         }

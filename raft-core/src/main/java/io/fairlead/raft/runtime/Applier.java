@@ -11,11 +11,9 @@ import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.message.SnapshotMeta;
 import io.fairlead.raft.spi.Clock;
 import io.fairlead.raft.spi.LogStore;
-import io.fairlead.raft.spi.SnapshotStore;
 import io.fairlead.raft.spi.StateMachine;
 import io.fairlead.raft.spi.Worker;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -45,7 +43,7 @@ final class Applier<R> {
     private final long source;
     private final StateMachine<R> stateMachine;
     private final LogStore entries;
-    private final SnapshotStore snapshots;
+    private final StateSnapshots snapshots;
     private final PendingProposals<R> pending;
     private final PublishedState published;
     private final Listener reports;
@@ -104,7 +102,7 @@ final class Applier<R> {
             long source,
             StateMachine<R> stateMachine,
             LogStore entries,
-            SnapshotStore snapshots,
+            StateSnapshots snapshots,
             PendingProposals<R> pending,
             PublishedState published,
             EntryId applied,
@@ -212,7 +210,10 @@ final class Applier<R> {
             restoreSnapshot(restore.snapshot());
         } else if (task instanceof ApplierTask.TakeSnapshot take) {
             applyBatch();
-            captureSnapshot(take.snapshotId());
+            captureSnapshot(take.random());
+        } else if (task instanceof ApplierTask.QueryDurableIndex query) {
+            durableIndex = stateMachine.durableIndex();
+            query.result().accept(durableIndex);
         }
     }
 
@@ -278,6 +279,7 @@ final class Applier<R> {
                 proposal.committedNanos = committedNanos;
             }
             batch.add(entry, proposal);
+            snapshots.onCommand(index);
         } else if (entry.kind() == EntryKind.CONFIGURATION) {
             configurations.add(new ConfigurationAt(entry.id(), Configuration.decode(entry.payload())));
         }
@@ -316,6 +318,7 @@ final class Applier<R> {
         runningCallbacks = true;
         batch.completeProposals(startNanos);
         runningCallbacks = false;
+        snapshots.onBatchApplied(batch.bytes());
         uncheckedBytes += batch.bytes();
         if (applied.index() - durableCheckedAt >= ENTRIES_BETWEEN_DURABLE_CHECKS
                 || uncheckedBytes >= BYTES_BETWEEN_DURABLE_CHECKS) {
@@ -356,8 +359,9 @@ final class Applier<R> {
         // After the loss of the log, the state machine can be ahead of the snapshot. It keeps its state then, because
         // the applied index must never decrease (figure 2): reads would return older data than before.
         if (last.index() >= applied.index()) {
-            try (InputStream stream = snapshots.open(snapshot)) {
-                stateMachine.restore(stream, last.index());
+            // A restore that brings no command would not be repeated after a crash, so it must not begin.
+            if (!snapshots.isDurableWithout(snapshot)) {
+                snapshots.restore(snapshot);
             }
             applied = last;
         }
@@ -369,7 +373,7 @@ final class Applier<R> {
         reports.onSnapshotRestored(snapshot);
     }
 
-    private void captureSnapshot(long snapshotId) {
+    private void captureSnapshot(long random) {
         // A snapshot must record the term and configuration at its last entry (§7). Both are unknown until the replay
         // reaches that entry, and a wrong term would break the receiver's AppendEntries consistency check.
         if (collectedIndex < applied.index()) {
@@ -378,12 +382,16 @@ final class Applier<R> {
             return;
         }
         SnapshotMeta draft = new SnapshotMeta(
-                snapshotId,
+                snapshots.newSnapshotId(random, applied.index()),
                 applied,
                 configuration.configuration(),
                 configuration.id().index(),
                 0,
                 0);
-        reports.onSnapshotCaptured(draft, stateMachine.snapshotAt(applied.index()));
+        try {
+            reports.onSnapshotCaptured(draft, snapshots.capture(applied.index()));
+        } catch (IOException e) {
+            reports.onSnapshotWriteFailed(e);
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.SnapshotMeta;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A task in the applier's queue. */
@@ -26,8 +27,11 @@ sealed interface ApplierTask {
     /** Replaces the state machine's state with a snapshot. */
     record Restore(SnapshotMeta snapshot) implements ApplierTask {}
 
-    /** Captures the state machine's current state, to be written as the snapshot with this ID. */
-    record TakeSnapshot(long snapshotId) implements ApplierTask {}
+    /** Captures the state machine's current state for a snapshot, whose ID is derived from {@code random}. */
+    record TakeSnapshot(long random) implements ApplierTask {}
+
+    /** Passes the state machine's current durable index to {@code result}. */
+    record QueryDurableIndex(LongConsumer result) implements ApplierTask {}
 
     /** Closes the state machine. */
     record Close(CompletionCallback done) implements ApplierTask {}

@@ -82,7 +82,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
                 source,
                 context.stateMachine(),
                 context.log(),
-                context.snapshots(),
+                context.stateSnapshots(),
                 pending,
                 published,
                 recovery.applied(),
@@ -415,7 +415,12 @@ final class Effects<R> implements Outbox, Applier.Listener {
 
     @Override
     public void requestSnapshot(long peer, long minIndex) {
-        snapshots.provideSnapshotForFollower(minIndex);
+        snapshots.provideSnapshotForFollower(peer, minIndex);
+    }
+
+    @Override
+    public void onSnapshotOffered(long peer, SnapshotMeta snapshot) {
+        snapshots.onSnapshotOffered(peer, snapshot);
     }
 
     @Override

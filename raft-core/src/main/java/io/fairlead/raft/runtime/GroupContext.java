@@ -21,6 +21,7 @@ record GroupContext<R>(
         Configuration initial,
         LogStore log,
         SnapshotStore snapshots,
+        StateSnapshots stateSnapshots,
         ConfigurationFile configurationFile,
         NewestConfigurationStore newestConfiguration,
         RepairStateFile repairStateFile,

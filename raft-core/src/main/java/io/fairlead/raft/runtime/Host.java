@@ -264,6 +264,7 @@ public final class Host implements Transport.Receiver {
                     configuration,
                     entries,
                     snapshotStore,
+                    new StateSnapshots(stateMachine, snapshotStore, disk, directory),
                     ConfigurationFile.forLogStart(disk, directory, sessions),
                     NewestConfigurationStore.open(disk, directory),
                     new RepairStateFile(disk, directory),

@@ -83,11 +83,7 @@ final class LogCompactor {
         try {
             // Save the configuration before deleting its entry (§7). Otherwise a restart would restore an older
             // configuration, and count majorities among the wrong members.
-            if (configuration.id().index() > writtenConfigurationIndex
-                    && configuration.id().index() <= target) {
-                configurations.write(configuration);
-                writtenConfigurationIndex = configuration.id().index();
-            }
+            saveConfiguration(configuration, target);
             entries.compact(target + 1);
             log.debug("log compacted: group={} index={}", groupId, target);
         } catch (IOException e) {
@@ -95,6 +91,27 @@ final class LogCompactor {
         }
         // Report the first index even after a failure, because some entries may already have been deleted.
         compacted.accept(entries.firstIndex());
+    }
+
+    private void saveConfiguration(ConfigurationAt configuration, long target) throws IOException {
+        if (configuration.id().index() > writtenConfigurationIndex
+                && configuration.id().index() <= target) {
+            configurations.write(configuration);
+            writtenConfigurationIndex = configuration.id().index();
+        }
+    }
+
+    /** Saves the configuration that an installed snapshot brought, because a start may ignore a snapshot without contents. */
+    void saveConfigurationAtLogStart(RaftServer server) {
+        long index = server.firstIndex() - 1;
+        ConfigurationAt configuration = server.configurationAt(index);
+        background.execute(() -> {
+            try {
+                saveConfiguration(configuration, index);
+            } catch (IOException e) {
+                log.warn("could not save the configuration: group={} index={}", groupId, index, e);
+            }
+        });
     }
 
     /**

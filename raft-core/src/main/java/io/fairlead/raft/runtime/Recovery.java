@@ -15,9 +15,7 @@ import io.fairlead.raft.spi.Damage;
 import io.fairlead.raft.spi.LogStore;
 import io.fairlead.raft.spi.LogStore.ConfigurationEntry;
 import io.fairlead.raft.spi.LogStore.Recovered;
-import io.fairlead.raft.spi.StateMachine;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,13 +31,15 @@ import org.slf4j.LoggerFactory;
  * @param replayedFrom the applier receives the entries after this one; it is {@code applied} unless data was lost
  * @param appliedConfiguration the active configuration at {@code replayedFrom}
  * @param writtenConfigurationIndex the index of the configuration in the {@link ConfigurationFile}
+ * @param snapshot the snapshot that the member starts from
  */
 record Recovery(
         RestoredState restored,
         EntryId applied,
         EntryId replayedFrom,
         ConfigurationAt appliedConfiguration,
-        long writtenConfigurationIndex) {
+        long writtenConfigurationIndex,
+        RecoveredSnapshot snapshot) {
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
 
     /**
@@ -53,7 +53,9 @@ record Recovery(
     static Recovery recover(GroupContext<?> context, Configuration initial) throws IOException {
         long self = context.host().memberId();
         Recovered recovered = context.log().recovered();
-        @Nullable SnapshotMeta snapshot = context.snapshots().latest().orElse(null);
+        long durableIndex = context.stateSnapshots().recover();
+        RecoveredSnapshot found = RecoveredSnapshot.find(context.snapshots(), context.log(), recovered, durableIndex);
+        @Nullable SnapshotMeta snapshot = found.meta();
         Optional<ConfigurationAt> written = context.configurationFile().read();
         boolean empty = recovered.damage() == null
                 && recovered.last().index() == 0
@@ -92,7 +94,7 @@ record Recovery(
             // The member may have crashed after syncing the log but before updating this file.
             context.newestConfiguration().storeIfNewer(newest);
         }
-        long applied = restoreStateMachine(context.stateMachine(), context, snapshot);
+        long applied = restoreStateMachine(context, found, durableIndex);
         Recovered log = reconcileLog(context.log(), recovered, snapshot, applied, lossDetector);
         Standing standing = lossDetector.repairState();
         EntryId appliedId = new EntryId(termAt(applied, log), applied);
@@ -125,7 +127,8 @@ record Recovery(
                 appliedId,
                 replayedFrom,
                 configurationAt(replayedFrom.index(), configurations),
-                written.map(at -> at.id().index()).orElse(0L));
+                written.map(at -> at.id().index()).orElse(0L),
+                found);
     }
 
     /**
@@ -272,20 +275,25 @@ record Recovery(
      * Restores the snapshot if the state machine is behind it, for example after an interrupted installation. Returns
      * the applied index.
      */
-    private static long restoreStateMachine(
-            StateMachine<?> stateMachine, GroupContext<?> context, @Nullable SnapshotMeta snapshot) throws IOException {
-        long applied = stateMachine.durableIndex();
-        if (snapshot == null || applied >= snapshot.lastIncluded().index()) {
-            return applied;
+    private static long restoreStateMachine(GroupContext<?> context, RecoveredSnapshot found, long durableIndex)
+            throws IOException {
+        SnapshotMeta snapshot = found.meta();
+        if (snapshot == null) {
+            return durableIndex;
         }
-        try (InputStream stream = context.snapshots().open(snapshot)) {
-            stateMachine.restore(stream, snapshot.lastIncluded().index());
+        if (found.isRedundant()) {
+            return Math.max(durableIndex, snapshot.lastIncluded().index());
+        }
+        try {
+            context.stateSnapshots().restore(snapshot);
         } catch (IOException e) {
             throw new IOException(
                     "cannot restore the snapshot at index "
                             + snapshot.lastIncluded().index() + ": " + e
-                            + "; check that restore() reads what writeTo() wrote, and that writeTo() closes the streams"
-                            + " that it wraps. If the snapshot is unusable, replace this member",
+                            + (context.stateSnapshots().usesFiles()
+                                    ? ""
+                                    : "; check that restore() reads what writeTo() wrote, and that writeTo() closes the streams that it wraps")
+                            + ". If the snapshot is unusable, replace this member",
                     e);
         }
         return snapshot.lastIncluded().index();

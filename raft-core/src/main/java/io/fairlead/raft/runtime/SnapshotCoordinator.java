@@ -15,13 +15,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coordinates taking, sending, fetching and installing a group's snapshots, and the log compaction that follows.
+ * Coordinates taking, sending, fetching and installing a group's snapshots.
  *
  * <p><b>Threads:</b> the loop. Reports arrive on other workers, and are only queued there.
  */
 final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher.Listener {
     private static final long RETRY_NANOS = 1_000_000_000L;
-    private static final long IN_USE_NANOS = 30_000_000_000L;
 
     private final GroupContext<?> context;
     private final HostContext host;
@@ -34,15 +33,18 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
     private final Snapshotter snapshots;
     private final SnapshotSender sender;
     private final SnapshotFetcher fetcher;
-    private final LogCompactor compactor;
-    private long durableIndex;
+    private final SnapshotTransfers transfers = new SnapshotTransfers();
+    private final SnapshotRetention retention;
     private boolean installing;
     private @Nullable IOException lastFailure;
     private @Nullable SnapshotMeta fetching;
     private long fetchingFrom;
     private long fetchingSince;
     private long submissionsBeforeSnapshot;
-    private boolean compactionScheduled;
+    private @Nullable SnapshotMeta unusedDownload;
+
+    /** Applying an entry after this index shows that replication works, so that no download will be resumed. */
+    private long downloadsObsoleteAfter;
 
     /**
      * Creates the snapshot coordinator of a group.
@@ -70,7 +72,13 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
         this.snapshots = new Snapshotter(
                 context.groupId(),
                 context.snapshots(),
-                host.config().snapshotEveryEntries(),
+                recovery.snapshot(),
+                new SnapshotSchedule(
+                        host.config(),
+                        context.stateSnapshots().usesFiles(),
+                        context.stateSnapshots()::appliedBytes,
+                        context.stateMachine().durableIndex()),
+                transfers,
                 context.random(),
                 applier,
                 workers.snapshots(),
@@ -83,7 +91,7 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
                 host.transport(),
                 workers.background(),
                 host.snapshotThrottles().outgoing(),
-                host.clock());
+                (peer, id, endOffset) -> inbox.offer(now -> transfers.onChunkServed(peer, id, endOffset, now)));
         this.fetcher = new SnapshotFetcher(
                 context.groupId(),
                 host.memberId(),
@@ -93,22 +101,23 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
                 host.snapshotThrottles().incoming(),
                 host.config().electionTimeout().toNanos(),
                 this);
-        this.compactor = new LogCompactor(
-                context.groupId(),
-                host.config(),
-                context.log(),
-                context.configurationFile(),
-                recovery.writtenConfigurationIndex(),
-                workers.background(),
-                first -> inbox.offer(now -> onCompacted(first, now)));
-        this.durableIndex = context.stateMachine().durableIndex();
+        this.retention =
+                new SnapshotRetention(context, recovery, inbox, snapshots, transfers, applier, core, this::isReceiving);
+    }
+
+    private boolean isReceiving() {
+        return fetching != null || installing;
     }
 
     /** Reports the latest stored snapshot to the core at startup, so that the core can offer it to followers. */
     void announceStoredSnapshot(long now) {
-        SnapshotMeta latest = snapshots.latest();
+        SnapshotMeta latest = snapshots.available();
         if (latest != null) {
             core.get().onSnapshotAvailable(latest, now);
+        }
+        downloadsObsoleteAfter = core.get().lastIndex();
+        if (snapshots.latestIndex() > 0) {
+            retention.freeUnneeded(now);
         }
     }
 
@@ -132,9 +141,13 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
 
     /** Starts a snapshot or a log compaction if one is due, now that {@code index} is applied. */
     void onApplied(long index, long durable, long now) {
-        durableIndex = durable;
-        snapshots.onApplied(index, durable);
-        compactLogIfDue(now);
+        retention.onDurable(durable, now);
+        snapshots.onApplied(index, retention.durableIndex());
+        if (index > downloadsObsoleteAfter && !isReceiving()) {
+            downloadsObsoleteAfter = Long.MAX_VALUE;
+            fetcher.deleteLeftovers(unusedDownload);
+            unusedDownload = null;
+        }
     }
 
     /** Fails all pending snapshot requests because the group is stopping. */
@@ -148,13 +161,24 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
     }
 
     /** Provides a snapshot at {@code minIndex} or later, for a follower that needs entries that have been compacted. */
-    void provideSnapshotForFollower(long minIndex) {
-        SnapshotMeta latest = snapshots.latest();
-        if (latest != null && latest.lastIncluded().index() >= minIndex) {
-            inbox.offer(now -> core.get().onSnapshotAvailable(latest, now));
-        } else {
-            snapshots.requestSnapshotForFollower(minIndex, published.appliedIndex());
-        }
+    void provideSnapshotForFollower(long peer, long minIndex) {
+        transfers.onRequested(peer, minIndex, host.clock().nanoTime());
+        retention.scheduleCheck();
+        inbox.offer(now -> {
+            SnapshotMeta latest = snapshots.available();
+            if (latest != null && latest.lastIncluded().index() >= minIndex) {
+                core.get().onSnapshotAvailable(latest, now);
+            } else {
+                snapshots.requestSnapshotForFollower(minIndex, published.appliedIndex());
+            }
+        });
+    }
+
+    /** Keeps a snapshot, and the log after it, for the peer that it was offered to. */
+    void onSnapshotOffered(long peer, SnapshotMeta snapshot) {
+        transfers.onOffered(peer, snapshot, host.clock().nanoTime());
+        snapshots.onOffered();
+        retention.scheduleCheck();
     }
 
     /** Starts to write the state that the applier has captured. Called on the applier's thread. */
@@ -167,10 +191,12 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
         inbox.offer(now -> {
             events.onSnapshotTaken(snapshot, elapsedNanos);
             published.publishFailedSnapshots(0);
-            snapshots.onWritten(snapshot, published.appliedIndex(), durableIndex);
-            core.get().onSnapshotAvailable(snapshot, now);
-            deleteObsolete();
-            compactLogIfDue(now);
+            snapshots.onWritten(snapshot, published.appliedIndex(), retention.durableIndex());
+            SnapshotMeta newest = snapshots.available();
+            if (newest != null) {
+                core.get().onSnapshotAvailable(newest, now);
+            }
+            retention.onSnapshotWritten(now);
         });
     }
 
@@ -183,18 +209,13 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
                         + String.valueOf(lastFailure).replaceAll("\\R", " "));
     }
 
-    private void deleteObsolete() {
-        if (fetching == null && !installing && !sender.hasServedWithin(IN_USE_NANOS)) {
-            snapshots.deleteObsolete();
-        }
-    }
-
     @Override
     public void onSnapshotWriteFailed(IOException cause) {
         inbox.offer(now -> {
             lastFailure = cause;
             published.publishFailedSnapshots(published.failedSnapshots() + 1);
             snapshots.onWriteFailed(cause);
+            retention.freeUnneeded(now);
             context.workers()
                     .loop()
                     .schedule(
@@ -204,7 +225,7 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
     }
 
     @Override
-    public void onStateMachineFailed(RuntimeException cause) {
+    public void onStateMachineFailed(Throwable cause) {
         inbox.onFatalError("the state machine could not write a snapshot", cause);
     }
 
@@ -212,6 +233,9 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
     void startDownload(long from, SnapshotMeta snapshot) {
         fetching = snapshot;
         fetchingFrom = from;
+        unusedDownload = null;
+        downloadsObsoleteAfter = core.get().lastIndex();
+        retention.onDeletionsCanceled();
         fetchingSince = host.clock().nanoTime();
         submissionsBeforeSnapshot = proposals.submissionCount();
         fetcher.start(from, snapshot, core.get().term(), snapshots.cancelDeletions());
@@ -237,6 +261,10 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
             core.get().onSnapshotReceived(snapshot, now);
             if (!installing) {
                 fetcher.finishFetch(snapshot.id());
+                if (fetching == null && snapshot.lastIncluded().index() > snapshots.latestIndex()) {
+                    unusedDownload = snapshot;
+                    downloadsObsoleteAfter = core.get().lastIndex();
+                }
             }
         });
     }
@@ -268,29 +296,7 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
             snapshots.onInstalled(snapshot);
             core.get().onSnapshotInstalled(snapshot, now);
             proposals.onSnapshotRestored(snapshot.lastIncluded().term(), submissionsBeforeSnapshot);
-            deleteObsolete();
+            retention.onSnapshotInstalled();
         });
-    }
-
-    private void compactLogIfDue(long now) {
-        RaftServer server = core.get();
-        compactor.maybeCompact(server, server.appliedIndex(), Math.max(durableIndex, snapshots.latestIndex()), now);
-        if (compactor.isBlockedByFollower() && !compactionScheduled) {
-            compactionScheduled = true;
-            context.workers()
-                    .loop()
-                    .schedule(
-                            RETRY_NANOS,
-                            () -> inbox.offer(later -> {
-                                compactionScheduled = false;
-                                compactLogIfDue(later);
-                            }));
-        }
-    }
-
-    private void onCompacted(long firstIndex, long now) {
-        compactor.onCompactionFinished();
-        core.get().onCompacted(firstIndex);
-        compactLogIfDue(now); // A newer snapshot may have been written during the compaction.
     }
 }

@@ -113,6 +113,20 @@ final class SnapshotFetcher {
         });
     }
 
+    /** Deletes partial downloads, and the contents of {@code unused}, a complete download that was not installed. */
+    void deleteLeftovers(@Nullable SnapshotMeta unused) {
+        background.execute(() -> {
+            try {
+                snapshots.deleteObsolete(null);
+                if (unused != null) {
+                    snapshots.deleteContents(unused);
+                }
+            } catch (IOException e) {
+                log.warn("could not delete an abandoned snapshot download: group={}", groupId, e);
+            }
+        });
+    }
+
     /** Cancels the current download and prevents new ones. Must run on the background worker. */
     void close() {
         closed = true;

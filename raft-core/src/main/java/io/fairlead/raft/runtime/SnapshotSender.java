@@ -2,7 +2,6 @@ package io.fairlead.raft.runtime;
 
 import io.fairlead.raft.message.FetchSnapshotChunk;
 import io.fairlead.raft.message.SnapshotChunk;
-import io.fairlead.raft.spi.Clock;
 import io.fairlead.raft.spi.SnapshotStore;
 import io.fairlead.raft.spi.Transport;
 import io.fairlead.raft.spi.Worker;
@@ -11,7 +10,6 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,17 +28,20 @@ final class SnapshotSender {
 
     private static final Logger log = LoggerFactory.getLogger(SnapshotSender.class);
     private static final int MAX_QUEUED = 32;
-    private static final long NEVER = Long.MIN_VALUE;
 
     private final long groupId;
     private final SnapshotStore snapshots;
     private final Transport transport;
     private final Worker background;
-    private final Clock clock;
+    private final Listener listener;
     private final Throttle throttle;
     private final Set<ChunkKey> waiting = new HashSet<>();
     private final AtomicInteger queued = new AtomicInteger();
-    private final AtomicLong lastServedNanos = new AtomicLong(NEVER);
+
+    /** Receives the progress of peers. <b>Threads:</b> called on the background worker. */
+    interface Listener {
+        void onChunkServed(long peer, long snapshotId, long endOffset);
+    }
 
     /** Identifies a queued chunk request, to detect duplicates. */
     private record ChunkKey(long peer, long snapshotId, long offset) {}
@@ -51,13 +52,13 @@ final class SnapshotSender {
             Transport transport,
             Worker background,
             Throttle throttle,
-            Clock clock) {
+            Listener listener) {
         this.groupId = groupId;
         this.snapshots = snapshots;
         this.transport = transport;
         this.background = background;
         this.throttle = throttle;
-        this.clock = clock;
+        this.listener = listener;
     }
 
     /** Queues a peer's request for a chunk, or drops it if the queue is full. May be called from any thread. */
@@ -95,12 +96,6 @@ final class SnapshotSender {
         return Math.max(0, Math.min(request.maxBytes(), MAX_CHUNK_BYTES));
     }
 
-    /** Returns whether a chunk was served in the last {@code nanos} nanoseconds. May be called from any thread. */
-    boolean hasServedWithin(long nanos) {
-        long last = lastServedNanos.getAcquire();
-        return last != NEVER && clock.nanoTime() - last < nanos;
-    }
-
     private void serveChunk(FetchSnapshotChunk request) {
         long offset = request.offset();
         ByteBuffer data = ByteBuffer.allocate(chunkSize(request));
@@ -115,7 +110,7 @@ final class SnapshotSender {
         }
         data.flip();
         if (present) {
-            lastServedNanos.setRelease(clock.nanoTime());
+            listener.onChunkServed(request.from(), request.snapshotId(), offset + data.remaining());
         } else {
             offset = -1;
             data.limit(0);

@@ -9,9 +9,7 @@ import io.fairlead.raft.spi.Clock;
 import io.fairlead.raft.spi.SnapshotStore;
 import io.fairlead.raft.spi.StateMachine;
 import io.fairlead.raft.spi.Worker;
-import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,14 +24,15 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threads:</b> the loop, except for {@link #write}.
  *
- * <p><b>Failure:</b> an I/O error is reported, and the snapshot is retried later. The group keeps running.
+ * <p><b>Failure:</b> an I/O error is reported, and the snapshot is retried later. Any other failure stops the group.
  */
 final class Snapshotter {
     private static final Logger log = LoggerFactory.getLogger(Snapshotter.class);
 
     private final long groupId;
     private final SnapshotStore store;
-    private final long everyEntries;
+    private final SnapshotSchedule schedule;
+    private final SnapshotTransfers transfers;
     private final SplitMix ids;
     private final Consumer<ApplierTask> applier;
     private final Worker writer;
@@ -44,7 +43,9 @@ final class Snapshotter {
     private @Nullable SnapshotMeta latest;
     private Deletions deletions = new Deletions();
     private boolean inProgress;
-    private long lastAttemptIndex;
+    private boolean lastAttemptFailed;
+    private boolean contentsReleased;
+    private boolean keptOnRequest;
     private long neededIndex;
 
     /** A caller that waits for a snapshot of {@code index} or later. */
@@ -58,14 +59,16 @@ final class Snapshotter {
         /** Reports that an I/O error prevented writing the snapshot. */
         void onSnapshotWriteFailed(IOException cause);
 
-        /** Reports that the state machine threw an unchecked exception while writing the snapshot. */
-        void onStateMachineFailed(RuntimeException cause);
+        /** Reports any other failure while the snapshot was written or closed. */
+        void onStateMachineFailed(Throwable cause);
     }
 
     Snapshotter(
             long groupId,
             SnapshotStore store,
-            long everyEntries,
+            RecoveredSnapshot recovered,
+            SnapshotSchedule schedule,
+            SnapshotTransfers transfers,
             SplitMix ids,
             Consumer<ApplierTask> applier,
             Worker writer,
@@ -74,20 +77,56 @@ final class Snapshotter {
             Listener listener) {
         this.groupId = groupId;
         this.store = store;
-        this.everyEntries = everyEntries;
+        this.schedule = schedule;
+        this.transfers = transfers;
         this.ids = ids;
         this.applier = applier;
         this.writer = writer;
         this.notifier = notifier;
         this.clock = clock;
         this.listener = listener;
-        this.latest = store.latest().orElse(null);
-        this.lastAttemptIndex = latestIndex();
+        this.latest = recovered.meta();
+        this.contentsReleased = recovered.isRedundant();
+        schedule.restartAt(latestIndex());
     }
 
-    /** Returns the newest snapshot, or null if there is none. */
-    @Nullable SnapshotMeta latest() {
-        return latest;
+    /** Returns the newest snapshot, or null if there is none or its contents were released. */
+    @Nullable SnapshotMeta available() {
+        return contentsReleased ? null : latest;
+    }
+
+    /** Returns the last included index of the {@link #available} snapshot, or 0. */
+    long availableIndex() {
+        return contentsReleased ? 0 : latestIndex();
+    }
+
+    /** Returns whether a snapshot is available whose commands the state machine has all made durable. */
+    boolean isRedundant(long durableIndex) {
+        SnapshotMeta snapshot = available();
+        return snapshot != null && durableIndex > 0 && durableIndex >= SnapshotIds.lastCommandIndex(snapshot);
+    }
+
+    /** Returns whether the application asked for the newest snapshot, no peer has used it, and the log continues it. */
+    boolean isKeptOnRequest(long firstLogIndex) {
+        return keptOnRequest && firstLogIndex <= latestIndex() + 1;
+    }
+
+    void onOffered() {
+        keptOnRequest = false;
+    }
+
+    /** Makes the newest snapshot unavailable, so that {@link #deleteObsolete} also deletes its contents. */
+    void releaseContents() {
+        contentsReleased = true;
+        neededIndex = 0;
+    }
+
+    boolean isWriting() {
+        return inProgress;
+    }
+
+    boolean hasLastAttemptFailed() {
+        return lastAttemptFailed;
     }
 
     /** Returns the last included index of the newest snapshot, or 0 if there is none. */
@@ -95,10 +134,12 @@ final class Snapshotter {
         return latest == null ? 0 : latest.lastIncluded().index();
     }
 
-    /** Takes a snapshot if a follower needs one, or if the periodic snapshot of an in-memory state machine is due. */
+    /** Takes a snapshot if a follower needs one, or if an automatic snapshot is due. */
     void onApplied(long index, long durableIndex) {
-        boolean due = durableIndex == 0 && index - lastAttemptIndex >= everyEntries;
-        boolean needed = neededIndex > latestIndex() && index >= neededIndex && index > lastAttemptIndex;
+        // During a transfer, a new snapshot would free no log, and an interrupted download could not resume.
+        boolean due = schedule.isDue(index, durableIndex, latest == null ? 0 : latest.sizeBytes())
+                && !transfers.isSnapshotInUse();
+        boolean needed = neededIndex > availableIndex() && index >= neededIndex && schedule.hasAdvanced(index);
         if ((due || needed) && !inProgress) {
             takeSnapshot(index);
         }
@@ -126,14 +167,14 @@ final class Snapshotter {
 
     /** Takes a snapshot if a peer still needs one. */
     void takeSnapshotIfNeeded(long appliedIndex) {
-        if (!inProgress && neededIndex > latestIndex() && appliedIndex >= neededIndex) {
+        if (!inProgress && neededIndex > availableIndex() && appliedIndex >= neededIndex) {
             takeSnapshot(appliedIndex);
         }
     }
 
     private void takeSnapshot(long appliedIndex) {
         inProgress = true;
-        lastAttemptIndex = appliedIndex;
+        schedule.restartAt(appliedIndex);
         applier.accept(new ApplierTask.TakeSnapshot(ids.nextId()));
     }
 
@@ -144,42 +185,38 @@ final class Snapshotter {
     void write(SnapshotMeta draft, StateMachine.Snapshot state) {
         long startNanos = clock.nanoTime();
         writer.execute(() -> {
-            try (state;
-                    SnapshotStore.Draft file = store.create(draft)) {
-                state.writeTo(new FlushOnClose(file.stream()));
-                SnapshotMeta snapshot = file.publish();
-                listener.onSnapshotWritten(snapshot, clock.nanoTime() - startNanos);
-            } catch (IOException e) {
-                listener.onSnapshotWriteFailed(e);
-            } catch (RuntimeException e) {
+            try {
+                Runnable report;
+                try (state) {
+                    report = tryWrite(draft, state, startNanos);
+                }
+                report.run(); // Only now, because the next checkpoint uses the directory that closing deletes.
+            } catch (Throwable e) {
                 listener.onStateMachineFailed(e);
             }
         });
     }
 
-    /** Turns {@code close} into {@code flush}, because the snapshot store still needs the stream afterwards. */
-    private static final class FlushOnClose extends FilterOutputStream {
-        FlushOnClose(OutputStream out) {
-            super(out);
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) throws IOException {
-            out.write(bytes, offset, length);
-        }
-
-        @Override
-        public void close() throws IOException {
-            flush();
+    /** Writes and publishes a snapshot, and returns the task that reports the outcome. */
+    private Runnable tryWrite(SnapshotMeta draft, StateMachine.Snapshot state, long startNanos) {
+        try (SnapshotStore.Draft file = store.create(draft)) {
+            StateSnapshots.write(state, file);
+            SnapshotMeta snapshot = file.publish();
+            return () -> listener.onSnapshotWritten(snapshot, clock.nanoTime() - startNanos);
+        } catch (IOException e) {
+            return () -> listener.onSnapshotWriteFailed(e);
         }
     }
 
     /** Completes the requests that a newly written snapshot satisfies, and starts the next snapshot if one is due. */
     void onWritten(SnapshotMeta snapshot, long appliedIndex, long durableIndex) {
         inProgress = false;
+        lastAttemptFailed = false;
         long index = snapshot.lastIncluded().index();
         if (index >= latestIndex()) { // A newer snapshot from a peer may have been installed in the meantime.
             latest = snapshot;
+            contentsReleased = false;
+            keptOnRequest = !waiting.isEmpty();
         }
         List<Waiter> served =
                 waiting.stream().filter(each -> each.index() <= index).toList();
@@ -194,6 +231,7 @@ final class Snapshotter {
     /** Logs a failed snapshot, and fails the requests that were waiting for it. */
     void onWriteFailed(IOException cause) {
         inProgress = false;
+        lastAttemptFailed = true;
         log.warn("could not write a snapshot; the log grows until a snapshot succeeds: group={}", groupId, cause);
         failPendingRequests(new NotAcceptedException(
                 Refusal.SICK_DISK, 0, "group " + groupId + " could not write the snapshot: " + cause));
@@ -202,7 +240,9 @@ final class Snapshotter {
     /** Records a snapshot that was installed from a peer as the newest one. */
     void onInstalled(SnapshotMeta snapshot) {
         latest = snapshot;
-        lastAttemptIndex = snapshot.lastIncluded().index();
+        contentsReleased = false;
+        keptOnRequest = false;
+        schedule.restartAt(snapshot.lastIncluded().index());
     }
 
     /** Fails all requests that are waiting for a snapshot. */
@@ -214,12 +254,13 @@ final class Snapshotter {
         }
     }
 
-    /** Deletes all snapshots except the newest, unless a snapshot is being written. */
+    /** Deletes all snapshots except the newest, and its contents if they were released, unless a snapshot is being written. */
     void deleteObsolete() {
         SnapshotMeta keep = latest;
         if (!inProgress && keep != null) {
             Deletions current = deletions;
-            writer.execute(() -> current.deleteAllExcept(keep));
+            boolean onlyMetadata = contentsReleased;
+            writer.execute(() -> current.deleteAllExcept(keep, onlyMetadata));
         }
     }
 
@@ -242,10 +283,13 @@ final class Snapshotter {
     private final class Deletions {
         private volatile boolean isCanceled;
 
-        synchronized void deleteAllExcept(SnapshotMeta keep) {
+        synchronized void deleteAllExcept(SnapshotMeta keep, boolean onlyMetadata) {
             try {
                 if (!isCanceled) {
                     store.deleteObsolete(keep);
+                    if (onlyMetadata) {
+                        store.deleteContents(keep);
+                    }
                 }
             } catch (IOException e) {
                 log.warn("could not delete old snapshots: group={}", groupId, e);

@@ -69,7 +69,10 @@ final class DownloadCheckpoint {
         ByteBuffer chunk = ByteBuffer.allocate(SnapshotDirectory.BUFFER_BYTES);
         for (long at = 0; at < length; at += chunk.limit()) {
             chunk.clear().limit((int) Math.min(chunk.capacity(), length - at));
-            crc.update(DiskFiles.readFully(file, chunk, at));
+            if (!DiskFiles.readFully(file, chunk, at).hasRemaining()) {
+                return at;
+            }
+            crc.update(chunk);
         }
         return length;
     }

@@ -1,20 +1,24 @@
 package io.fairlead.raft.storage;
 
+import io.fairlead.raft.SnapshotFiles;
 import io.fairlead.raft.message.SnapshotMeta;
 import io.fairlead.raft.spi.Disk;
 import io.fairlead.raft.spi.DiskFile;
 import io.fairlead.raft.spi.SnapshotStore;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.util.Comparator;
+import java.nio.file.NoSuchFileException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +27,8 @@ import org.slf4j.LoggerFactory;
  * Stores each snapshot as two files: its contents in {@code <id>.data} and its metadata in {@code <id>.meta}. The
  * metadata file is renamed into place last, and a snapshot without one is ignored. Otherwise a crash could expose an
  * incomplete snapshot.
+ *
+ * <p>A checkpoint has no data file. Its files are moved to {@code <id>.<number>.file}, so hard links stay links, and {@code <id>.list} holds the other bytes of their {@link FileArchive}. Only the metadata remains of a snapshot whose contents were deleted.
  *
  * <p>A download is written to {@code <id>.part}, which is kept until the download finishes or another one starts. A
  * local snapshot is written to {@code <id>.taking}, which is discarded after a crash.
@@ -33,6 +39,8 @@ public final class SnapshotDirectory implements SnapshotStore {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDirectory.class);
     private static final String META = ".meta";
     private static final String DATA = ".data";
+    private static final String LIST = ".list";
+    private static final String FILE = ".file";
     private static final String PART = ".part";
     private static final String CHECKPOINT = ".note" + PART;
     private static final String TAKING = ".taking";
@@ -49,77 +57,93 @@ public final class SnapshotDirectory implements SnapshotStore {
 
     private final Disk disk;
     private final String directory;
-    private volatile @Nullable SnapshotMeta newest;
+
+    /** The published snapshots, in the order in which they were found or published. */
+    private final List<SnapshotMeta> stored = new CopyOnWriteArrayList<>();
+
+    /** Saves parsing the list of a checkpoint for every chunk. */
+    private final Map<Long, SnapshotContents> checkpoints = new ConcurrentHashMap<>();
 
     private SnapshotDirectory(Disk disk, String directory) {
         this.disk = disk;
         this.directory = directory;
     }
 
-    /** Opens the snapshots in {@code directory} and verifies their checksums. Creates the directory if necessary. */
+    /** Opens the snapshots in {@code directory} without reading their contents. Creates the directory if necessary. */
     public static SnapshotDirectory open(Disk disk, String directory) throws IOException {
         disk.createDirectories(directory);
         // An earlier process may have left a rename unsynced. Without this sync, the log could be compacted up to a
         // snapshot that a power loss then removes.
         disk.syncDirectory(directory);
         SnapshotDirectory snapshots = new SnapshotDirectory(disk, directory);
-        snapshots.deleteMatchingFiles(name -> name.endsWith(TAKING));
-        snapshots.newest = snapshots.readAllSnapshotMetadata().stream()
-                .max(Comparator.comparingLong(meta -> meta.lastIncluded().index()))
-                .orElse(null);
+        List<String> metadataFiles = disk.list(directory).stream()
+                .filter(name -> name.endsWith(META))
+                .toList();
+        snapshots.deleteMatchingFiles(name -> name.endsWith(TAKING)
+                || (isCheckpointFile(name) && !metadataFiles.contains(name.substring(0, name.indexOf('.')) + META)));
+        for (String name : metadataFiles) {
+            SnapshotMeta meta = snapshots.readAndVerifyMetadata(directory + "/" + name);
+            if (meta != null) {
+                snapshots.stored.add(meta);
+            }
+        }
         return snapshots;
     }
 
-    private List<SnapshotMeta> readAllSnapshotMetadata() throws IOException {
-        java.util.ArrayList<SnapshotMeta> metas = new java.util.ArrayList<>();
-        for (String name : disk.list(directory)) {
-            if (name.endsWith(META)) {
-                SnapshotMeta meta = readAndVerifyMetadata(directory + "/" + name);
-                if (meta != null) {
-                    metas.add(meta);
-                }
-            }
-        }
-        return metas;
+    private static boolean isCheckpointFile(String name) {
+        return name.endsWith(FILE) || name.endsWith(LIST);
     }
 
     private @Nullable SnapshotMeta readAndVerifyMetadata(String path) throws IOException {
         try (DiskFile file = disk.open(path, false)) {
             ByteBuffer bytes = DiskFiles.readFully(file, ByteBuffer.allocate(Math.toIntExact(file.size())), 0);
-            SnapshotMeta meta = SnapshotMetaFormat.decode(bytes);
-            return hasIntactData(meta) ? meta : null;
+            return SnapshotMetaFormat.decode(bytes);
         } catch (IllegalArgumentException e) {
             LOG.warn("ignoring a corrupt snapshot: snapshot={} cause={}", path, e.getMessage());
             return null;
         }
     }
 
-    /**
-     * Returns whether the snapshot's data file is intact. Without this check, a corrupt snapshot would hide an older
-     * one that can be restored.
-     */
-    private boolean hasIntactData(SnapshotMeta meta) throws IOException {
-        String path = snapshotFilePath(meta.id(), DATA);
-        if (!disk.exists(path)) {
-            LOG.warn("ignoring a snapshot whose data file is missing: snapshot={}", path);
-            return false;
+    @Override
+    public boolean verify(SnapshotMeta meta) throws IOException {
+        SnapshotContents contents = findContents(meta.id());
+        if (contents != null && contents.matches(meta)) {
+            return true;
         }
-        try (DiskFile file = disk.open(path, false)) {
-            boolean intact =
-                    file.size() == meta.sizeBytes() && computeFileChecksum(file, meta.sizeBytes()) == meta.crc32c();
-            if (!intact) {
-                LOG.warn(
-                        "ignoring a corrupt snapshot with a wrong size or checksum: snapshot={} bytes={}",
-                        path,
-                        file.size());
-            }
-            return intact;
+        LOG.warn(
+                "ignoring a snapshot: snapshot={} cause={}",
+                snapshotFilePath(meta.id(), ""),
+                contents == null ? "its contents were deleted" : "it is corrupt, with a wrong size or checksum");
+        stored.removeIf(each -> each.id() == meta.id());
+        return false;
+    }
+
+    @Override
+    public boolean hasContents(SnapshotMeta meta) throws IOException {
+        return findContents(meta.id()) != null;
+    }
+
+    private @Nullable SnapshotContents findContents(long id) throws IOException {
+        if (disk.exists(snapshotFilePath(id, DATA))) {
+            return SnapshotContents.ofFile(disk, snapshotFilePath(id, DATA));
         }
+        if (!disk.exists(snapshotFilePath(id, LIST))) {
+            return null;
+        }
+        SnapshotContents contents = checkpoints.get(id);
+        if (contents == null) {
+            contents = SnapshotContents.ofCheckpoint(
+                    disk, snapshotFilePath(id, LIST), number -> checkpointFilePath(id, number));
+            checkpoints.put(id, contents);
+        }
+        return contents;
     }
 
     @Override
     public Optional<SnapshotMeta> latest() {
-        return Optional.ofNullable(newest);
+        return stored.stream()
+                .reduce((best, next) ->
+                        next.lastIncluded().index() >= best.lastIncluded().index() ? next : best);
     }
 
     @Override
@@ -150,6 +174,11 @@ public final class SnapshotDirectory implements SnapshotStore {
         @Override
         public OutputStream stream() {
             return writer;
+        }
+
+        @Override
+        public void addFiles(SnapshotFiles files) throws IOException {
+            writer.addFiles(files);
         }
 
         @Override
@@ -205,6 +234,10 @@ public final class SnapshotDirectory implements SnapshotStore {
         private long writtenBytes;
         private long synced;
         private boolean published;
+        private long movedBytes;
+
+        /** The checksum of the archive, if this file is only the list of a checkpoint. */
+        private @Nullable CRC32C archiveChecksum;
 
         SnapshotFileWriter(SnapshotMeta meta, DiskFile file, long writtenBytes, String suffix) {
             this.meta = meta;
@@ -260,6 +293,33 @@ public final class SnapshotDirectory implements SnapshotStore {
             return writtenBytes;
         }
 
+        void addFiles(SnapshotFiles files) throws IOException {
+            if (!files.disk().equals(disk)) {
+                files.writeTo(this);
+                return;
+            }
+            List<FileArchive.Item> items = FileArchive.listItems(disk, files.directory());
+            CRC32C crc = new CRC32C();
+            archiveChecksum = crc;
+            FileArchive.pack(
+                    disk,
+                    files.directory(),
+                    items,
+                    new CheckedOutputStream(this, crc),
+                    new CheckedOutputStream(OutputStream.nullOutputStream(), crc));
+            int number = 0;
+            for (FileArchive.Item item : items) {
+                if (item.length() > 0) {
+                    String source = files.directory() + "/" + item.name();
+                    try (DiskFile moved = disk.open(source, false)) {
+                        moved.sync();
+                    }
+                    disk.rename(source, checkpointFilePath(meta.id(), number++));
+                    movedBytes += item.length();
+                }
+            }
+        }
+
         SnapshotMeta publishLocalSnapshot() throws IOException {
             flush();
             SnapshotMeta finalMeta = new SnapshotMeta(
@@ -267,8 +327,10 @@ public final class SnapshotDirectory implements SnapshotStore {
                     meta.lastIncluded(),
                     meta.configuration(),
                     meta.configurationIndex(),
-                    writtenBytes,
-                    computeFileChecksum(file, writtenBytes));
+                    writtenBytes + movedBytes,
+                    archiveChecksum == null
+                            ? computeFileChecksum(file, writtenBytes)
+                            : (int) archiveChecksum.getValue());
             publishWithMetadata(finalMeta, file::sync);
             return finalMeta;
         }
@@ -292,8 +354,9 @@ public final class SnapshotDirectory implements SnapshotStore {
             // The data, the metadata and both renames must be durable before the snapshot is visible. The log is then
             // compacted, so losing the snapshot would lose committed entries (Raft paper, §7).
             syncAction.run();
-            disk.rename(path, snapshotFilePath(finalMeta.id(), DATA));
+            disk.rename(path, snapshotFilePath(finalMeta.id(), archiveChecksum == null ? DATA : LIST));
             published = true;
+            disk.syncDirectory(directory); // Metadata without contents would look as if they were no longer needed.
             String draft = snapshotFilePath(finalMeta.id(), META + TAKING);
             try (DiskFile metaFile = disk.open(draft, true)) {
                 metaFile.write(SnapshotMetaFormat.encode(finalMeta), 0);
@@ -301,11 +364,7 @@ public final class SnapshotDirectory implements SnapshotStore {
             }
             disk.rename(draft, snapshotFilePath(finalMeta.id(), META));
             disk.syncDirectory(directory);
-            SnapshotMeta known = newest;
-            if (known == null
-                    || known.lastIncluded().index() <= finalMeta.lastIncluded().index()) {
-                newest = finalMeta;
-            }
+            stored.add(finalMeta);
         }
 
         /** Returns whether the data file was renamed to its final name. */
@@ -315,6 +374,9 @@ public final class SnapshotDirectory implements SnapshotStore {
 
         void deleteUnlessPublished() throws IOException {
             disk.delete(path); // Has no effect after publishing, which renames the file.
+            if (!disk.exists(snapshotFilePath(meta.id(), META))) {
+                deleteContents(meta);
+            }
         }
 
         @Override
@@ -335,82 +397,57 @@ public final class SnapshotDirectory implements SnapshotStore {
 
     @Override
     public InputStream open(SnapshotMeta meta) throws IOException {
-        DiskFile file = disk.open(snapshotFilePath(meta.id(), DATA), false);
-        return new InputStream() {
-            private final CRC32C crc = new CRC32C();
-            private long at;
-
-            @Override
-            public int read() throws IOException {
-                byte[] singleByte = new byte[1];
-                return read(singleByte, 0, 1) < 0 ? -1 : singleByte[0] & 0xFF;
-            }
-
-            @Override
-            public int read(byte[] target, int offset, int length) throws IOException {
-                if (length == 0) {
-                    return 0;
-                }
-                int wanted = (int) Math.min(length, meta.sizeBytes() - at);
-                if (wanted == 0) {
-                    if ((int) crc.getValue() != meta.crc32c()) {
-                        throw new IOException(
-                                "snapshot " + snapshotFilePath(meta.id(), DATA) + " is corrupt: wrong checksum");
-                    }
-                    return -1;
-                }
-                int count = DiskFiles.readFully(
-                                file, ByteBuffer.wrap(target, offset, wanted).slice(), at)
-                        .limit();
-                if (count == 0) {
-                    throw new EOFException("snapshot " + snapshotFilePath(meta.id(), DATA) + " ends at " + at + " of "
-                            + meta.sizeBytes() + " bytes");
-                }
-                crc.update(target, offset, count);
-                at += count;
-                return count;
-            }
-
-            @Override
-            public void close() throws IOException {
-                file.close();
-            }
-        };
+        SnapshotContents contents = findContents(meta.id());
+        if (contents == null) {
+            throw new NoSuchFileException(snapshotFilePath(meta.id(), DATA));
+        }
+        return contents.openStream(meta, snapshotFilePath(meta.id(), ""));
     }
 
     @Override
     public boolean read(long snapshotId, long offset, ByteBuffer target) throws IOException {
-        String path = snapshotFilePath(snapshotId, DATA);
-        if (!disk.exists(path)) {
-            return false;
+        SnapshotContents contents = findContents(snapshotId);
+        if (contents != null) {
+            contents.read(offset, target);
         }
-        try (DiskFile file = disk.open(path, false)) {
-            long at = offset;
-            while (target.hasRemaining()) {
-                int count = file.read(target, at);
-                if (count < 0) {
-                    break;
-                }
-                at += count;
-            }
-        }
-        return true;
+        return contents != null;
     }
 
     @Override
     public void deleteObsolete(@Nullable SnapshotMeta keep) throws IOException {
-        deleteMatchingFiles(name -> keep == null
-                ? name.endsWith(PART)
-                : !name.startsWith(baseFileName(keep.id())) && !name.endsWith(PART) && !name.endsWith(TAKING));
-        disk.syncDirectory(directory);
+        if (keep == null) {
+            deleteDurably(name -> name.endsWith(PART));
+            return;
+        }
+        stored.removeIf(each -> each.id() != keep.id());
+        deleteDurably(
+                name -> !name.startsWith(baseFileName(keep.id())) && !name.endsWith(PART) && !name.endsWith(TAKING));
     }
 
-    private void deleteMatchingFiles(Predicate<String> filter) throws IOException {
-        for (String name : disk.list(directory)) {
-            if (filter.test(name)) {
-                disk.delete(directory + "/" + name);
-            }
+    @Override
+    public void deleteContents(SnapshotMeta meta) throws IOException {
+        deleteDurably(
+                name -> name.startsWith(baseFileName(meta.id())) && (name.endsWith(DATA) || isCheckpointFile(name)));
+    }
+
+    private void deleteDurably(Predicate<String> filter) throws IOException {
+        checkpoints.clear();
+        if (deleteMatchingFiles(filter)) {
+            disk.syncDirectory(directory);
         }
+    }
+
+    /** Returns whether any file was deleted. */
+    private boolean deleteMatchingFiles(Predicate<String> filter) throws IOException {
+        List<String> names = disk.list(directory).stream().filter(filter).toList();
+        for (String name : names) {
+            disk.delete(directory + "/" + name);
+        }
+        return !names.isEmpty();
+    }
+
+    private String checkpointFilePath(long id, int number) {
+        return snapshotFilePath(id, "." + number + FILE);
     }
 
     private String snapshotFilePath(long id, String suffix) {

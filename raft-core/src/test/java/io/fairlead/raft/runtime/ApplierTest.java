@@ -43,7 +43,7 @@ class ApplierTest {
                 1,
                 machine,
                 log,
-                snapshots,
+                new StateSnapshots(machine, snapshots, new MemoryDisk(), "raft"),
                 new PendingProposals<>(16, 1 << 20),
                 new PublishedState(SINGLE_VOTER, applied, Standing.WHOLE, new CallbackFailures(1)),
                 new EntryId(0, applied),

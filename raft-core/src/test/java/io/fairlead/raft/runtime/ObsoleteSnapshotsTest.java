@@ -2,6 +2,7 @@ package io.fairlead.raft.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fairlead.raft.RaftConfig;
 import io.fairlead.raft.core.SplitMix;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.EntryId;
@@ -18,7 +19,17 @@ class ObsoleteSnapshotsTest {
     private final SnapshotStore store = new MemoryStores().openSnapshots(new MemoryDisk(), "snapshot");
     private final VirtualWorker slowWriter = new VirtualWorker();
     private final Snapshotter snapshots = new Snapshotter(
-            1, store, 100, new SplitMix(1), task -> {}, slowWriter, slowWriter, slowWriter, new NoOpListener());
+            1,
+            store,
+            new RecoveredSnapshot(null, false),
+            new SnapshotSchedule(RaftConfig.builder().build(), false, () -> 0, 0),
+            new SnapshotTransfers(),
+            new SplitMix(1),
+            task -> {},
+            slowWriter,
+            slowWriter,
+            slowWriter,
+            new NoOpListener());
 
     @Test
     void older_snapshots_are_deleted() throws IOException {
@@ -38,7 +49,7 @@ class ObsoleteSnapshotsTest {
         snapshots.onWritten(storeSnapshot(20), 50, 0);
         deleteObsoleteSnapshots();
 
-        assertThat(snapshots.latest()).isEqualTo(installed);
+        assertThat(snapshots.available()).isEqualTo(installed);
         assertThat(isStored(installed)).isTrue();
     }
 
@@ -90,6 +101,6 @@ class ObsoleteSnapshotsTest {
         public void onSnapshotWriteFailed(IOException cause) {}
 
         @Override
-        public void onStateMachineFailed(RuntimeException cause) {}
+        public void onStateMachineFailed(Throwable cause) {}
     }
 }

@@ -2,6 +2,7 @@ package io.fairlead.raft.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fairlead.raft.RaftConfig;
 import io.fairlead.raft.core.SplitMix;
 import io.fairlead.raft.message.SnapshotMeta;
 import java.util.ArrayList;
@@ -93,7 +94,9 @@ class SnapshotRequestTest {
         Snapshotter snapshots = new Snapshotter(
                 1,
                 node.snapshotStore(),
-                1_000,
+                new RecoveredSnapshot(null, false),
+                new SnapshotSchedule(RaftConfig.builder().build(), false, () -> 0, 0),
+                new SnapshotTransfers(),
                 new SplitMix(1),
                 tasks::add,
                 cluster.time,

@@ -132,7 +132,7 @@ class SnapshotTransferTest {
                 wire,
                 worker,
                 new Throttle(bytesPerSecond, worker),
-                worker);
+                (peer, id, endOffset) -> {});
     }
 
     private void startReceiver(long bytesPerSecond) throws IOException {
