@@ -254,6 +254,9 @@ final class Applier<R> {
             }
             next = collectedIndex + 1;
         }
+        // A replay fills whole batches, which most groups never do again.
+        applyBatch();
+        batch.shrink();
     }
 
     private void addToBatch(Entry entry, long committedNanos) {

@@ -31,8 +31,8 @@ final class CommandBatch<R> {
     private final CallbackFailures callbackFailures;
     private final Clock clock;
     private final Listeners listeners;
-    private final List<Entry> entries = new ArrayList<>();
-    private final List<@Nullable Proposal<R>> proposals = new ArrayList<>();
+    private final ArrayList<Entry> entries = new ArrayList<>();
+    private final ArrayList<@Nullable Proposal<R>> proposals = new ArrayList<>();
     private final Commands commands = new Commands(entries, proposals);
     private final Results<R> results = new Results<>();
     private int bytes;
@@ -130,6 +130,13 @@ final class CommandBatch<R> {
         proposals.clear();
         results.clear();
         bytes = 0;
+    }
+
+    /** Frees the arrays of an empty batch. */
+    void shrink() {
+        entries.trimToSize();
+        proposals.trimToSize();
+        results.results = new @Nullable Object[0];
     }
 
     /**

@@ -11,6 +11,9 @@ import io.fairlead.raft.spi.LogStore.Write;
 import io.fairlead.raft.spi.Stores.LogSettings;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -127,6 +130,43 @@ class LogSpaceTest {
             assertThat(recovered.recovered().hardState()).isEqualTo(VOTE);
             assertReadable(recovered, 56, 58);
             assertThat(steps).isLessThan(100);
+        }
+    }
+
+    @Test
+    void random_truncations_compactions_and_trims_keep_every_needed_entry() throws IOException {
+        Random random = new Random(1);
+        SegmentedLog log = open(2 * MIB);
+        TreeMap<Long, Long> needed = new TreeMap<>();
+        long first = 1;
+        for (long term = 1; term <= Integer.getInteger("trim.steps", 300); term++) {
+            long from = first + (random.nextInt(3) == 0 ? random.nextInt(needed.size() + 1) : needed.size());
+            long truncateFrom = needed.containsKey(from) ? from : 0;
+            needed.tailMap(from).clear();
+            needed.putAll(Map.of(from, term, from + 1, term));
+            log.append(new Write(
+                    null,
+                    truncateFrom,
+                    List.of(entry(term, from, random.nextInt(MIB / 2)), entry(term, from + 1, 10)),
+                    null));
+            log.sync();
+            log.prepareNextSegment();
+            first += random.nextInt(needed.size() + 1);
+            needed.headMap(first).clear();
+            log.compact(first);
+            if (random.nextInt(6) == 0) {
+                log.trim(0);
+                if (random.nextBoolean()) {
+                    disk.simulatePowerLoss();
+                    log = open(2 * MIB);
+                    assertThat(log.recovered().damage()).isNull();
+                }
+            }
+            for (Map.Entry<Long, Long> each : needed.entrySet()) {
+                assertThat(log.read(each.getKey(), Long.MAX_VALUE, 1))
+                        .extracting(Entry::term)
+                        .containsExactly(each.getValue());
+            }
         }
     }
 
