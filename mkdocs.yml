@@ -154,6 +154,7 @@ nav:
           - Threads: internals/threads.md
           - Raft rules in the code: internals/raft.md
           - Log format: internals/log-format.md
+          - Snapshots: internals/snapshots.md
           - Wire protocol: internals/wire-protocol.md
           - Store format: internals/store-on-disk.md
       - Testing:

@@ -59,6 +59,9 @@ public interface Outbox {
     /** Reports that a peer is offered a snapshot, and will need the entries after it. */
     default void onSnapshotOffered(long peer, SnapshotMeta snapshot) {}
 
+    /** Reports that a peer could not fetch the snapshot that it was offered. */
+    default void onSnapshotOfferFailed(long peer) {}
+
     /**
      * Fetches and stores a snapshot from member {@code from}, and then reports {@link RaftServer#onSnapshotReceived} or
      * {@link RaftServer#onSnapshotFailed}. Cancels any fetch of another snapshot.

@@ -47,6 +47,7 @@ final class SnapshotOffers {
         } else {
             progress.onSnapshotFailed();
             progress.probeSent = true;
+            server.outbox.onSnapshotOfferFailed(progress.peer);
         }
     }
 

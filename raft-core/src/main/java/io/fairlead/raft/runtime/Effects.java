@@ -424,6 +424,11 @@ final class Effects<R> implements Outbox, Applier.Listener {
     }
 
     @Override
+    public void onSnapshotOfferFailed(long peer) {
+        snapshots.onSnapshotOfferFailed(peer);
+    }
+
+    @Override
     public void fetchSnapshot(long from, SnapshotMeta snapshot) {
         requireMatchingSessionMode(snapshot.configuration());
         snapshots.startDownload(from, snapshot);

@@ -22,6 +22,7 @@ final class LogCompactor {
     private static final Logger log = LoggerFactory.getLogger(LogCompactor.class);
 
     private final long groupId;
+    private final CallbackFailures failures;
     private final RetentionPolicy retention;
     private final LogStore entries;
     private final ConfigurationFile configurations;
@@ -40,6 +41,7 @@ final class LogCompactor {
      */
     LogCompactor(
             long groupId,
+            CallbackFailures failures,
             RaftConfig config,
             LogStore entries,
             ConfigurationFile configurations,
@@ -47,6 +49,7 @@ final class LogCompactor {
             Worker background,
             LongConsumer compacted) {
         this.groupId = groupId;
+        this.failures = failures;
         this.retention = new RetentionPolicy(config.retainedEntries(), config.retainedBytes());
         this.entries = entries;
         this.configurations = configurations;
@@ -87,6 +90,7 @@ final class LogCompactor {
             entries.compact(target + 1);
             log.debug("log compacted: group={} index={}", groupId, target);
         } catch (IOException e) {
+            failures.count(e);
             log.warn("log compaction failed: group={} index={}", groupId, target, e);
         }
         // Report the first index even after a failure, because some entries may already have been deleted.
@@ -109,6 +113,7 @@ final class LogCompactor {
             try {
                 saveConfiguration(configuration, index);
             } catch (IOException e) {
+                failures.count(e);
                 log.warn("could not save the configuration: group={} index={}", groupId, index, e);
             }
         });

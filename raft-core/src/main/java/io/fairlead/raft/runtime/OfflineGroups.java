@@ -119,7 +119,7 @@ public final class OfflineGroups {
             boolean isLogMissing) {
         static StoredState load(Disk disk, String directory, Recovered found, SnapshotStore snapshots)
                 throws IOException {
-            @Nullable SnapshotMeta snapshot = snapshots.latest().orElse(null);
+            @Nullable SnapshotMeta snapshot = RecoveredSnapshot.findOffline(snapshots, found);
             Optional<ConfigurationAt> written =
                     ConfigurationFile.forLogStart(disk, directory).read();
             ConfigurationAt base = written.orElseGet(() -> new ConfigurationAt(EntryId.ZERO, Configuration.empty()));

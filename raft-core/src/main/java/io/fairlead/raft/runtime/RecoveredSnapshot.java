@@ -29,10 +29,25 @@ record RecoveredSnapshot(@Nullable SnapshotMeta meta, boolean isRedundant) {
             if (redundant || store.verify(snapshot)) {
                 return new RecoveredSnapshot(snapshot, redundant);
             }
-            long unusable = snapshot.id();
-            snapshot = store.latest().filter(older -> older.id() != unusable).orElse(null);
+            snapshot = nextOlder(store, snapshot);
         }
         return new RecoveredSnapshot(null, false);
+    }
+
+    /** Finds the newest snapshot without a state machine. Skips a corrupt one that would replace the log. */
+    static @Nullable SnapshotMeta findOffline(SnapshotStore store, LogStore.Recovered recovered) throws IOException {
+        SnapshotMeta snapshot = store.latest().orElse(null);
+        while (snapshot != null
+                && !Recovery.logCoversEntry(recovered, snapshot.lastIncluded())
+                && store.hasContents(snapshot)
+                && !store.verify(snapshot)) {
+            snapshot = nextOlder(store, snapshot);
+        }
+        return snapshot;
+    }
+
+    private static @Nullable SnapshotMeta nextOlder(SnapshotStore store, SnapshotMeta unusable) {
+        return store.latest().filter(older -> older.id() != unusable.id()).orElse(null);
     }
 
     /** Consults the log, because not every snapshot's ID names its last command. */

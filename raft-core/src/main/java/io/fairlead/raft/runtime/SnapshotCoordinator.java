@@ -71,6 +71,7 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
         GroupWorkers workers = context.workers();
         this.snapshots = new Snapshotter(
                 context.groupId(),
+                published.callbackFailures(),
                 context.snapshots(),
                 recovery.snapshot(),
                 new SnapshotSchedule(
@@ -87,6 +88,7 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
                 this);
         this.sender = new SnapshotSender(
                 context.groupId(),
+                published.callbackFailures(),
                 context.snapshots(),
                 host.transport(),
                 workers.background(),
@@ -94,6 +96,7 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
                 (peer, id, endOffset) -> inbox.offer(now -> transfers.onChunkServed(peer, id, endOffset, now)));
         this.fetcher = new SnapshotFetcher(
                 context.groupId(),
+                published.callbackFailures(),
                 host.memberId(),
                 context.snapshots(),
                 host.transport(),
@@ -101,8 +104,16 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
                 host.snapshotThrottles().incoming(),
                 host.config().electionTimeout().toNanos(),
                 this);
-        this.retention =
-                new SnapshotRetention(context, recovery, inbox, snapshots, transfers, applier, core, this::isReceiving);
+        this.retention = new SnapshotRetention(
+                context,
+                published.callbackFailures(),
+                recovery,
+                inbox,
+                snapshots,
+                transfers,
+                applier,
+                core,
+                this::isReceiving);
     }
 
     private boolean isReceiving() {
@@ -181,6 +192,10 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
         retention.scheduleCheck();
     }
 
+    void onSnapshotOfferFailed(long peer) {
+        transfers.onFailed(peer);
+    }
+
     /** Starts to write the state that the applier has captured. Called on the applier's thread. */
     void onSnapshotCaptured(SnapshotMeta draft, StateMachine.Snapshot state) {
         snapshots.write(draft, state);
@@ -213,6 +228,7 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
     public void onSnapshotWriteFailed(IOException cause) {
         inbox.offer(now -> {
             lastFailure = cause;
+            published.callbackFailures().count(cause);
             published.publishFailedSnapshots(published.failedSnapshots() + 1);
             snapshots.onWriteFailed(cause);
             retention.freeUnneeded(now);

@@ -37,6 +37,7 @@ final class SnapshotFetcher {
     private static final int MAX_RETRIES = 4;
 
     private final long groupId;
+    private final CallbackFailures failures;
     private final long memberId;
     private final SnapshotStore snapshots;
     private final Transport transport;
@@ -60,6 +61,7 @@ final class SnapshotFetcher {
 
     SnapshotFetcher(
             long groupId,
+            CallbackFailures failures,
             long memberId,
             SnapshotStore snapshots,
             Transport transport,
@@ -68,6 +70,7 @@ final class SnapshotFetcher {
             long electionTimeoutNanos,
             Listener listener) {
         this.groupId = groupId;
+        this.failures = failures;
         this.memberId = memberId;
         this.snapshots = snapshots;
         this.transport = transport;
@@ -122,6 +125,7 @@ final class SnapshotFetcher {
                     snapshots.deleteContents(unused);
                 }
             } catch (IOException e) {
+                failures.count(e);
                 log.warn("could not delete an abandoned snapshot download: group={}", groupId, e);
             }
         });
@@ -339,6 +343,9 @@ final class SnapshotFetcher {
     }
 
     private void abortFetch(Fetch fetch, String reason, @Nullable IOException cause) {
+        if (cause != null) {
+            failures.count(cause);
+        }
         log.warn(
                 "snapshot transfer aborted: group={} member={} snapshot={} from={} bytes={} cause={}",
                 groupId,
@@ -362,6 +369,7 @@ final class SnapshotFetcher {
             try {
                 incoming.close();
             } catch (IOException e) {
+                failures.count(e);
                 log.warn("failed to close a partially received snapshot: group={}", groupId, e);
             }
         }

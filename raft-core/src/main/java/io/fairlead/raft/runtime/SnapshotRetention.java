@@ -34,6 +34,7 @@ final class SnapshotRetention {
      */
     SnapshotRetention(
             GroupContext<?> context,
+            CallbackFailures failures,
             Recovery recovery,
             Inbox inbox,
             Snapshotter snapshots,
@@ -52,6 +53,7 @@ final class SnapshotRetention {
         this.deletionDue = recovery.snapshot().isRedundant();
         this.compactor = new LogCompactor(
                 context.groupId(),
+                failures,
                 context.host().config(),
                 context.log(),
                 context.configurationFile(),

@@ -30,6 +30,7 @@ final class SnapshotSender {
     private static final int MAX_QUEUED = 32;
 
     private final long groupId;
+    private final CallbackFailures failures;
     private final SnapshotStore snapshots;
     private final Transport transport;
     private final Worker background;
@@ -48,12 +49,14 @@ final class SnapshotSender {
 
     SnapshotSender(
             long groupId,
+            CallbackFailures failures,
             SnapshotStore snapshots,
             Transport transport,
             Worker background,
             Throttle throttle,
             Listener listener) {
         this.groupId = groupId;
+        this.failures = failures;
         this.snapshots = snapshots;
         this.transport = transport;
         this.background = background;
@@ -104,6 +107,7 @@ final class SnapshotSender {
             try {
                 present = snapshots.read(request.snapshotId(), offset, data);
             } catch (IOException e) {
+                failures.count(e);
                 log.warn(
                         "failed to read a snapshot for a peer: group={} snapshot={}", groupId, request.snapshotId(), e);
             }

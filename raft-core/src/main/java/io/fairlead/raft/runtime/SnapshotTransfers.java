@@ -20,8 +20,8 @@ final class SnapshotTransfers {
     /** The limit for a peer that reports that it is still working, because a restore shows no progress. */
     private static final long BUSY_NANOS = TimeUnit.MINUTES.toNanos(30);
 
-    /** A peer that needs more offers than this without progress is failing, not working. */
-    private static final int MAX_REPEATED_OFFERS = 3;
+    /** A peer whose download fails more often than this without progress is not working. */
+    private static final int MAX_FAILURES = 3;
 
     private static final long NOT_OFFERED = 0;
 
@@ -34,8 +34,9 @@ final class SnapshotTransfers {
         long index;
 
         long progressNanos;
+        long workingNanos;
         long servedBytes;
-        int repeatedOffers;
+        int failures;
         boolean installed;
         long smallestLag = Long.MAX_VALUE;
 
@@ -43,6 +44,7 @@ final class SnapshotTransfers {
             this.snapshotId = snapshotId;
             this.index = index;
             this.progressNanos = now;
+            this.workingNanos = now;
         }
     }
 
@@ -53,10 +55,15 @@ final class SnapshotTransfers {
 
     void onOffered(long peer, SnapshotMeta snapshot, long now) {
         Transfer known = byPeer.get(peer);
-        if (known != null && known.snapshotId == snapshot.id() && !known.installed) {
-            known.repeatedOffers++;
-        } else {
+        if (known == null || known.snapshotId != snapshot.id() || known.installed) {
             byPeer.put(peer, new Transfer(snapshot.id(), snapshot.lastIncluded().index(), now));
+        }
+    }
+
+    void onFailed(long peer) {
+        Transfer transfer = byPeer.get(peer);
+        if (transfer != null) {
+            transfer.failures++;
         }
     }
 
@@ -65,7 +72,7 @@ final class SnapshotTransfers {
         if (transfer != null && transfer.snapshotId == snapshotId && endOffset > transfer.servedBytes) {
             transfer.servedBytes = endOffset;
             transfer.progressNanos = now;
-            transfer.repeatedOffers = 0;
+            transfer.failures = 0;
         }
     }
 
@@ -96,8 +103,10 @@ final class SnapshotTransfers {
         } else if (writing && transfer.snapshotId == NOT_OFFERED) {
             transfer.progressNanos = now;
         }
-        boolean working = busy && transfer.repeatedOffers <= MAX_REPEATED_OFFERS;
-        return now - transfer.progressNanos < (working ? BUSY_NANOS : IDLE_NANOS);
+        if (busy && transfer.failures <= MAX_FAILURES) {
+            transfer.workingNanos = now;
+        }
+        return now - transfer.progressNanos < (now - transfer.workingNanos < IDLE_NANOS ? BUSY_NANOS : IDLE_NANOS);
     }
 
     boolean isEmpty() {

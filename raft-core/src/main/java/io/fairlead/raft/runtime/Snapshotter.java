@@ -30,6 +30,7 @@ final class Snapshotter {
     private static final Logger log = LoggerFactory.getLogger(Snapshotter.class);
 
     private final long groupId;
+    private final CallbackFailures failures;
     private final SnapshotStore store;
     private final SnapshotSchedule schedule;
     private final SnapshotTransfers transfers;
@@ -65,6 +66,7 @@ final class Snapshotter {
 
     Snapshotter(
             long groupId,
+            CallbackFailures failures,
             SnapshotStore store,
             RecoveredSnapshot recovered,
             SnapshotSchedule schedule,
@@ -76,6 +78,7 @@ final class Snapshotter {
             Clock clock,
             Listener listener) {
         this.groupId = groupId;
+        this.failures = failures;
         this.store = store;
         this.schedule = schedule;
         this.transfers = transfers;
@@ -292,6 +295,7 @@ final class Snapshotter {
                     }
                 }
             } catch (IOException e) {
+                failures.count(e);
                 log.warn("could not delete old snapshots: group={}", groupId, e);
             }
         }

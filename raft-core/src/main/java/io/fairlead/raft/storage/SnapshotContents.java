@@ -24,17 +24,24 @@ import java.util.zip.CRC32C;
  */
 final class SnapshotContents {
     private final Disk disk;
+    private final String name;
     private final TreeMap<Long, Range> rangesByOffset = new TreeMap<>();
     private long size;
 
     private record Range(String path, long position, long length) {}
 
-    private SnapshotContents(Disk disk) {
+    private SnapshotContents(Disk disk, String name) {
         this.disk = disk;
+        this.name = name;
+    }
+
+    /** Returns the path of the main file, for messages. */
+    String name() {
+        return name;
     }
 
     static SnapshotContents ofFile(Disk disk, String path) throws IOException {
-        SnapshotContents contents = new SnapshotContents(disk);
+        SnapshotContents contents = new SnapshotContents(disk, path);
         try (DiskFile file = disk.open(path, false)) {
             contents.append(path, 0, file.size());
         }
@@ -52,7 +59,7 @@ final class SnapshotContents {
         try (DiskFile file = disk.open(listPath, false)) {
             list = DiskFiles.readFully(file, ByteBuffer.allocate(Math.toIntExact(file.size())), 0);
         }
-        SnapshotContents contents = new SnapshotContents(disk);
+        SnapshotContents contents = new SnapshotContents(disk, listPath);
         ByteArrayInputStream unread = new ByteArrayInputStream(list.array(), 0, list.limit());
         try {
             FileArchive.readItems(new DataInputStream(unread), item -> {
@@ -65,7 +72,7 @@ final class SnapshotContents {
                 }
             });
         } catch (IOException corrupt) {
-            return new SnapshotContents(disk);
+            return new SnapshotContents(disk, listPath);
         }
         contents.append(listPath, list.position(), list.remaining());
         return contents;
@@ -113,8 +120,8 @@ final class SnapshotContents {
         return (int) crc.getValue() == meta.crc32c();
     }
 
-    /** Returns an unbuffered stream that verifies the checksum at its end. {@code name} is for error messages. */
-    InputStream openStream(SnapshotMeta meta, String name) {
+    /** Returns an unbuffered stream that verifies the checksum at its end.  */
+    InputStream openStream(SnapshotMeta meta) {
         return new InputStream() {
             private final CRC32C crc = new CRC32C();
             private long at;

@@ -112,7 +112,7 @@ public final class SnapshotDirectory implements SnapshotStore {
         }
         LOG.warn(
                 "ignoring a snapshot: snapshot={} cause={}",
-                snapshotFilePath(meta.id(), ""),
+                contents == null ? snapshotFilePath(meta.id(), META) : contents.name(),
                 contents == null ? "its contents were deleted" : "it is corrupt, with a wrong size or checksum");
         stored.removeIf(each -> each.id() == meta.id());
         return false;
@@ -401,7 +401,7 @@ public final class SnapshotDirectory implements SnapshotStore {
         if (contents == null) {
             throw new NoSuchFileException(snapshotFilePath(meta.id(), DATA));
         }
-        return contents.openStream(meta, snapshotFilePath(meta.id(), ""));
+        return contents.openStream(meta);
     }
 
     @Override

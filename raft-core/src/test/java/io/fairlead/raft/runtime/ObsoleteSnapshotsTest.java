@@ -20,6 +20,7 @@ class ObsoleteSnapshotsTest {
     private final VirtualWorker slowWriter = new VirtualWorker();
     private final Snapshotter snapshots = new Snapshotter(
             1,
+            new CallbackFailures(1),
             store,
             new RecoveredSnapshot(null, false),
             new SnapshotSchedule(RaftConfig.builder().build(), false, () -> 0, 0),

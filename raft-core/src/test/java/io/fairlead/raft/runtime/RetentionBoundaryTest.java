@@ -56,20 +56,20 @@ class RetentionBoundaryTest {
         assertThat(cluster.node(2).appliedValues()).isEqualTo(ValueList.rangeClosed(1, 10L + missed));
     }
 
-    @ParameterizedTest(name = "next snapshot after {0} s")
-    @ValueSource(ints = {29, 30})
-    void old_snapshot_is_kept_for_30_seconds_after_a_peer_fetched_it(int seconds) throws IOException {
+    @ParameterizedTest(name = "restore of {0} minutes")
+    @ValueSource(ints = {29, 31})
+    void old_snapshot_is_kept_for_30_minutes_while_a_peer_installs_it(int minutes) throws IOException {
         cluster.isolate(2);
         cluster.writeValues(1, 1, 10);
         SnapshotMeta fetched = snapshotAndCompact();
+        cluster.node(2).pauseWorker(SteppedNode.APPLIER);
         cluster.heal();
-        cluster.awaitConvergence();
         cluster.writeValues(1, 11, 11);
-        cluster.advanceTime(Duration.ofSeconds(seconds));
+        cluster.advanceTime(Duration.ofMinutes(minutes));
 
         SnapshotMeta newest = snapshotAndCompact();
 
-        assertThat(isStored(fetched)).isEqualTo(seconds < 30);
+        assertThat(isStored(fetched)).isEqualTo(minutes < 30);
         assertThat(isStored(newest)).isTrue();
     }
 

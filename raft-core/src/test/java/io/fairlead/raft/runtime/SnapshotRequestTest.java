@@ -93,6 +93,7 @@ class SnapshotRequestTest {
         List<ApplierTask> tasks = new ArrayList<>();
         Snapshotter snapshots = new Snapshotter(
                 1,
+                new CallbackFailures(1),
                 node.snapshotStore(),
                 new RecoveredSnapshot(null, false),
                 new SnapshotSchedule(RaftConfig.builder().build(), false, () -> 0, 0),

@@ -128,6 +128,7 @@ class SnapshotTransferTest {
     private void startSender(long bytesPerSecond) throws IOException {
         sender = new SnapshotSender(
                 GROUP,
+                new CallbackFailures(1),
                 SnapshotDirectory.open(senderDisk, "snapshot"),
                 wire,
                 worker,
@@ -151,6 +152,7 @@ class SnapshotTransferTest {
         };
         fetcher = new SnapshotFetcher(
                 GROUP,
+                new CallbackFailures(1),
                 RECEIVER,
                 receivedStore,
                 wire,

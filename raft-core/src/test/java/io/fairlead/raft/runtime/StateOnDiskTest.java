@@ -112,7 +112,7 @@ class StateOnDiskTest {
     void dead_receiver_does_not_keep_the_snapshot_and_gets_a_new_one_later() throws IOException {
         beginTransfer();
         learner.stop();
-        cluster.advanceTime(Duration.ofSeconds(65));
+        cluster.advanceTime(Duration.ofSeconds(70));
         assertThat(leader.snapshotContents()).isEmpty();
 
         learner.start();

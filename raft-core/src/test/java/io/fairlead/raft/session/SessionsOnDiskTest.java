@@ -6,12 +6,17 @@ import static io.fairlead.raft.session.Replica.incrementRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fairlead.raft.SnapshotFiles;
+import io.fairlead.raft.spi.Command;
+import io.fairlead.raft.spi.FileStateMachine;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -41,6 +46,39 @@ class SessionsOnDiskTest {
         replica = restartReplica();
         assertThat(replica.apply(incrementRequest(session, 1, 10))).isEqualTo(expectedResult(10));
         assertThat(replica.machine.sessions()).isOne();
+    }
+
+    @Test
+    void checkpoint_carries_the_sessions_of_a_state_machine_that_does_not_store_them(@TempDir Path directory)
+            throws Exception {
+        Replica replica = new Replica(new EmptyFiles());
+        replica.openSession();
+        Replica other = new Replica(new EmptyFiles());
+
+        replica.machine.checkpoints().orElseThrow().writeCheckpoint(SnapshotFiles.at(directory), replica.index);
+        other.machine.checkpoints().orElseThrow().restoreCheckpoint(SnapshotFiles.at(directory), replica.index);
+
+        assertThat(other.machine.sessions()).isOne();
+    }
+
+    private static final class EmptyFiles implements FileStateMachine<Long> {
+        @Override
+        public Long apply(Command command) {
+            return 0L;
+        }
+
+        @Override
+        public boolean isPersistent() {
+            return false;
+        }
+
+        @Override
+        public void writeCheckpoint(SnapshotFiles target, long lastIncludedIndex) {}
+
+        @Override
+        public void restoreCheckpoint(SnapshotFiles source, long lastIncludedIndex) {
+            assertThat(source.path()).isEmptyDirectory();
+        }
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
@@ -95,7 +96,11 @@ class SnapshotDirectoryTest {
     @Test
     void open_makes_unsynced_snapshot_rename_durable() throws IOException {
         SnapshotDirectory snapshots = openSnapshotDirectory();
-        disk.failNextMatchingOperation("sync directory snapshots");
+        disk.setOperationHook(operation -> {
+            if (operation.startsWith("rename") && operation.contains(META)) {
+                disk.failNextMatchingOperation("sync directory snapshots");
+            }
+        });
         assertThatIOException().isThrownBy(() -> takeSnapshot(snapshots, 1, 12, STATE));
         assertThat(openSnapshotDirectory().latest()).isPresent();
 
@@ -182,11 +187,11 @@ class SnapshotDirectoryTest {
         byte[] meta = disk.readFileBytes(META);
 
         disk.flipBit(DATA, STATE.length - 1);
-        assertThat(openSnapshotDirectory().latest()).as("a bit of its data").contains(older);
+        assertThat(latestAfterVerifying()).as("a bit of its data").contains(older);
         disk.replaceFileContents(DATA, Arrays.copyOf(data, data.length + 1));
-        assertThat(openSnapshotDirectory().latest()).as("a byte more").contains(older);
+        assertThat(latestAfterVerifying()).as("a byte more").contains(older);
         disk.delete(DATA);
-        assertThat(openSnapshotDirectory().latest()).as("no data").contains(older);
+        assertThat(latestAfterVerifying()).as("no data").contains(older);
         disk.replaceFileContents(DATA, data);
         for (int at = 0; at < meta.length; at++) {
             disk.replaceFileContents(META, meta);
@@ -204,6 +209,39 @@ class SnapshotDirectoryTest {
         disk.replaceFileContents(META, meta);
         assertThat(openSnapshotDirectory().latest()).contains(newer);
         assertThat(disk.openFilePaths()).isEmpty();
+    }
+
+    private Optional<SnapshotMeta> latestAfterVerifying() throws IOException {
+        SnapshotDirectory snapshots = openSnapshotDirectory();
+        snapshots.verify(snapshots.latest().orElseThrow());
+        return snapshots.latest();
+    }
+
+    @Test
+    void opening_does_not_read_the_contents() throws IOException {
+        takeSnapshot(openSnapshotDirectory(), 1, 12, STATE);
+        disk.failNextMatchingOperation("read " + DATA);
+
+        assertThat(openSnapshotDirectory().latest()).isPresent();
+    }
+
+    @Test
+    void download_starts_again_if_its_file_shrinks_while_it_is_checked() throws IOException {
+        SnapshotDirectory snapshots = openSnapshotDirectory();
+        SnapshotMeta meta = takeSnapshot(snapshots, 1, 12, STATE);
+        try (var incoming = snapshots.receive(meta)) {
+            incoming.write(ByteBuffer.wrap(STATE, 0, 1000));
+        }
+        String part = DATA.replace(".data", ".part");
+        disk.setOperationHook(operation -> {
+            if (operation.startsWith("read " + part)) {
+                disk.replaceFileContents(part, new byte[0]);
+            }
+        });
+
+        try (var incoming = snapshots.receive(meta)) {
+            assertThat(incoming.receivedBytes()).isZero();
+        }
     }
 
     @Test
@@ -273,9 +311,9 @@ class SnapshotDirectoryTest {
     @Test
     void warning_is_logged_only_for_corrupt_snapshot() throws IOException {
         takeSnapshot(openSnapshotDirectory(), 1, 12, new byte[10]);
-        assertThat(LogCapture.captureOutput(this::openSnapshotDirectory)).doesNotContain(DATA);
+        assertThat(LogCapture.captureOutput(this::latestAfterVerifying)).doesNotContain(DATA);
         disk.flipBit(DATA, 5);
-        assertThat(LogCapture.captureOutput(this::openSnapshotDirectory)).contains(DATA);
+        assertThat(LogCapture.captureOutput(this::latestAfterVerifying)).contains(DATA);
     }
 
     @Test
