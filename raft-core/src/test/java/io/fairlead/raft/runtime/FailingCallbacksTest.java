@@ -133,7 +133,7 @@ class FailingCallbacksTest {
                 .transport(faults.wrap(Transport.class, new MemoryNetwork().newTransport(1)))
                 .build();
         node.start();
-        neighbor = node.openGroup(2, ALONE, new Counter());
+        neighbor = node.openGroup(FaultInjector.HEALTHY_GROUP, ALONE, new Counter());
         awaitResult(neighbor.propose(incrementCommand(1)));
         group = node.openGroup(1, ALONE, faults.newStateMachine());
         group.addListener(faults.wrap(RaftListener.class, new RaftListener() {}));

@@ -6,11 +6,15 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Wraps implementations of interfaces, and runs a fault in the next call of a chosen method. */
 final class FaultInjector {
+    /** The group whose stores and files are not wrapped. */
+    static final long HEALTHY_GROUP = 2;
+
     /** The wrapped objects that an {@code open} method has returned, and that have not been closed. */
     final Set<Object> open = ConcurrentHashMap.newKeySet();
 
@@ -46,7 +50,9 @@ final class FaultInjector {
                         }
                         onCall(name);
                         Object result = method.invoke(target, arguments);
-                        if (name.contains(".open") && method.getReturnType().isInterface()) {
+                        if (name.contains(".open")
+                                && method.getReturnType().isInterface()
+                                && !Arrays.toString(arguments).contains(OfflineGroups.directoryOf(HEALTHY_GROUP))) {
                             open.add(result);
                             return wrap(method.getReturnType(), result);
                         }
