@@ -20,6 +20,7 @@ import io.fairlead.raft.spi.Stores;
 import io.fairlead.raft.spi.Transport;
 import io.fairlead.raft.storage.FileStores;
 import io.fairlead.raft.storage.NioDisk;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -190,6 +191,15 @@ class FailingCallbacksTest {
         propose();
         pollUntil(faults::hasRunAllFaults);
         assertBothGroupsWork();
+    }
+
+    @Test
+    void io_exception_in_a_snapshot_is_counted_and_the_next_snapshot_succeeds() {
+        IOException failure = new IOException("injected");
+        faults.inject("Snapshot.writeTo", () -> FaultInjector.throwUndeclared(failure));
+        assertThat(catchThrowable(this::takeSnapshot)).isInstanceOf(RaftException.class);
+        assertCausedBy(group.status().lastCallbackFailure(), failure);
+        takeSnapshot();
     }
 
     @Test
