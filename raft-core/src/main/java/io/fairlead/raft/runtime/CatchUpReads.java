@@ -64,6 +64,14 @@ final class CatchUpReads {
         }
     }
 
+    /** Frees a follower's whole window, because its connection is lost. */
+    void onUnreachable(long peer) {
+        Window window = windows.get(peer);
+        if (window != null) {
+            window.release(sent -> true);
+        }
+    }
+
     private final class Window {
         private final long peer;
         private final Worker worker = background.get();

@@ -368,6 +368,7 @@ public final class Host implements Transport.Receiver {
 
     @Override
     public void onUnreachable(long member) {
+        context.catchUpReads().onUnreachable(member);
         groups.values().forEach(group -> group.onUnreachable(member));
     }
 

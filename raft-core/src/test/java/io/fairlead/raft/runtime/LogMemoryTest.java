@@ -65,6 +65,13 @@ class LogMemoryTest {
         assertThat(sent).containsExactly(1L, 2L, 5L, 3L);
         worker.advanceTime(config.electionTimeout().multipliedBy(8).toNanos());
         assertThat(sent).as("lost entries free the window").endsWith(4L);
+
+        for (long group : new long[] {6, 7}) {
+            reads.submit(2, new CatchUpReads.Read(group, () -> entries, (read, notSent) -> sent.add(group)));
+        }
+        reads.onUnreachable(2);
+        worker.advanceTime(0);
+        assertThat(sent).endsWith(6L, 7L);
     }
 
     @ParameterizedTest
