@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher.Listener {
     private static final long RETRY_NANOS = 1_000_000_000L;
+    private static final long DELETION_RETRY_NANOS = 10 * RETRY_NANOS;
 
     private final GroupContext<?> context;
     private final HostContext host;
@@ -154,11 +155,34 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
     void onApplied(long index, long durable, long now) {
         retention.onDurable(durable, now);
         snapshots.onApplied(index, retention.durableIndex());
-        if (index > downloadsObsoleteAfter && !isReceiving()) {
+        deleteAbandonedDownloads(index);
+    }
+
+    private void deleteAbandonedDownloads(long appliedIndex) {
+        long threshold = downloadsObsoleteAfter;
+        if (appliedIndex > threshold && !isReceiving()) {
             downloadsObsoleteAfter = Long.MAX_VALUE;
-            fetcher.deleteLeftovers(unusedDownload);
-            unusedDownload = null;
+            fetcher.deleteLeftovers(
+                    unusedDownload,
+                    () -> retryDeletion(now -> {
+                        if (downloadsObsoleteAfter == Long.MAX_VALUE) { // No other download has begun since.
+                            downloadsObsoleteAfter = threshold;
+                            deleteAbandonedDownloads(appliedIndex);
+                        }
+                    }));
         }
+    }
+
+    @Override
+    public void onDeletionFailed() {
+        retryDeletion(now -> {
+            retention.repeatDeletions();
+            retention.freeUnneeded(now);
+        });
+    }
+
+    private void retryDeletion(LoopTask retry) {
+        inbox.offer(now -> context.workers().loop().schedule(DELETION_RETRY_NANOS, () -> inbox.offer(retry)));
     }
 
     /** Fails all pending snapshot requests because the group is stopping. */
@@ -251,7 +275,7 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
         fetchingFrom = from;
         unusedDownload = null;
         downloadsObsoleteAfter = core.get().lastIndex();
-        retention.onDeletionsCanceled();
+        retention.repeatDeletions();
         fetchingSince = host.clock().nanoTime();
         submissionsBeforeSnapshot = proposals.submissionCount();
         fetcher.start(from, snapshot, core.get().term(), snapshots.cancelDeletions());

@@ -117,7 +117,7 @@ final class SnapshotFetcher {
     }
 
     /** Deletes partial downloads, and the contents of {@code unused}, a complete download that was not installed. */
-    void deleteLeftovers(@Nullable SnapshotMeta unused) {
+    void deleteLeftovers(@Nullable SnapshotMeta unused, Runnable onFailure) {
         background.execute(() -> {
             try {
                 snapshots.deleteObsolete(null);
@@ -127,6 +127,7 @@ final class SnapshotFetcher {
             } catch (IOException e) {
                 failures.count(e);
                 log.warn("could not delete an abandoned snapshot download: group={}", groupId, e);
+                onFailure.run();
             }
         });
     }

@@ -50,7 +50,7 @@ final class SnapshotRetention {
         this.core = core;
         this.receiving = receiving;
         this.durableIndex = context.stateMachine().durableIndex();
-        this.deletionDue = recovery.snapshot().isRedundant();
+        this.deletionDue = recovery.snapshot().meta() != null;
         this.compactor = new LogCompactor(
                 context.groupId(),
                 failures,
@@ -84,8 +84,8 @@ final class SnapshotRetention {
         queryDurableIndex();
     }
 
-    /** Repeats the deletions later that a new download has canceled. */
-    void onDeletionsCanceled() {
+    /** Repeats deletions that failed, or that a new download has canceled, at the next opportunity. */
+    void repeatDeletions() {
         deletionDue = true;
     }
 
@@ -120,7 +120,9 @@ final class SnapshotRetention {
     }
 
     private boolean awaitsDurability() {
-        return durableIndex > 0 && snapshots.available() != null && !snapshots.isRedundant(durableIndex);
+        return (durableIndex > 0 || context.stateSnapshots().isDeclaredPersistent())
+                && snapshots.available() != null
+                && !snapshots.isRedundant(durableIndex);
     }
 
     /** Makes sure that the transfers and the durable index are checked soon, even if the group is idle. */

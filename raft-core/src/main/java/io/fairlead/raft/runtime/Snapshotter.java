@@ -60,6 +60,9 @@ final class Snapshotter {
         /** Reports that an I/O error prevented writing the snapshot. */
         void onSnapshotWriteFailed(IOException cause);
 
+        /** Reports that an I/O error prevented deleting old snapshots. */
+        void onDeletionFailed();
+
         /** Reports any other failure while the snapshot was written or closed. */
         void onStateMachineFailed(Throwable cause);
     }
@@ -297,6 +300,7 @@ final class Snapshotter {
             } catch (IOException e) {
                 failures.count(e);
                 log.warn("could not delete old snapshots: group={}", groupId, e);
+                listener.onDeletionFailed();
             }
         }
 

@@ -28,6 +28,7 @@ final class StateSnapshots {
 
     private final StateMachine<?> stateMachine;
     private final @Nullable Checkpoints checkpoints;
+    private final boolean declaredPersistent;
     private final SnapshotStore store;
     private final Disk disk;
     private final String staging;
@@ -37,6 +38,7 @@ final class StateSnapshots {
     StateSnapshots(StateMachine<?> stateMachine, SnapshotStore store, Disk disk, String groupDirectory) {
         this.stateMachine = stateMachine;
         this.checkpoints = stateMachine.checkpoints().orElse(null);
+        this.declaredPersistent = checkpoints != null && checkpoints.isPersistent();
         this.store = store;
         this.disk = disk;
         this.staging = groupDirectory + "/staging";
@@ -52,6 +54,11 @@ final class StateSnapshots {
     /** Returns whether the state machine supports checkpoints. May be called from any thread. */
     boolean usesFiles() {
         return checkpoints != null;
+    }
+
+    /** Returns whether the durable index will rise, even if it is still 0. May be called from any thread. */
+    boolean isDeclaredPersistent() {
+        return declaredPersistent;
     }
 
     /** Records a command that is applied before the next capture or restore. */

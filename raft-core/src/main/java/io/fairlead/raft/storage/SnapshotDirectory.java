@@ -61,6 +61,9 @@ public final class SnapshotDirectory implements SnapshotStore {
     /** The published snapshots, in the order in which they were found or published. */
     private final List<SnapshotMeta> stored = new CopyOnWriteArrayList<>();
 
+    /** The data files that had no metadata at startup. They are kept until the member is known to work without them. */
+    private final List<String> orphans = new CopyOnWriteArrayList<>();
+
     /** Saves parsing the list of a checkpoint for every chunk. */
     private final Map<Long, SnapshotContents> checkpoints = new ConcurrentHashMap<>();
 
@@ -81,6 +84,9 @@ public final class SnapshotDirectory implements SnapshotStore {
                 .toList();
         snapshots.deleteMatchingFiles(name -> name.endsWith(TAKING)
                 || (isCheckpointFile(name) && !metadataFiles.contains(name.substring(0, name.indexOf('.')) + META)));
+        disk.list(directory).stream()
+                .filter(name -> name.endsWith(DATA) && !metadataFiles.contains(name.replace(DATA, META)))
+                .forEach(snapshots.orphans::add);
         for (String name : metadataFiles) {
             SnapshotMeta meta = snapshots.readAndVerifyMetadata(directory + "/" + name);
             if (meta != null) {
@@ -354,6 +360,7 @@ public final class SnapshotDirectory implements SnapshotStore {
             // The data, the metadata and both renames must be durable before the snapshot is visible. The log is then
             // compacted, so losing the snapshot would lose committed entries (Raft paper, §7).
             syncAction.run();
+            orphans.remove(baseFileName(finalMeta.id()) + DATA);
             disk.rename(path, snapshotFilePath(finalMeta.id(), archiveChecksum == null ? DATA : LIST));
             published = true;
             disk.syncDirectory(directory); // Metadata without contents would look as if they were no longer needed.
@@ -416,7 +423,7 @@ public final class SnapshotDirectory implements SnapshotStore {
     @Override
     public void deleteObsolete(@Nullable SnapshotMeta keep) throws IOException {
         if (keep == null) {
-            deleteDurably(name -> name.endsWith(PART));
+            deleteDurably(name -> name.contains(PART) || orphans.contains(name));
             return;
         }
         stored.removeIf(each -> each.id() != keep.id());

@@ -102,6 +102,9 @@ class ObsoleteSnapshotsTest {
         public void onSnapshotWriteFailed(IOException cause) {}
 
         @Override
+        public void onDeletionFailed() {}
+
+        @Override
         public void onStateMachineFailed(Throwable cause) {}
     }
 }

@@ -245,6 +245,16 @@ class SnapshotDirectoryTest {
     }
 
     @Test
+    void data_without_metadata_is_deleted_with_the_partial_downloads() throws IOException {
+        takeSnapshot(openSnapshotDirectory(), 1, 12, STATE);
+        disk.delete(META);
+
+        openSnapshotDirectory().deleteObsolete(null);
+
+        assertThat(disk.list("snapshots")).isEmpty();
+    }
+
+    @Test
     void reading_corrupt_snapshot_stream_throws() throws IOException {
         SnapshotDirectory snapshots = openSnapshotDirectory();
         SnapshotMeta taken = takeSnapshot(snapshots, 1, 12, STATE);
