@@ -44,6 +44,7 @@ class ManualPagesTest {
             "docs/discovery/overrides.md",
             "docs/discovery/registration.md",
             "docs/discovery/self-preservation.md",
+            "docs/library/transport-and-storage.md",
             "docs/operations/backup.md",
             "docs/operations/disaster-recovery.md",
             "docs/operations/history.md",

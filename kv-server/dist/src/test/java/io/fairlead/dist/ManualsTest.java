@@ -162,6 +162,16 @@ class ManualsTest {
     }
 
     /** Runs the commands of all pages in one shell, and returns the output. */
+    @Test
+    void library_page_creates_a_certificate_for_a_member() throws Exception {
+        DocumentationShell.assumeInstalled("openssl");
+        String script = String.join("", DocumentationShell.readShellBlocks("library/transport-and-storage.md"))
+                + "openssl verify -CAfile ca.pem -purpose sslclient -verify_ip 127.0.0.1 1.pem\nhead -n 1 1.key\n";
+
+        assertThat(new DocumentationShell(directory, Map.of()).runScript(script))
+                .contains("1.pem: OK", "BEGIN PRIVATE KEY");
+    }
+
     private String runCommandsFromPages(String... pages) throws Exception {
         StringBuilder commands = new StringBuilder();
         for (String page : pages) {
