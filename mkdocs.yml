@@ -132,6 +132,7 @@ nav:
       - Exceptions and timeouts: library/failures.md
       - Membership changes: library/membership.md
       - Settings: library/settings.md
+      - Many groups on one node: library/many-groups.md
       - TLS, custom transports and storage: library/transport-and-storage.md
       - Metrics and events: library/metrics.md
       - Simulation test kit: library/test-kit.md
