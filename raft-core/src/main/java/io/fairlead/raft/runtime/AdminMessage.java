@@ -79,7 +79,8 @@ sealed interface AdminMessage {
      * The reply to a request.
      *
      * @param leaderAddress where a joining process should ask instead, or empty
-     * @param version the index of the leader's configuration after a successful request
+     * @param version the index of the sender's configuration, if the reply has any of it
+     * @param configuration the result of a successful request, or only the leader if a member should ask there
      */
     record Reply(
             long id,

@@ -24,6 +24,7 @@ final class ForwardedRequest {
     private final RaftServer server;
     private final long startNanos;
     private final long maxIgnoredNanos;
+    private final SortedSet<Long> referredLeaders = new TreeSet<>();
     private Request request;
     private Token firstToken = Token.NONE;
     private long receiver;
@@ -81,6 +82,7 @@ final class ForwardedRequest {
         if (!hasToken() && request.kind() == Kind.LEAVE) {
             // No leader announces itself to a member that is already removed.
             server.configuration().members().forEach(member -> receivers.add(member.id()));
+            receivers.addAll(referredLeaders);
         }
         return receivers;
     }
@@ -120,6 +122,10 @@ final class ForwardedRequest {
             case RUNNING -> silentSinceNanos = now;
             case NEEDS_TOKEN -> useToken(from, reply.token(), now);
             case NOT_LEADER, NOT_READY -> {
+                if (request.kind() == Kind.LEAVE && reply.version() > context.version()) {
+                    context.group.host().peers().registerGroupMembers(context.group.groupId(), reply.configuration());
+                    referredLeaders.addAll(reply.configuration().voters());
+                }
                 if (!hasToken() && from == receiver) {
                     silentSinceNanos = now;
                 }

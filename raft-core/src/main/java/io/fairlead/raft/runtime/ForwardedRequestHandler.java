@@ -10,6 +10,7 @@ import io.fairlead.raft.runtime.AdminMessage.Request;
 import io.fairlead.raft.runtime.AdminMessage.State;
 import io.fairlead.raft.runtime.AdminMessage.Token;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,7 @@ final class ForwardedRequestHandler {
     private @Nullable Reply replyWithoutStarting(long from, Request request) {
         boolean leaves = request.kind() == Kind.LEAVE;
         if (!server.isLeader()) {
-            return Reply.notLeader("member " + context.self + " is not the leader", "");
+            return referToLeader();
         }
         if (!server.isLeaderReady() || (leaves && request.argument() > server.commitIndex())) {
             return Reply.of(State.NOT_READY, "the leader has not confirmed its leadership yet");
@@ -67,6 +68,23 @@ final class ForwardedRequestHandler {
                     "another membership change or a leadership transfer is in progress");
         }
         return request.token().equals(changes.currentToken()) ? null : Reply.needsToken(changes.currentToken());
+    }
+
+    /** Names the leader, because a removed member does not know one that has joined since. */
+    private Reply referToLeader() {
+        Configuration leader = server.configuration()
+                .member(server.leader())
+                .map(member -> Configuration.ofVoters(List.of(member)))
+                .orElse(Configuration.empty());
+        return new Reply(
+                0,
+                State.NOT_LEADER,
+                Token.NONE,
+                Refusal.NOT_LEADER,
+                "member " + context.self + " is not the leader",
+                "",
+                context.version(),
+                leader);
     }
 
     private void start(Key key, Request request, long now) {

@@ -9,7 +9,6 @@ import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Configuration.Sessions;
 import io.fairlead.raft.message.ForwardProposals;
 import io.fairlead.raft.message.HeartbeatBundle;
-import io.fairlead.raft.message.Member;
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.spi.Clock;
 import io.fairlead.raft.spi.Disk;
@@ -317,9 +316,7 @@ public final class Host implements Transport.Receiver {
         Group<?> group = groups.remove(groupId);
         if (group != null) {
             openGroups.decrementAndGet();
-            for (Member member : group.configuration().members()) {
-                context.peers().releasePeer(groupId, member.id());
-            }
+            context.peers().peerIds().forEach(peer -> context.peers().releasePeer(groupId, peer));
         }
     }
 

@@ -62,6 +62,22 @@ class LeaveTest {
     }
 
     @Test
+    void leave_of_a_removed_member_finds_a_leader_that_was_added_later() {
+        cluster.node(3).crash();
+        cluster.startNewNode(4);
+        Membership remaining = cluster.initial.without(3);
+        cluster.awaitResult(group(1).changeMembership(remaining, -1));
+        cluster.awaitResult(group(1).changeMembership(remaining.withVoter(4, "member-4"), -1));
+        cluster.awaitResult(group(1).transferLeadership(4));
+        cluster.advanceTime(Duration.ofSeconds(1));
+        cluster.node(3).restart();
+
+        cluster.awaitResult(group(3).leave());
+
+        assertThat(cluster.findLeaderId()).isEqualTo(4);
+    }
+
+    @Test
     void leave_is_refused_if_the_others_would_have_no_quorum() {
         cluster.node(3).crash();
         cluster.advanceTime(Duration.ofSeconds(1));
