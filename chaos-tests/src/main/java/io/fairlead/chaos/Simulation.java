@@ -85,7 +85,11 @@ public final class Simulation<R> {
     public static <R> SimulationResult run(Scenario scenario, Subject<R> subject, boolean echo) {
         Simulation<R> simulation = new Simulation<>(scenario, subject);
         simulation.cluster.trace().setEcho(echo);
-        return simulation.runAllPhases();
+        try {
+            return simulation.runAllPhases();
+        } finally {
+            simulation.workload.releaseResources();
+        }
     }
 
     private SimulationResult runAllPhases() {

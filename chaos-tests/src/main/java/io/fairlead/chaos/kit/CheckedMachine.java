@@ -2,6 +2,7 @@ package io.fairlead.chaos.kit;
 
 import io.fairlead.chaos.cluster.ForwardingMachine;
 import io.fairlead.chaos.invariant.SafetyViolation;
+import io.fairlead.raft.spi.Checkpoints;
 import io.fairlead.raft.spi.Command;
 import io.fairlead.raft.spi.StateMachine;
 import java.io.ByteArrayOutputStream;
@@ -9,16 +10,20 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Optional;
 
 /** Wraps the state machine under test, and checks it after every change. */
 final class CheckedMachine<M extends StateMachine<R>, R> extends ForwardingMachine<M, R> {
     private final long member;
     private final StateMachineChecker<M, R> checker;
+    private final Workspace workspace;
+    private boolean closed;
 
-    CheckedMachine(long member, M real, StateMachineChecker<M, R> checker) {
+    CheckedMachine(long member, M real, StateMachineChecker<M, R> checker, Workspace workspace) {
         super(real);
         this.member = member;
         this.checker = checker;
+        this.workspace = workspace;
     }
 
     @Override
@@ -44,8 +49,7 @@ final class CheckedMachine<M extends StateMachine<R>, R> extends ForwardingMachi
                 try {
                     snapshot.writeTo(bytes);
                 } catch (IOException e) {
-                    checker.reportFailure(new SafetyViolation(
-                            "K5", "snapshots can be written", "writeTo failed on member " + member + ": " + e));
+                    reportWriteFailure("writeTo", e);
                     throw e;
                 }
                 bytes.writeTo(out);
@@ -56,6 +60,29 @@ final class CheckedMachine<M extends StateMachine<R>, R> extends ForwardingMachi
                 snapshot.close();
             }
         };
+    }
+
+    private void reportWriteFailure(String operation, Exception cause) {
+        checker.reportFailure(new SafetyViolation(
+                "K5", "snapshots can be written", operation + " failed on member " + member + ": " + cause));
+    }
+
+    @Override
+    public Optional<Checkpoints> checkpoints() {
+        return super.checkpoints()
+                .map(real -> new LocalCheckpoints(
+                        real,
+                        workspace,
+                        cause -> reportWriteFailure("a checkpoint", cause),
+                        index -> checker.checkRulesAndCompareState(member, delegate(), index)));
+    }
+
+    @Override
+    public void close() {
+        if (!closed) {
+            closed = true;
+            super.close();
+        }
     }
 
     @Override

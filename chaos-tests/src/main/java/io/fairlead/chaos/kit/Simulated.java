@@ -10,6 +10,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -31,10 +32,27 @@ public final class Simulated<M extends StateMachine<R>, R> {
     /** A named condition that every member's state machine must satisfy. */
     record Rule<M>(String name, Predicate<M> holds) {}
 
+    /**
+     * Opens a state machine that keeps its data in a directory.
+     *
+     * @param <M> the type of the state machine
+     */
+    @FunctionalInterface
+    public interface Opener<M> {
+        /**
+         * {@return the state machine, with the data that the directory has}
+         *
+         * @param directory an existing directory, which is empty at the member's first start
+         * @throws Exception if the state machine cannot be opened, which fails the run
+         */
+        M open(Path directory) throws Exception;
+    }
+
     private final List<Function<Randomness, ByteBuffer>> commands = new ArrayList<>();
     private final List<Rule<M>> rules = new ArrayList<>();
     private final List<Rule<M>> finalRules = new ArrayList<>();
     private @Nullable LongFunction<M> machine;
+    private @Nullable Opener<M> opener;
     private boolean beginEmpty;
     private @Nullable Function<M, ?> state;
     private BiPredicate<ByteBuffer, R> resultCheck = (command, response) -> true;
@@ -63,6 +81,22 @@ public final class Simulated<M extends StateMachine<R>, R> {
      */
     public Simulated<M, R> machineOf(LongFunction<M> maker) {
         machine = maker;
+        opener = null;
+        beginEmpty = false;
+        return this;
+    }
+
+    /**
+     * Like {@link #machine}, for a state machine on disk. Each member gets a real directory that survives its restarts.
+     * The directory is emptied when the member loses its data, and deleted after the run. The state machine of a crashed
+     * member is closed before the next one is opened.
+     *
+     * @param maker opens the state machine in a member's directory
+     * @return this
+     */
+    public Simulated<M, R> machineIn(Opener<M> maker) {
+        machine = null;
+        opener = maker;
         beginEmpty = false;
         return this;
     }
@@ -148,7 +182,7 @@ public final class Simulated<M extends StateMachine<R>, R> {
 
     /** Throws unless a state machine and at least one command generator are defined. */
     void requireComplete() {
-        if (machine == null || commands.isEmpty()) {
+        if ((machine == null && opener == null) || commands.isEmpty()) {
             throw new IllegalStateException("incomplete simulation: call machine(...) and at least one command(...)");
         }
     }
@@ -163,14 +197,17 @@ public final class Simulated<M extends StateMachine<R>, R> {
     public Subject<R> subject(MapClients.Load load) {
         requireComplete();
         StateMachineChecker<M, R> checker = new StateMachineChecker<>(this);
-        return new Subject<>(
-                member -> new CheckedMachine<>(member, newMachine(member), checker),
-                cluster -> new TestKitClients<>(cluster, load, this, checker));
+        MachineFactory<M, R> machines = new MachineFactory<>(this, checker);
+        return new Subject<>(machines::open, cluster -> new TestKitClients<>(cluster, load, this, checker, machines));
     }
 
     /** Returns whether new state machines start empty, so that extra instances can be created for diagnosis. */
     boolean machinesBeginEmpty() {
         return beginEmpty;
+    }
+
+    @Nullable Opener<M> opener() {
+        return opener;
     }
 
     M newMachine(long member) {

@@ -25,6 +25,7 @@ final class TestKitClients<M extends StateMachine<R>, R> implements Workload<R> 
     private final MapClients.Load load;
     private final Simulated<M, R> simulated;
     private final StateMachineChecker<M, R> checker;
+    private final MachineFactory<M, R> machines;
     private final Randomness random;
     private boolean running;
     private int pending;
@@ -32,13 +33,19 @@ final class TestKitClients<M extends StateMachine<R>, R> implements Workload<R> 
     private long failed;
 
     TestKitClients(
-            SimCluster<R> cluster, MapClients.Load load, Simulated<M, R> simulated, StateMachineChecker<M, R> checker) {
+            SimCluster<R> cluster,
+            MapClients.Load load,
+            Simulated<M, R> simulated,
+            StateMachineChecker<M, R> checker,
+            MachineFactory<M, R> machines) {
         this.cluster = cluster;
         this.load = load;
         this.simulated = simulated;
         this.checker = checker;
         this.random = Randomness.of(cluster.seed(), "kit");
+        this.machines = machines;
         checker.attachTo(cluster);
+        machines.attachTo(cluster);
     }
 
     @Override
@@ -119,6 +126,11 @@ final class TestKitClients<M extends StateMachine<R>, R> implements Workload<R> 
                 checker.checkFinalState(member.id(), unwrapStateMachine(machine));
             }
         }
+    }
+
+    @Override
+    public void releaseResources() {
+        machines.close();
     }
 
     @Override

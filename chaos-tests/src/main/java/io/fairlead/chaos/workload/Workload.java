@@ -45,6 +45,9 @@ public interface Workload<R> {
      */
     void checkAtEnd();
 
+    /** Releases real resources, such as files, after a run has passed or failed. */
+    default void releaseResources() {}
+
     /** Returns the number of requests that returned a result. */
     long acknowledged();
 

@@ -8,11 +8,17 @@ import io.fairlead.chaos.Scenario;
 import io.fairlead.chaos.faults.FaultKind;
 import io.fairlead.chaos.sim.Randomness;
 import io.fairlead.raft.Codec;
+import io.fairlead.raft.SnapshotFiles;
 import io.fairlead.raft.spi.Command;
+import io.fairlead.raft.spi.FileStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -111,6 +117,39 @@ class RaftSimulationExtensionTest {
         assertThatThrownBy(() -> simulateFiveSeeds(defineSimulation(unwritable)))
                 .hasMessageContaining("K5 snapshots can be written")
                 .hasMessageContaining("NotSerializableException: Account");
+    }
+
+    @Test
+    void checkpoint_that_is_not_restored_is_reported() {
+        class ForgetfulBank extends Bank implements FileStateMachine<Boolean> {
+            @Override
+            public void writeCheckpoint(SnapshotFiles target, long lastIncludedIndex) throws IOException {
+                Files.createDirectory(target.path());
+            }
+
+            @Override
+            public void restoreCheckpoint(SnapshotFiles source, long lastIncludedIndex) {}
+        }
+
+        assertThatThrownBy(() ->
+                        simulateFiveSeeds(defineSimulation(ForgetfulBank::new).sameState(Bank::accounts)))
+                .hasMessageContaining("K2 equal logs make equal states");
+    }
+
+    @Test
+    void checkpoint_write_failure_is_reported_and_the_directories_are_deleted() {
+        List<Path> directories = new ArrayList<>();
+        Simulated<Bank, Boolean> simulated = defineSimulation(Bank::new)
+                .machineIn(directory -> new FileBank(directory) {
+                    @Override
+                    public void writeCheckpoint(SnapshotFiles target, long lastIncludedIndex) throws IOException {
+                        directories.add(directory);
+                        throw new IOException("table is missing");
+                    }
+                });
+
+        assertThatThrownBy(() -> simulateFiveSeeds(simulated)).hasMessageContainingAll("K5", "table is missing");
+        assertThat(directories).isNotEmpty().noneMatch(Files::exists);
     }
 
     @Test
