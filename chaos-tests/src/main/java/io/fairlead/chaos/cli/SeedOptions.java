@@ -48,8 +48,8 @@ final class SeedOptions {
             paramLabel = "NAME",
             defaultValue = "MAP",
             description = "The replicated state machine: map (a small map), kv (the key-value store on RocksDB),"
-                    + " registry (the service registry on that store) or sessions (a counter with client"
-                    + " sessions).")
+                    + " registry (the service registry on that store), sessions (a counter with client"
+                    + " sessions) or joins (a map with file snapshots, on members that join and leave).")
     private StoreKind store = StoreKind.MAP;
 
     @Option(names = "--profile", description = "Run only the seeds of this profile: ${COMPLETION-CANDIDATES}.")

@@ -121,7 +121,7 @@ final class SimulateCommand implements Callable<Integer> {
     }
 
     private void runScenario(Scenario scenario) {
-        SimulationResult result = seeds.store().runSimulation(scenario, trace);
+        SimulationResult result = seeds.store().runSimulation(scenario, trace, totals.stepCoverage());
         totals.add(result);
         if (result.failure().isPresent()) {
             reportFailure(scenario, result);

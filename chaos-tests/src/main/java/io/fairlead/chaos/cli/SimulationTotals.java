@@ -2,6 +2,7 @@ package io.fairlead.chaos.cli;
 
 import io.fairlead.chaos.SimulationResult;
 import io.fairlead.chaos.faults.FaultKind;
+import io.fairlead.chaos.join.StepCoverage;
 import java.io.PrintStream;
 import java.util.EnumMap;
 import java.util.Map;
@@ -13,6 +14,7 @@ final class SimulationTotals {
 
     private final long startedAt = System.nanoTime();
     private final Map<FaultKind, Long> faults = new EnumMap<>(FaultKind.class);
+    private final StepCoverage stepCoverage = new StepCoverage();
     private long lastProgress = startedAt;
     private long seeds;
     private int failures;
@@ -38,6 +40,10 @@ final class SimulationTotals {
         }
     }
 
+    StepCoverage stepCoverage() {
+        return stepCoverage;
+    }
+
     synchronized void addFailure() {
         failures++;
     }
@@ -48,6 +54,7 @@ final class SimulationTotals {
 
     synchronized void print(PrintStream out) {
         double wall = (System.nanoTime() - startedAt) / 1e9;
+        stepCoverage.print(out);
         out.printf("seeds            %,d%n", seeds);
         out.printf("failed           %,d%n", failures);
         out.printf("simulated        %,.2f cluster-hours%n", virtualNanos / 3.6e12);

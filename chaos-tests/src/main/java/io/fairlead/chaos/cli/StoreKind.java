@@ -3,6 +3,8 @@ package io.fairlead.chaos.cli;
 import io.fairlead.chaos.Scenario;
 import io.fairlead.chaos.Simulation;
 import io.fairlead.chaos.SimulationResult;
+import io.fairlead.chaos.join.JoinSimulation;
+import io.fairlead.chaos.join.StepCoverage;
 import io.fairlead.chaos.kv.StoreSimulation;
 import io.fairlead.chaos.registry.RegistrySimulation;
 import io.fairlead.chaos.session.SessionSimulation;
@@ -12,7 +14,8 @@ enum StoreKind {
     MAP(""),
     KV(StoreSimulation.OPTION),
     REGISTRY(RegistrySimulation.OPTION),
-    SESSIONS(SessionSimulation.OPTION);
+    SESSIONS(SessionSimulation.OPTION),
+    JOINS(JoinSimulation.OPTION);
 
     private final String option;
 
@@ -27,14 +30,23 @@ enum StoreKind {
 
     /** Returns the scenario generated from a seed. */
     Scenario scenarioForSeed(long seed, Scenario.Limits limits) {
-        return this == REGISTRY ? RegistrySimulation.generateScenario(seed, limits) : Scenario.of(seed, limits);
+        return switch (this) {
+            case REGISTRY -> RegistrySimulation.generateScenario(seed, limits);
+            case JOINS -> JoinSimulation.generateScenario(seed, limits);
+            default -> Scenario.of(seed, limits);
+        };
     }
 
     SimulationResult runSimulation(Scenario scenario, boolean echo) {
+        return runSimulation(scenario, echo, new StepCoverage());
+    }
+
+    SimulationResult runSimulation(Scenario scenario, boolean echo, StepCoverage coverage) {
         return switch (this) {
             case MAP -> Simulation.run(scenario, echo);
             case KV -> StoreSimulation.run(scenario, echo);
             case REGISTRY -> RegistrySimulation.run(scenario, echo);
+            case JOINS -> JoinSimulation.run(scenario, echo, coverage);
             case SESSIONS -> SessionSimulation.run(scenario, echo);
         };
     }

@@ -16,8 +16,8 @@ public final class SimCalls {
 
     /** Sees each request and response before it is sent, and may crash the sender. */
     public interface Observer {
-        /** Called by the sending process. */
-        void beforeSend(long from, long to, boolean isRequest);
+        /** Called by the sending process. The content of a failure is empty. */
+        void beforeSend(long from, long to, boolean isRequest, byte[] content);
     }
 
     private final SimNetwork network;
@@ -25,7 +25,7 @@ public final class SimCalls {
     private final SimTasks tasks;
     private final Trace trace;
     private final Randomness random;
-    private Observer observer = (from, to, isRequest) -> {};
+    private Observer observer = (from, to, isRequest, content) -> {};
 
     SimCalls(SimNetwork network, Scheduler scheduler, SimTasks tasks, Trace trace, Randomness random) {
         this.network = network;
@@ -42,7 +42,7 @@ public final class SimCalls {
 
     CompletableFuture<byte[]> call(long from, long to, long groupId, byte[] request) {
         CompletableFuture<byte[]> result = new CompletableFuture<>();
-        observer.beforeSend(from, to, true);
+        observer.beforeSend(from, to, true, request);
         transmit(from, to, "gets a call from", () -> {
             Transport.Receiver receiver = network.receiverFor(from, to);
             if (receiver == null) {
@@ -52,7 +52,7 @@ public final class SimCalls {
             CompletionStage<byte[]> answer = receiver.onCall(groupId, from, request.clone());
             answer.whenComplete((response, failure) -> {
                 if (network.receiverFor(from, to) == receiver) {
-                    observer.beforeSend(to, from, false);
+                    observer.beforeSend(to, from, false, failure == null ? response : new byte[0]);
                     transmit(
                             to,
                             from,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,7 +15,7 @@ class BugFilesTest {
     void every_library_bug_matches_the_current_sources() {
         ProductionSources sources = ProductionSources.read();
 
-        assertThat(BugFile.readAll())
+        assertThat(Stream.concat(BugFile.readAll().stream(), JoinMutantsTest.bugs().stream()))
                 .isNotEmpty()
                 .allSatisfy(bug -> assertThat(sources.applyBug(bug)).isNotEmpty());
     }

@@ -1,0 +1,51 @@
+package io.fairlead.chaos.join;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fairlead.chaos.FailureReport;
+import io.fairlead.chaos.Scenario;
+import io.fairlead.chaos.SimulationResult;
+import io.fairlead.chaos.faults.FaultKind;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** {@code chaos-tests/bin/chaos simulate --store joins} runs more seeds, and traces one. */
+class JoinSimulationTest {
+    private static SimulationResult run(long seed, StepCoverage coverage) {
+        return JoinSimulation.run(JoinSimulation.generateScenario(seed, Scenario.Limits.NONE), false, coverage);
+    }
+
+    @Test
+    void all_rules_hold_while_every_role_crashes() {
+        StepCoverage coverage = new StepCoverage();
+        for (long seed = 0; seed < 100; seed++) {
+            assertThat(run(seed, coverage).failure().map(FailureReport::text)).isEmpty();
+        }
+
+        assertThat(Role.values()).allMatch(role -> coverage.crashCount(role) > 10);
+        assertThat(List.of(
+                        "join: succeeded",
+                        "leave: succeeded",
+                        "changeMembership: succeeded",
+                        "transferLeadership: succeeded",
+                        "checkpoint restored"))
+                .allMatch(outcome -> coverage.outcomeCount(outcome) > 20);
+    }
+
+    @Test
+    void second_run_of_a_seed_has_the_same_events() {
+        for (long seed = 0; seed < 10; seed++) {
+            assertThat(run(seed, new StepCoverage()).hash())
+                    .isEqualTo(run(seed, new StepCoverage()).hash());
+        }
+    }
+
+    @Test
+    void fault_that_is_not_simulated_is_rejected() {
+        Scenario.Limits limits = new Scenario.Limits(3, 3, Set.of(FaultKind.LOSS_DISK));
+
+        assertThatThrownBy(() -> JoinSimulation.generateScenario(0, limits)).hasMessageContaining("loss.disk");
+    }
+}
