@@ -100,7 +100,7 @@ public final class FileArchive {
                 if (!DiskFiles.readFully(file, chunk, at).hasRemaining()) {
                     throw new EOFException("the checkpoint file " + path + " was truncated while it was read");
                 }
-                out.write(chunk.array(), 0, chunk.limit());
+                out.write(chunk.array(), chunk.arrayOffset(), chunk.limit());
             }
         }
     }
