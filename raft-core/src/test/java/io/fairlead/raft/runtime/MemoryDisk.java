@@ -69,8 +69,7 @@ final class MemoryDisk implements Disk {
 
     @Override
     public synchronized List<String> list(String directory) {
-        return files.keySet().stream()
-                .filter(path -> path.startsWith(directory + "/"))
+        return files.subMap(directory + "/", directory + "/" + Character.MAX_VALUE).keySet().stream()
                 .map(path -> path.substring(directory.length() + 1).replaceAll("/.*", ""))
                 .distinct()
                 .toList();
