@@ -21,6 +21,7 @@
     <module>raft-core/micrometer</module>
     <module>raft-transport-netty</module>
     <module>kv-statemachine</module>
+    <module>kv-statemachine/store</module>
     <module>kv-server</module>
     <module>kv-server/cli</module>
     <module>kv-server/quickstart</module>
