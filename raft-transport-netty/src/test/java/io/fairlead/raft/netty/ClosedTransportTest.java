@@ -11,7 +11,6 @@ import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.raft.Membership;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftNode;
-import io.fairlead.raft.runtime.ThreadWorkers;
 import io.fairlead.raft.spi.Worker;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,9 +52,15 @@ class ClosedTransportTest {
     }
 
     @Test
-    void timer_survives_the_event_loop() throws Exception {
+    void timer_survives_the_event_loop(@TempDir Path directory) throws Exception {
         CompletableFuture<Boolean> ranOnWorker = new CompletableFuture<>();
-        try (Worker loop = transport.loops(new ThreadWorkers("")).start("raft-loop")) {
+        try (RaftNode other = RaftNode.builder()
+                        .clusterId(Nodes.CLUSTER)
+                        .memberId(2)
+                        .dataDirectory(directory)
+                        .transport(new NettyTransport(network(2, "127.0.0.1:0").build()))
+                        .build();
+                Worker loop = transport.loops(other.workers()).start("raft-loop")) {
             loop.execute(() -> {
                 loop.schedule(100_000_000, () -> ranOnWorker.complete(loop.isCurrent()));
                 transport.close();
