@@ -1,66 +1,51 @@
 package io.fairlead.server;
 
+import io.fairlead.kv.local.LocalMember;
+import io.fairlead.kv.maintenance.MemberSupervisor;
+import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.raft.spi.Transport;
 import io.fairlead.server.api.http.WebRoutes;
-import io.fairlead.server.bootstrap.AdapterPorts;
-import io.fairlead.server.bootstrap.ClientEndpoints;
-import io.fairlead.server.bootstrap.ConsensusLayer;
 import io.fairlead.server.bootstrap.DataDirectory;
 import io.fairlead.server.bootstrap.ForcedRecovery;
-import io.fairlead.server.bootstrap.NativePreloader;
-import io.fairlead.server.bootstrap.RecoveryMarkers;
-import io.fairlead.server.bootstrap.SocketFiles;
-import io.fairlead.server.bootstrap.StartupResources;
-import io.fairlead.server.bootstrap.StoreServices;
-import io.fairlead.server.bootstrap.TlsContexts;
-import io.fairlead.server.common.Failures;
+import io.fairlead.server.bootstrap.ReplicaMember;
+import io.fairlead.server.bootstrap.ServerRun;
+import io.fairlead.server.bootstrap.StoreResync;
+import io.fairlead.server.common.Internal;
 import io.fairlead.server.ops.Figure;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Rpcs;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One running member of a cluster. Starts its components in order, and stops them in reverse order. */
+/**
+ * One running member of a cluster. It restarts itself to replace a corrupt store with its peers' data, and to join a
+ * cluster that it has found only after its start.
+ */
 public final class Server implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
 
     private final ServerConfig config;
-    private final ConsensusLayer consensus;
-    private final StoreServices storeServices;
-    private final ClientEndpoints endpoints;
-    private final AdapterPorts adapterPorts;
-    private final CompletableFuture<Void> caughtUp;
-    private final PrometheusRegistry registry = new PrometheusRegistry();
+    private final MemberSupervisor<ServerRun> supervisor;
+    private final ReplicaMember localMember = new ReplicaMember(this::replica);
+    private final CompletableFuture<Long> firstLeader = new CompletableFuture<>();
+    private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+    private volatile @Nullable ServerRun latestRun;
 
-    /** Stop actions of the background tasks that use the store. */
-    private final List<Runnable> backgroundTasks;
-
-    private Server(ServerConfig options, UnaryOperator<Transport> network, StartupResources startup)
-            throws IOException {
-        SocketFiles.prepare(options);
-        TlsContexts tls = TlsContexts.open(options);
-        adapterPorts = new AdapterPorts(options, tls.clients());
-        startup.addBackgroundTask(adapterPorts::close); // Closed first, so that their clients reconnect early.
-        consensus = ConsensusLayer.start(options, tls, network, registry, startup);
-        config = consensus.config();
-        RecoveryMarkers.finishForcedRecovery(config.dataDirectory(), config.clusterId(), consensus.group());
-        storeServices = StoreServices.start(consensus, startup);
-        // After a crash, any entry of the log may have been served, although it is not known to be committed.
-        storeServices
-                .replica()
-                .setServedIndex(RecoveryMarkers.takeCleanStop(config.dataDirectory())
-                        .orElse(consensus.group().status().lastIndex()));
-        endpoints = ClientEndpoints.open(consensus, storeServices, tls, adapterPorts, registry, startup);
-        StoreServices.startDeferred(consensus, registry, startup);
-        caughtUp = consensus.publishMemberInfo(startup);
-        backgroundTasks = startup.backgroundTasks();
+    private Server(ServerConfig config, Supplier<ServerRun> runs) {
+        this.config = config;
+        supervisor = new MemberSupervisor<>(
+                config.dataDirectory(), DataDirectory.KV_GROUP, config.electionTimeout(), new Runs(runs));
     }
 
     /**
@@ -75,134 +60,142 @@ public final class Server implements AutoCloseable {
     /**
      * Starts a member with a wrapped peer transport, for example to inject faults; returns when clients are served.
      *
-     * @param network wraps the real transport
+     * @param network wraps the real transport, again at each restart
      * @throws StartException if it cannot be started; the message says why and what to do
      */
     public static Server start(ServerConfig options, UnaryOperator<Transport> network) {
         if (options.rules().forceNewCluster()) {
             ForcedRecovery.requireSoleVoter(options.dataDirectory());
         }
-        Server server = open(options, network);
-        var unused = server.consensus.otherIdsFound().thenRun(() -> LOG.error(RestartRequiredException.MESSAGE));
-        return server;
+        return supervise(options, () -> ServerRun.open(options, network));
     }
 
     /** Starts a member without regard to {@code --force-new-cluster}. */
-    static Server open(ServerConfig options, UnaryOperator<Transport> network) {
-        NativePreloader.start();
-        DataDirectory.prepare(options.dataDirectory());
-        StartupResources startup = new StartupResources();
+    static Server supervise(ServerConfig options, Supplier<ServerRun> runs) {
+        Server server = new Server(options, runs);
         try {
-            return new Server(options, network, startup);
-        } catch (IOException | RuntimeException | LinkageError e) {
-            throw startup.abort(e, options.dataDirectory());
+            server.supervisor.start();
+        } catch (UncheckedIOException e) {
+            throw new StartException(Remedy.describe(e, options.dataDirectory()), e);
         }
+        return server;
     }
 
-    /** Logs that the member is ready to serve clients. */
-    void logReady() {
-        LOG.info(
-                "ready to serve client requests: name={} member={} cluster={} clients={} peers={} data={}",
-                config.name(),
-                Long.toHexString(config.self().id()),
-                Long.toHexString(config.clusterId()),
-                config.advertiseClientUrls(),
-                config.self().peerUrls(),
-                config.dataDirectory());
+    private ServerRun run() {
+        return Objects.requireNonNull(latestRun);
     }
 
     /** The HTTP routes other than etcd's API. */
     WebRoutes routes() {
-        return endpoints.routes();
+        return run().routes();
     }
 
     /** Returns a future that completes when this member first knows a leader. Until then, client requests wait. */
     public CompletableFuture<Long> led() {
-        return endpoints.firstLeader();
+        return firstLeader;
     }
 
     /** Completes when this member has caught up with the cluster, is listed under its name, and votes unless it is a learner. */
     CompletableFuture<Void> caughtUp() {
-        return caughtUp;
-    }
-
-    /** Whether this member has started without data, and has found a cluster to get it from. */
-    boolean isJoining() {
-        return consensus.isJoining();
+        return run().caughtUp();
     }
 
     /**
-     * Calls {@code action} when this member fails. A restart recovers it after a {@link StoreDiffersException} or a
-     * {@link RestartRequiredException}.
+     * Calls {@code action} when this member has been removed from the cluster, or has failed and cannot repair itself. It
+     * then serves no more requests, and must still be closed. The action must not block.
      */
     public void onFailure(Consumer<Throwable> action) {
-        var unusedRestart = consensus.otherIdsFound().thenRun(() -> action.accept(new RestartRequiredException()));
-        var ignored = storeServices.storeMismatch().thenAccept(action);
-        var unused = consensus.group().stopped().whenComplete((none, failure) -> {
-            if (failure != null) {
-                replica().fence();
-                action.accept(Failures.unwrap(failure));
-            }
-        });
+        var unused = failure.thenAccept(action);
     }
 
-    /** The entry point to the store and the membership, for code in this process. */
+    /** The entry point to the store and the membership, for code in this process. A restart replaces it. */
     public Replica replica() {
-        return storeServices.replica();
+        return run().replica();
+    }
+
+    /** {@return the basis of in-process maps, leases and locks, which stays the same across restarts} */
+    @Internal
+    public LocalMember localMember() {
+        return localMember;
     }
 
     /** Returns the current metrics of {@code /metrics}, for applications that use another metrics library. */
     public List<Figure> figures() {
-        return Figure.of(registry);
+        return run().figures();
     }
 
-    /** The RPC methods, for calls from this process. */
+    /** The RPC methods, for calls from this process. A restart replaces them. */
     public Rpcs rpcs() {
-        return endpoints.rpcs();
+        return run().rpcs();
     }
 
     /** Simulates a process pause: keeps client connections open, but does not respond until {@code until} completes. */
     public void stall(CompletableFuture<?> until) {
-        endpoints.frontEnd().stall(until);
-        adapterPorts.stall(until);
+        run().stall(until);
     }
 
     /** Stops abruptly: breaks client connections and does not transfer leadership. */
     public void kill() {
-        adapterPorts.prepareShutdown();
-        endpoints.frontEnd().kill();
-        stopBackgroundTasks();
-        closeStore(false);
+        stop(ServerRun::kill);
     }
 
     /** Stops gracefully: transfers leadership, lets calls in progress finish, and stops all components. */
     @Override
     public void close() {
-        LOG.info("stopping: name={}", config.name());
-        endpoints.health().stop();
-        stopBackgroundTasks();
-        replica()
-                .prepareToLeave()
-                .toCompletableFuture()
-                .completeOnTimeout(false, config.electionTimeout().toMillis(), TimeUnit.MILLISECONDS)
-                .join();
-        closeStore(replica().isWhole() && !consensus.group().isStopped());
-        LOG.info("stopped: name={}", config.name());
+        stop(ServerRun::close);
     }
 
-    private void stopBackgroundTasks() {
-        backgroundTasks.forEach(Runnable::run);
+    private void stop(Consumer<ServerRun> how) {
+        localMember.stop("this member has been stopped");
+        supervisor.stop().ifPresent(how);
+        localMember.awaitThreads();
     }
 
-    private void closeStore(boolean isClean) {
-        long appliedIndex = isClean ? consensus.store().appliedIndex() : 0;
-        consensus.group().close();
-        if (isClean) {
-            RecoveryMarkers.markCleanStop(config.dataDirectory(), appliedIndex);
+    /** Returns whether a member has stopped, or has not started, because it was removed from its cluster. */
+    static boolean isRemoval(Throwable failure) {
+        Throwable cause = failure instanceof StartException ? failure.getCause() : failure;
+        return cause instanceof GroupStoppedException stopped && stopped.isRemoval();
+    }
+
+    /** Opens and closes this server's runs for its supervisor. */
+    private final class Runs implements MemberSupervisor.Lifecycle<ServerRun> {
+        private final Supplier<ServerRun> factory;
+
+        Runs(Supplier<ServerRun> factory) {
+            this.factory = factory;
         }
-        endpoints.frontEnd().close();
-        replica().close();
-        endpoints.tracer().close();
-        consensus.node().close();
+
+        @Override
+        public ServerRun open(MemberSupervisor.Reports reports) {
+            ServerRun run = factory.get();
+            latestRun = run;
+            run.reportTo(reports);
+            localMember.notifyRestarted();
+            var unused = run.led().thenAccept(firstLeader::complete);
+            return run;
+        }
+
+        @Override
+        public void close(ServerRun run) {
+            run.close();
+        }
+
+        @Override
+        public Optional<BooleanSupplier> peerProbe() throws IOException {
+            return StoreResync.peerProbe(config);
+        }
+
+        @Override
+        public void onFailed(Throwable cause) {
+            try {
+                String reason = Remedy.describe(cause, config.dataDirectory());
+                if (!isRemoval(cause)) {
+                    LOG.error("fatal error, the server is stopping: {}", reason); // The stack trace is logged already.
+                }
+                localMember.stop("this member has stopped: " + reason);
+            } finally {
+                failure.complete(cause); // Also if there is no memory for the message.
+            }
+        }
     }
 }

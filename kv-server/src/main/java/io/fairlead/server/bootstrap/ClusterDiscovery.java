@@ -7,6 +7,7 @@ import static io.fairlead.server.settings.Setting.INITIAL_CLUSTER_STATE;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.fairlead.kv.maintenance.DurableFiles;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RangeRequest;
@@ -14,7 +15,6 @@ import io.fairlead.kv.proto.RangeResponse;
 import io.fairlead.server.ClusterMember;
 import io.fairlead.server.ServerConfig;
 import io.fairlead.server.StartException;
-import io.fairlead.server.common.DurableFiles;
 import io.fairlead.server.settings.ServerConfigParser;
 import io.fairlead.server.settings.SettingValues;
 import java.io.IOException;

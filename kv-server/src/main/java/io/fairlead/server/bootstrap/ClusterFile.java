@@ -1,6 +1,6 @@
 package io.fairlead.server.bootstrap;
 
-import io.fairlead.server.common.DurableFiles;
+import io.fairlead.kv.maintenance.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;

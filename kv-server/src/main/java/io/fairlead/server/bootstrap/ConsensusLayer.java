@@ -4,6 +4,7 @@ import io.fairlead.kv.KvOptions;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStateMachine;
 import io.fairlead.kv.KvStore;
+import io.fairlead.kv.maintenance.StoreMaintenance;
 import io.fairlead.kv.proto.Member;
 import io.fairlead.raft.Membership;
 import io.fairlead.raft.RaftConfig;
@@ -21,7 +22,6 @@ import io.fairlead.server.ServerConfig;
 import io.fairlead.server.Version;
 import io.fairlead.server.logging.KnownNames;
 import io.fairlead.server.members.LearnerPromoter;
-import io.fairlead.server.members.MemberPublisher;
 import io.fairlead.server.members.Members;
 import io.fairlead.server.members.PeerHttpHandler;
 import io.fairlead.server.observability.diagnostics.LatencyTracker;
@@ -30,7 +30,6 @@ import io.fairlead.server.observability.metrics.RaftMetrics;
 import io.fairlead.server.tls.TlsPort;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -175,12 +174,10 @@ public record ConsensusLayer(
      *
      * @return completes when this member has caught up, is listed under its name, and votes unless it is a learner
      */
-    public CompletableFuture<Void> publishMemberInfo(StartupResources startup) {
-        Worker worker = workers().start("publication");
-        startup.addBackgroundTask(worker::close);
-        MemberPublisher publisher = new MemberPublisher(
-                group, machine.store(), worker, memberInfo(config), new SecureRandom().nextLong(), onMemberName);
-        return publisher.published().thenCompose(done -> LearnerPromoter.whenPromoted(group));
+    public CompletableFuture<Void> publishMemberInfo(StoreMaintenance maintenance) {
+        return maintenance
+                .publish(memberInfo(config), onMemberName)
+                .thenCompose(done -> LearnerPromoter.whenPromoted(group));
     }
 
     private static void recordFeatureLevel(ServerConfig config, int level) {

@@ -1,6 +1,7 @@
 package io.fairlead.server.bootstrap;
 
 import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.maintenance.DurableFiles;
 import io.fairlead.raft.DisasterRecovery;
 import io.fairlead.raft.Survivor;
 import io.fairlead.raft.message.Configuration;
@@ -10,7 +11,6 @@ import io.fairlead.server.HostPort;
 import io.fairlead.server.Remedy;
 import io.fairlead.server.ServerConfig;
 import io.fairlead.server.StartException;
-import io.fairlead.server.common.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -26,8 +26,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,9 +39,6 @@ public final class DataDirectory {
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
     /** The entries that a member owns. Others, such as a file system's {@code lost+found}, are ignored. */
     private static final List<String> MEMBER_FILES = List.of("LOCK", "member", ClusterFile.NAME, "raft", "kv");
-
-    /** Marker file that exists if {@code kv} must no longer be used. */
-    private static final String CORRUPT_MARKER = "distrusted";
 
     /** Exists from an upgrade of the preview's data until all members are upgraded. */
     private static final String PREVIEW_MARKER = "upgraded-from-preview";
@@ -71,46 +66,10 @@ public final class DataDirectory {
         try {
             directory.createOrCheckPermissions();
             directory.requireAccess();
-            directory.quarantineCorruptStore();
+
             directory.requireFreeSpace();
         } catch (IOException e) {
             throw new StartException("the data directory " + path + " cannot be used: " + Remedy.describe(e, path), e);
-        }
-    }
-
-    /** Marks the store as corrupt. The next start discards it and resynchronizes from peers. */
-    static void markStoreCorrupt(Path path) throws IOException {
-        DurableFiles.write(path.resolve(CORRUPT_MARKER), "");
-    }
-
-    /** Removes a store that is marked as corrupt. Keeps it for diagnosis if there is enough disk space. */
-    private void quarantineCorruptStore() throws IOException {
-        if (!isStoreCorrupt(path)) {
-            return;
-        }
-        Path store = path.resolve("kv");
-        // A snapshot may be the source of the corruption or a copy of it, and Raft would install it again.
-        Path group = path.resolve("raft").resolve(Long.toString(KV_GROUP));
-        if (Files.isDirectory(group)) {
-            delete(group.resolve("snapshot"));
-            DurableFiles.sync(group);
-        }
-        Path former = path.resolve("kv.distrusted");
-        delete(former);
-        if (Files.exists(store) && Files.getFileStore(path).getUsableSpace() > 2 * sizeOf(store)) {
-            Files.move(store, former);
-            LOG.warn("resynchronizing the store from peers; the old store is kept until you delete it: {}", former);
-        } else {
-            delete(store);
-            LOG.warn("resynchronizing the store from peers");
-        }
-        DurableFiles.sync(path); // Otherwise a power loss could bring back the store without its marker.
-        DurableFiles.delete(path.resolve(CORRUPT_MARKER));
-    }
-
-    private static long sizeOf(Path tree) throws IOException {
-        try (Stream<Path> files = Files.walk(tree)) {
-            return files.mapToLong(file -> file.toFile().length()).sum();
         }
     }
 
@@ -208,11 +167,6 @@ public final class DataDirectory {
         LOG.warn("{}: free disk space soon, or this member will stop", message);
     }
 
-    /** Returns whether the store is to be discarded at the next start. */
-    static boolean isStoreCorrupt(Path path) {
-        return Files.exists(path.resolve(CORRUPT_MARKER));
-    }
-
     /** Returns whether a member has already initialized this directory. */
     public static boolean isUsed(Path path) {
         return new DataDirectory(path).isUsed;
@@ -227,7 +181,7 @@ public final class DataDirectory {
         Path names = path.resolve("raft").resolve("2");
         if (Files.isDirectory(names)) {
             DurableFiles.write(path.resolve(PREVIEW_MARKER), "");
-            delete(names);
+            DurableFiles.deleteTree(names);
         }
         return Files.exists(path.resolve(PREVIEW_MARKER));
     }
@@ -243,26 +197,6 @@ public final class DataDirectory {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot record the feature level in " + path, e);
         }
-    }
-
-    static void delete(Path tree) throws IOException {
-        if (!Files.isDirectory(tree)) {
-            return;
-        }
-        Files.walkFileTree(tree, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Files.delete(file);
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure)
-                    throws IOException {
-                Files.delete(directory);
-                return FileVisitResult.CONTINUE;
-            }
-        });
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.fairlead.server.bootstrap;
 
+import io.fairlead.kv.maintenance.CorruptStore;
+import io.fairlead.kv.maintenance.RecoveryMarkers;
 import io.fairlead.raft.DisasterRecovery;
 import io.fairlead.raft.InvalidConfigException;
 import io.fairlead.raft.Survivor;
@@ -41,7 +43,7 @@ public final class ForcedRecovery {
             if (others.isEmpty()) {
                 return;
             }
-            if (DataDirectory.isStoreCorrupt(path)) {
+            if (CorruptStore.isMarked(path)) {
                 throw new StartException("--force-new-cluster: the store in " + path
                         + " is corrupt: use another surviving member, or restore a backup");
             }

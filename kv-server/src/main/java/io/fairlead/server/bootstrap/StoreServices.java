@@ -1,13 +1,9 @@
 package io.fairlead.server.bootstrap;
 
 import io.fairlead.kv.KvResult;
-import io.fairlead.kv.comparison.StoreComparer;
 import io.fairlead.kv.lease.LeaseKeeper;
-import io.fairlead.kv.space.AutoCompaction;
-import io.fairlead.kv.space.Quota;
+import io.fairlead.kv.maintenance.StoreMaintenance;
 import io.fairlead.raft.RaftGroup;
-import io.fairlead.raft.spi.Worker;
-import io.fairlead.raft.spi.Workers;
 import io.fairlead.server.AuditRules;
 import io.fairlead.server.AuthRules;
 import io.fairlead.server.ClusterRules;
@@ -30,57 +26,54 @@ import io.fairlead.server.service.backup.BackupScheduler;
 import io.fairlead.server.service.registry.SelfPreservation;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The middle layer of a member. Starts lease expiry, quota enforcement, auto-compaction and corruption checks, and
+ * The middle layer of a member. Starts the {@link StoreMaintenance}, and
  * creates the {@link Replica}, through which all requests reach the store.
  *
  * @param storeMismatch completes when the store is found to differ from those of the other members
  */
 public record StoreServices(
-        Replica replica, Tokens tokens, SelfPreservation selfPreservation, CompletableFuture<Throwable> storeMismatch) {
+        StoreMaintenance maintenance,
+        Replica replica,
+        Tokens tokens,
+        SelfPreservation selfPreservation,
+        CompletableFuture<Throwable> storeMismatch) {
     public static StoreServices start(ConsensusLayer consensus, StartupResources startup) {
         ServerConfig config = consensus.config();
         RaftGroup<KvResult> group = consensus.group();
-        Workers batchingWorkers =
-                name -> new WakeupBatchingWorker(consensus.workers().start(name));
-        consensus.machine().watches().start(batchingWorkers, config.watchProgressInterval());
+        ClusterRules rules = config.rules();
         SelfPreservation selfPreservation =
                 new SelfPreservation(config.registry(), consensus.node().clock(), consensus.store());
-        LeaseKeeper leases = new LeaseKeeper(
+        CompletableFuture<Throwable> mismatch = new CompletableFuture<>();
+        StoreMaintenance maintenance = new StoreMaintenance(
+                consensus.node(),
                 group,
                 consensus.store(),
-                batchingWorkers,
-                consensus.node().clock(),
+                consensus.machine().watches(),
                 consensus.raft(),
-                selfPreservation);
-        startup.addComponent(leases::close);
-        registerLeaderHandler(consensus, leases);
-        Quota quota = new Quota(
-                group,
-                consensus.store(),
-                consensus.workers(),
-                config.rules().quotaBackendBytes(),
-                config.rules().compactsAtQuota());
-        startup.addBackgroundTask(quota::close);
-        AutoCompaction compaction = new AutoCompaction(
-                group,
-                consensus.store(),
-                consensus.workers(),
-                consensus.node().clock(),
-                config.rules().retention());
-        startup.addBackgroundTask(compaction::close);
+                new StoreMaintenance.Options(
+                        rules.quotaBackendBytes(),
+                        rules.compactsAtQuota(),
+                        rules.retention(),
+                        rules.comparisons(),
+                        config.watchProgressInterval(),
+                        selfPreservation,
+                        WakeupBatchingWorker::new),
+                () -> mismatch.complete(new StoreDiffersException()));
+        startup.addBackgroundTask(maintenance::stopBackgroundTasks);
+        startup.addComponent(maintenance::close);
+        registerLeaderHandler(consensus, maintenance.leases());
         Tokens tokens = tokens(config.auth());
         Replica replica = new Replica(
                 group,
                 consensus.machine(),
-                leases,
+                maintenance.leases(),
                 consensus.members(),
-                quota,
+                maintenance.quota(),
                 tokens,
                 openAuditLog(config.auth().audit()),
                 Clock.systemUTC(),
@@ -91,7 +84,12 @@ public record StoreServices(
         replica.expectFeatureLevel();
         replica.staleReads().setDefaultMaxAge(AdapterContext.optionsOf(config).duration(RestModule.MAX_STALENESS));
         startup.addBackgroundTask(new DataAgeTracker(consensus, replica)::close);
-        return new StoreServices(replica, tokens, selfPreservation, startCorruptionCheck(consensus, replica, startup));
+        return new StoreServices(
+                maintenance,
+                replica,
+                tokens,
+                selfPreservation,
+                mismatch.whenComplete((found, none) -> replica.fence()));
     }
 
     /** Starts the services that clients do not wait for. Called after the client ports are open. */
@@ -109,9 +107,6 @@ public record StoreServices(
                 consensus.workers(),
                 registry);
         startup.addBackgroundTask(backups::close);
-        Worker flushing = consensus.workers().start("periodic-flush");
-        startup.addBackgroundTask(flushing::close);
-        new PeriodicFlush(consensus.store(), flushing).start();
     }
 
     private static void registerLeaderHandler(ConsensusLayer consensus, LeaseKeeper leases) {
@@ -132,34 +127,6 @@ public record StoreServices(
                 .answerAsLeader(request -> request.get(request.position()) == Members.FORMAT
                         ? coordinator.handle(request)
                         : leases.answer(request));
-    }
-
-    private static CompletableFuture<Throwable> startCorruptionCheck(
-            ConsensusLayer consensus, Replica replica, StartupResources startup) {
-        CompletableFuture<Throwable> storeMismatch = new CompletableFuture<>();
-        StoreComparer comparer = new StoreComparer(
-                consensus.group(),
-                consensus.store(),
-                consensus.workers(),
-                consensus.node().clock(),
-                consensus.config().rules().comparisons(),
-                () -> {
-                    replica.fence();
-                    storeMismatch.completeAsync(
-                            () -> markStoreCorrupt(consensus.config().dataDirectory()));
-                });
-        startup.addBackgroundTask(comparer::close);
-        return storeMismatch;
-    }
-
-    private static Throwable markStoreCorrupt(Path dataDirectory) {
-        StoreDiffersException failure = new StoreDiffersException();
-        try {
-            DataDirectory.markStoreCorrupt(dataDirectory);
-        } catch (IOException e) {
-            failure.addSuppressed(e); // The next comparison will find the same.
-        }
-        return failure;
     }
 
     private static Audit openAuditLog(AuditRules rules) {

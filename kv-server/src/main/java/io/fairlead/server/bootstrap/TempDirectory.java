@@ -1,6 +1,6 @@
 package io.fairlead.server.bootstrap;
 
-import io.fairlead.server.common.DurableFiles;
+import io.fairlead.kv.maintenance.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -28,7 +28,7 @@ public final class TempDirectory implements AutoCloseable {
     private void deleteOnShutdown() {
         for (int i = 0; i < DELETE_ATTEMPTS && Files.exists(path); i++) {
             try {
-                DataDirectory.delete(path);
+                DurableFiles.deleteTree(path);
             } catch (IOException | UncheckedIOException e) {
                 // A file was created concurrently; retry.
             }
@@ -42,6 +42,6 @@ public final class TempDirectory implements AutoCloseable {
         } catch (IllegalStateException e) {
             return; // The JVM is shutting down, and the hook deletes it.
         }
-        DataDirectory.delete(path);
+        DurableFiles.deleteTree(path);
     }
 }

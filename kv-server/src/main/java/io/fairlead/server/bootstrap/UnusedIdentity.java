@@ -1,11 +1,11 @@
 package io.fairlead.server.bootstrap;
 
+import io.fairlead.kv.maintenance.DurableFiles;
 import io.fairlead.raft.DisasterRecovery;
 import io.fairlead.raft.Survivor;
 import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.storage.MemberFile;
 import io.fairlead.raft.storage.NioDisk;
-import io.fairlead.server.common.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,10 +44,10 @@ final class UnusedIdentity {
             }
             Path discarded = data.resolve("raft.unused");
             if (Files.exists(data.resolve("raft"))) {
-                DataDirectory.delete(discarded);
+                DurableFiles.deleteTree(discarded);
                 DurableFiles.move(data.resolve("raft"), discarded);
             }
-            DataDirectory.delete(discarded);
+            DurableFiles.deleteTree(discarded);
             DurableFiles.delete(data.resolve(ClusterFile.NAME));
             DurableFiles.delete(data.resolve("member"));
         }

@@ -1,17 +1,17 @@
 package io.fairlead.server.embedded;
 
 import io.fairlead.kv.FeatureLevel;
-import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.local.LocalMember;
 import io.fairlead.server.Server;
 import io.fairlead.server.ServerConfig;
 import io.fairlead.server.StartException;
-import io.fairlead.server.replica.Caller;
-import io.fairlead.server.replica.Replica;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +29,8 @@ public final class EmbeddedMember {
     private @Nullable Running running;
     private CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
 
-    private record Running(Server server, Wire wire) {}
+    /** The wire changes when the server restarts itself. */
+    private record Running(Server server, AtomicReference<Wire> wire) {}
 
     EmbeddedMember(ServerConfig config, Network network) {
         this.config = config;
@@ -56,7 +57,7 @@ public final class EmbeddedMember {
     }
 
     /**
-     * Returns the running server. Each restart creates a new instance.
+     * Returns the running server. Each {@link #start} creates a new instance.
      *
      * @throws IllegalStateException if the member is not running
      */
@@ -101,12 +102,13 @@ public final class EmbeddedMember {
     /** Starts the member if it is not running, and returns when clients can connect. */
     public synchronized void start() {
         if (running == null) {
-            CompletableFuture<Wire> wire = new CompletableFuture<>();
+            AtomicReference<Wire> wire = new AtomicReference<>();
             Server server = Server.start(config, transport -> {
-                wire.complete(new Wire(transport, network));
-                return wire.join();
+                Wire opened = new Wire(transport, network);
+                wire.set(opened);
+                return opened;
             });
-            running = new Running(server, wire.join());
+            running = new Running(server, wire);
         }
     }
 
@@ -131,13 +133,20 @@ public final class EmbeddedMember {
      * from a kept directory may never get them, if it has a member that was added but not started.
      */
     void awaitFeatureLevel() {
-        Replica replica = server().replica();
+        LocalMember member = server().localMember();
         long begun = System.nanoTime();
-        while (replica.featureLevel() < FeatureLevel.SUPPORTED
-                && replica.revision() <= 1
+        while (member.revision() <= 1
+                && !hasAllFeatures(member)
                 && System.nanoTime() - begun < LEADER_TIMEOUT.toNanos()) {
             LockSupport.parkNanos(PAUSE.toNanos());
         }
+    }
+
+    private static boolean hasAllFeatures(LocalMember member) {
+        return member.read(false, false, store -> store.featureLevel() >= FeatureLevel.SUPPORTED)
+                .exceptionally(failure -> false)
+                .toCompletableFuture()
+                .join();
     }
 
     private boolean reachesLeader() {
@@ -147,13 +156,8 @@ public final class EmbeddedMember {
         }
         return present == null
                 || present.server()
-                        .replica()
-                        .read(
-                                Caller.SERVER,
-                                Need.NOTHING,
-                                Replica.Freshness.LINEARIZABLE,
-                                Replica.Length.SHORT,
-                                store -> true)
+                        .localMember()
+                        .read(true, false, store -> true)
                         .exceptionally(failure -> false)
                         .toCompletableFuture()
                         .join();
@@ -184,7 +188,7 @@ public final class EmbeddedMember {
     public synchronized void pause() {
         if (running != null && resumed.isDone()) {
             resumed = new CompletableFuture<>();
-            running.wire().stall(resumed);
+            Objects.requireNonNull(running.wire().get()).stall(resumed);
             running.server().stall(resumed);
         }
     }

@@ -3,13 +3,13 @@ package io.fairlead.server.embedded;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.fairlead.kv.KvCommand;
+import io.fairlead.kv.local.LocalMember;
 import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.LockRequest;
 import io.fairlead.kv.proto.LockResponse;
 import io.fairlead.server.Server;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.RefusedException;
-import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.LongMessage;
 import io.fairlead.server.rpc.Reply;
 import io.fairlead.server.rpc.Rpc;
@@ -37,11 +37,11 @@ public final class LocalKv {
     private static final String LOCK = "v3lockpb.Lock/Lock";
 
     private final Server server;
-    private final Replica replica;
+    private final LocalMember member;
 
     private LocalKv(Server server) {
         this.server = server;
-        this.replica = server.replica();
+        this.member = server.localMember();
     }
 
     /** Returns access to the store of a running member. */
@@ -51,7 +51,7 @@ public final class LocalKv {
 
     /** Returns a typed map over the keys that start with {@code prefix}. */
     public <V> KvMap<V> map(String prefix, ValueCodec<V> codec) {
-        return new KvMap<>(replica, prefix, codec);
+        return new KvMap<>(server.replica(), prefix, codec);
     }
 
     /**
@@ -64,9 +64,9 @@ public final class LocalKv {
         long seconds = Math.max(2, time.plusMillis(999).toSeconds());
         LeaseGrantRequest request =
                 LeaseGrantRequest.newBuilder().setID(id).setTTL(seconds).build();
-        return replica.write(Caller.SERVER, KvCommand.Kind.LEASE_GRANT, request).thenApply(result -> {
+        return member.write(KvCommand.Kind.LEASE_GRANT, request).thenApply(result -> {
             RefusedException.throwIfError(result);
-            return new KvLease(replica, id, Duration.ofSeconds(seconds));
+            return new KvLease(server.replica(), id, Duration.ofSeconds(seconds));
         });
     }
 

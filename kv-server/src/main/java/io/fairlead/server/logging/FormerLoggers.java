@@ -40,7 +40,7 @@ final class FormerLoggers {
             bootstrap.PeerAddressUpdater OwnAddress
             bootstrap.SystemdNotifier ReadyNotice
             members.LearnerPromoter members.Newcomers
-            members.MemberPublisher members.Publication
+            io.fairlead.kv.maintenance.MemberPublisher members.Publication
             members.MembershipCoordinator members.MemberDesk
             service.backup backup
             service.backup.BackupScheduler backup.Backups
@@ -64,9 +64,9 @@ final class FormerLoggers {
             transport.ResponseQueue front.AnswerQueue
             transport.TransportServer front.FrontEnd
             transport.UnreadResponses rpc.UnreadAnswers
-            """.lines()
-            .map(line -> line.split(" ", -1))
-            .collect(Collectors.toUnmodifiableMap(names -> ROOT + names[0], names -> ROOT + names[1]));
+            """.lines().map(line -> line.split(" ", -1)).collect(
+            Collectors.toUnmodifiableMap(
+                    names -> names[0].startsWith("io.") ? names[0] : ROOT + names[0], names -> ROOT + names[1]));
 
     private final Map<String, Lineages> byName = new ConcurrentHashMap<>();
 

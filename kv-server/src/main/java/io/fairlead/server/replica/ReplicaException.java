@@ -4,6 +4,7 @@ import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.raft.NotAcceptedException;
 import io.fairlead.raft.RaftException;
 import io.fairlead.server.common.Failures;
+import io.fairlead.server.common.Internal;
 
 /** Thrown if the cluster could not process a request, as opposed to the store rejecting its content. */
 public final class ReplicaException extends RuntimeException {
@@ -47,6 +48,16 @@ public final class ReplicaException extends RuntimeException {
      */
     public static ReplicaException readTimedOut(String what) {
         return new ReplicaException(Reason.TIMED_OUT, true, what + " of this member did not catch up in time");
+    }
+
+    /**
+     * {@return the failure of a request that a stopped or restarting member has not started}
+     *
+     * @param message says why the member is not running
+     */
+    @Internal
+    public static ReplicaException stopped(String message) {
+        return new ReplicaException(Reason.STOPPED, true, message);
     }
 
     /** Translates a failure of the Raft group. Other failures are bugs and are rethrown. */

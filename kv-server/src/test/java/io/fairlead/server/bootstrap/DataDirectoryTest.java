@@ -56,15 +56,4 @@ class DataDirectoryTest {
         assertThat(Remedy.of(new IOException("Corruption: bad magic number"), directory))
                 .isEmpty();
     }
-
-    @Test
-    void corrupt_store_is_discarded_with_its_snapshots(@TempDir Path member) throws Exception {
-        Path snapshots = Files.createDirectories(member.resolve("raft/1/snapshot"));
-        Files.writeString(snapshots.resolve("1.data"), "incomplete");
-        DataDirectory.markStoreCorrupt(member);
-
-        DataDirectory.prepare(member);
-
-        assertThat(snapshots).doesNotExist();
-    }
 }

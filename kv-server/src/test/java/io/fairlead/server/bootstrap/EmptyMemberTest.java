@@ -7,9 +7,9 @@ import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KvBackup;
 import io.fairlead.kv.KvRestore;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.maintenance.DurableFiles;
 import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
-import io.fairlead.server.RestartRequiredException;
 import io.fairlead.server.RestoredCluster;
 import io.fairlead.server.Server;
 import io.fairlead.server.ServerConfig;
@@ -25,7 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -117,7 +116,7 @@ class EmptyMemberTest {
             backup.writeTo(out);
         }
         stopMember(0);
-        DataDirectory.delete(dataDirectory(0));
+        DurableFiles.deleteTree(dataDirectory(0));
         return file;
     }
 
@@ -131,15 +130,12 @@ class EmptyMemberTest {
         RestoredCluster.restoreMember(
                 backup, terms, "n1", initialClusterOption(2, 1, 0), "restore", dataDirectory(1), changes -> {});
 
-        CompletableFuture<Throwable> needsRestart = new CompletableFuture<>();
-        startMember(2, all).onFailure(needsRestart::complete);
+        Server early = startMember(2, all);
         assertThat(new HttpTester(ports.get(2)).send("GET", "/v1/kv/a?stale").status())
                 .isGreaterThanOrEqualTo(500);
         assertThat(startMember(0, all).replica().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED);
         startMember(1, all);
-        assertThat(needsRestart).succeedsWithin(TIMEOUT).isInstanceOf(RestartRequiredException.class);
-        stopMember(2);
-        startMember(2, all);
+        assertThat(early.led()).succeedsWithin(TIMEOUT);
         awaitReady(2);
 
         String token = sendExpectingOk(0, "POST", "/v3/auth/authenticate", ROOT)

@@ -1,10 +1,10 @@
 package io.fairlead.cli.recovery;
 
+import io.fairlead.kv.maintenance.RecoveryMarkers;
 import io.fairlead.raft.DisasterRecovery;
 import io.fairlead.raft.RecoveryPlan;
 import io.fairlead.raft.Survivor;
 import io.fairlead.server.Remedy;
-import io.fairlead.server.bootstrap.RecoveryMarkers;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;

@@ -1,4 +1,4 @@
-package io.fairlead.server.members;
+package io.fairlead.kv.maintenance;
 
 import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.proto.PublishMemberRequest;

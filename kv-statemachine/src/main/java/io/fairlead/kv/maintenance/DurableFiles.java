@@ -1,13 +1,17 @@
-package io.fairlead.server.common;
+package io.fairlead.kv.maintenance;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** File operations that survive a power loss once they have returned. They block. */
 public final class DurableFiles {
@@ -32,6 +36,27 @@ public final class DurableFiles {
         if (Files.deleteIfExists(file)) {
             syncParent(file);
         }
+    }
+
+    /** Deletes a directory with its content, if it exists. The caller syncs its parent if necessary. */
+    public static void deleteTree(Path tree) throws IOException {
+        if (!Files.isDirectory(tree)) {
+            return;
+        }
+        Files.walkFileTree(tree, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                Files.delete(file);
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure)
+                    throws IOException {
+                Files.delete(directory);
+                return FileVisitResult.CONTINUE;
+            }
+        });
     }
 
     /** Creates a directory and its missing parents. */

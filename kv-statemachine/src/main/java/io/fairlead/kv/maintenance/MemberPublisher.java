@@ -1,4 +1,4 @@
-package io.fairlead.server.members;
+package io.fairlead.kv.maintenance;
 
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.FeatureLevel;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threads:</b> its worker.
  */
-public final class MemberPublisher {
+final class MemberPublisher {
     private static final Logger LOG = LoggerFactory.getLogger(MemberPublisher.class);
     private static final long RETRY_NANOS = 200_000_000;
     private static final long TICK_NANOS = 1_000_000_000;
@@ -52,7 +52,7 @@ public final class MemberPublisher {
      * @param runId a random number that identifies this process run
      * @param nameListener receives the ids and names of members
      */
-    public MemberPublisher(
+    MemberPublisher(
             RaftGroup<KvResult> group,
             KvStore store,
             Worker worker,
@@ -74,7 +74,7 @@ public final class MemberPublisher {
     }
 
     /** Completes when this member has applied all that was committed before it started, and its own name and URLs. */
-    public CompletableFuture<Void> published() {
+    CompletableFuture<Void> published() {
         return published;
     }
 

@@ -1,4 +1,4 @@
-package io.fairlead.server.bootstrap;
+package io.fairlead.kv.maintenance;
 
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.FeatureLevel;
@@ -7,7 +7,6 @@ import io.fairlead.kv.KvResult;
 import io.fairlead.kv.proto.RaiseFeatureLevelRequest;
 import io.fairlead.kv.proto.SkipRevisionsRequest;
 import io.fairlead.raft.RaftGroup;
-import io.fairlead.server.common.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.fairlead.server.bootstrap;
+package io.fairlead.kv.maintenance;
 
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.rocks.StorageException;

@@ -1,4 +1,4 @@
-package io.fairlead.server.members;
+package io.fairlead.kv.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

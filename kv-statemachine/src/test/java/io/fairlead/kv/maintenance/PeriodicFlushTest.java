@@ -1,7 +1,7 @@
-package io.fairlead.server.bootstrap;
+package io.fairlead.kv.maintenance;
 
-import static io.fairlead.server.AdapterSupport.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvCommand;
@@ -11,8 +11,10 @@ import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.raft.spi.Command;
 import io.fairlead.raft.spi.Worker;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,8 +50,11 @@ class PeriodicFlushTest {
         for (int round = 1; round <= 2; round++) {
             applyPuts(machine, PeriodicFlush.MIN_ENTRIES);
             scheduled.remove().run();
-            eventually(() -> assertThat(machine.store().flushedIndex())
-                    .isEqualTo(machine.store().appliedIndex()));
+            assertTimeoutPreemptively(Duration.ofSeconds(60), () -> {
+                while (machine.store().flushedIndex() < machine.store().appliedIndex()) {
+                    TimeUnit.MILLISECONDS.sleep(1);
+                }
+            });
         }
         applyPuts(machine, PeriodicFlush.MIN_ENTRIES - 1);
         scheduled.remove().run();

@@ -1,0 +1,108 @@
+package io.fairlead.kv.local;
+
+import io.fairlead.raft.spi.Clock;
+import io.fairlead.raft.spi.Worker;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The threads and listeners of a local member. Threads start on first use. After a {@link #stop}, timers are dropped, but
+ * tasks and callbacks still run, so that no future stays incomplete.
+ *
+ * <p><b>Threads:</b> any.
+ */
+public abstract class AbstractLocalMember implements LocalMember {
+    private static final Duration CALLBACK_GRACE = Duration.ofSeconds(1);
+    private static final Clock CLOCK = new Clock() {
+        @Override
+        public long nanoTime() {
+            return System.nanoTime();
+        }
+
+        @Override
+        public long wallMillis() {
+            return System.currentTimeMillis();
+        }
+    };
+
+    private final MemberThreads threads;
+    private final MemberWorker worker;
+    private final CallbackExecutor callbacks;
+    private final Set<Listener> listeners = new LinkedHashSet<>();
+    private volatile @Nullable RuntimeException stopCause;
+
+    protected AbstractLocalMember(String threadPrefix) {
+        threads = new MemberThreads(threadPrefix);
+        worker = new MemberWorker(threads.factory("local"));
+        callbacks = new CallbackExecutor(threads);
+    }
+
+    @Override
+    public final Worker worker() {
+        return worker;
+    }
+
+    @Override
+    public final Clock clock() {
+        return CLOCK;
+    }
+
+    @Override
+    public final Executor callbacks() {
+        return callbacks;
+    }
+
+    @Override
+    public final void addListener(Listener listener) {
+        RuntimeException cause;
+        synchronized (listeners) {
+            cause = stopCause;
+            if (cause == null) {
+                listeners.add(listener);
+                return;
+            }
+        }
+        listener.onStopped(cause);
+    }
+
+    @Override
+    public final void removeListener(Listener listener) {
+        synchronized (listeners) {
+            listeners.remove(listener);
+        }
+    }
+
+    /** Tells the listeners that the store has been opened again. */
+    public final void notifyRestarted() {
+        synchronized (listeners) {
+            listeners.forEach(listener -> worker.execute(listener::onRestarted));
+        }
+    }
+
+    /** Tells the listeners that the member has stopped, and lets the threads end. Only the first call has an effect. */
+    public final void stop(RuntimeException cause) {
+        synchronized (listeners) {
+            if (stopCause != null) {
+                return;
+            }
+            stopCause = cause;
+            listeners.forEach(listener -> worker.execute(() -> listener.onStopped(cause)));
+            listeners.clear();
+        }
+        worker.close();
+        callbacks.endWhenIdle();
+    }
+
+    /** Returns why the member has stopped, or null if it has not. */
+    public final @Nullable RuntimeException stopCause() {
+        return stopCause;
+    }
+
+    /** Waits for the threads to end after a {@link #stop}, but only briefly, because a callback may wait for the caller. */
+    public final void awaitThreads() {
+        threads.join(CALLBACK_GRACE);
+    }
+}
