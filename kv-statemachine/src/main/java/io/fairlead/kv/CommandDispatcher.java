@@ -13,6 +13,7 @@ import io.fairlead.kv.apply.LeaseExecutor;
 import io.fairlead.kv.apply.StoreWriter;
 import io.fairlead.kv.apply.TreeExecutor;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.proto.AddRequest;
 import io.fairlead.kv.proto.AlarmRequest;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.ChangeAccessRequest;
@@ -118,7 +119,7 @@ final class CommandDispatcher {
 
     private static Effect classifyStoreEffect(KvCommand.Kind kind, MessageLite request) {
         return switch (kind) {
-            case PUT, LEASE_GRANT, TXN, TREE, ATOMIC_WRITE ->
+            case PUT, LEASE_GRANT, TXN, TREE, ATOMIC_WRITE, ADD ->
                 KvCommand.grows(kind, request) ? Effect.GROWS : Effect.CHANGES;
             case DELETE_RANGE, COMPACTION, LEASE_REVOKE, LEASE_EXPIRE -> Effect.CHANGES;
             case ALARM,
@@ -147,6 +148,7 @@ final class CommandDispatcher {
             case LEASE_REVOKE -> Need.ofLease(((LeaseRevokeRequest) request).getID());
             case ALARM -> ((AlarmRequest) request).getAction() == AlarmRequest.AlarmAction.GET ? Need.USER : Need.ROOT;
             case COMPACTION,
+                    ADD,
                     QUOTA_ALARM,
                     LEASE_EXPIRE,
                     LEASE_CHECKPOINT,
@@ -167,6 +169,7 @@ final class CommandDispatcher {
             case PUT -> keys.put((PutRequest) request, maxResponseBytes);
             case DELETE_RANGE -> keys.deleteRange((DeleteRangeRequest) request, maxResponseBytes);
             case TXN -> keys.executeTxn((TxnRequest) request, maxResponseBytes);
+            case ADD -> keys.add((AddRequest) request);
             case COMPACTION -> keys.compact((CompactionRequest) request);
             case ALARM -> alarms.execute((AlarmRequest) request);
             case QUOTA_ALARM -> alarms.execute((QuotaAlarmRequest) request);

@@ -79,7 +79,11 @@ public enum Feature {
     /** Znodes can be imported with their versions and times. */
     ZNODE_IMPORT(2),
     /** {@link KvCommand.Kind#SET_TOKEN_KEY}, which gives restored members one key for login tokens. */
-    SHARED_TOKEN_KEY(3);
+    SHARED_TOKEN_KEY(3),
+    /** Enables {@link KvCommand.Kind#ADD}. */
+    COUNTERS(3),
+    /** An atomic write can end the lease of an expiring key that it replaces. At lower levels, the lease expires. */
+    ENTRY_LEASES(3);
 
     private final int level;
 

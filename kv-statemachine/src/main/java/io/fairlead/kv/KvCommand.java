@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
+import io.fairlead.kv.proto.AddRequest;
 import io.fairlead.kv.proto.AlarmRequest;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.ChangeAccessRequest;
@@ -92,7 +93,9 @@ public final class KvCommand {
         /** A {@code ChangeAccessRequest}: changes a grant by resource, an API token or an anonymous user. */
         ACCESS(41, ChangeAccessRequest.parser()),
         /** A {@code SetTokenKeyRequest}: gives all members the same key for login tokens. */
-        SET_TOKEN_KEY(42, SetTokenKeyRequest.parser());
+        SET_TOKEN_KEY(42, SetTokenKeyRequest.parser()),
+        /** An {@code AddRequest}: adds a number to a counter. */
+        ADD(43, AddRequest.parser());
 
         private static final Kind[] ALL = values();
 
@@ -123,6 +126,7 @@ public final class KvCommand {
                 case SKIP_REVISIONS -> Feature.REVISION_SKIPS.level();
                 case ACCESS -> Feature.RESOURCE_GRANTS.level();
                 case SET_TOKEN_KEY -> Feature.SHARED_TOKEN_KEY.level();
+                case ADD -> Feature.COUNTERS.level();
             };
         }
 
@@ -153,7 +157,7 @@ public final class KvCommand {
     /** Returns whether a command may increase the size of the store. The result depends only on the request. */
     public static boolean grows(Kind kind, MessageLite request) {
         return switch (kind) {
-            case PUT, LEASE_GRANT -> true;
+            case PUT, LEASE_GRANT, ADD -> true;
             case TXN -> Txns.containsPut((TxnRequest) request);
             case TREE -> TreeWrites.mayGrowStore(((TreeRequest) request).getWritesList());
             case ATOMIC_WRITE ->

@@ -264,6 +264,15 @@ public final class KvStore {
     }
 
     /**
+     * Returns the compacted revision if it is certain that no key of a range changed between {@code after} and that
+     * revision, and otherwise {@code after}. A watcher that knows {@code after} misses nothing if it continues after the
+     * result. This scans the range, so do not call it on an event loop.
+     */
+    public long unchangedThrough(KeyRange range, long after) {
+        return withCurrentView(view -> LastChange.unchangedThrough(view, range, after));
+    }
+
+    /**
      * Hashes all changes up to a revision, as etcd does. The body is that of a {@code HashKVResponse}. This can take a
      * long time, so do not call it on an event loop.
      *

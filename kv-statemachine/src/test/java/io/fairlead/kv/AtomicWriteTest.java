@@ -86,6 +86,26 @@ class AtomicWriteTest {
     }
 
     @Test
+    void entry_lease_ends_with_its_key_only_on_request_and_from_its_feature_level() {
+        rewriteWithLease(-1, true);
+        rewriteWithLease(-2, true);
+        store.apply(Kind.RAISE_FEATURE_LEVEL, FeatureLevelTest.raiseLevelRequest(Feature.ENTRY_LEASES.level()));
+        rewriteWithLease(-3, false);
+        rewriteWithLease(4, true);
+        rewriteWithLease(-5, true);
+
+        assertThat(List.of(-1L, -2L, -3L, 4L, -5L))
+                .filteredOn(id -> store.store().lease(id).isEmpty())
+                .containsExactly(-3L);
+    }
+
+    private void rewriteWithLease(long lease, boolean endsEntryLeases) {
+        AtomicWriteRequest.Builder write = putWithNewLeaseRequest("a", 0, lease).setEndsEntryLeases(endsEntryLeases);
+        write.getTxnBuilder().clearCompare();
+        assertThat(tryApply(write)).isTrue();
+    }
+
+    @Test
     void rejected_transaction_leaves_no_lease() {
         AtomicWriteRequest.Builder write = putWithNewLeaseRequest("a", 0, 1);
         write.getTxnBuilder()

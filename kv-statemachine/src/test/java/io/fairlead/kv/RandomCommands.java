@@ -5,6 +5,7 @@ import static io.fairlead.kv.TestStore.bytes;
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.KvCommand.Kind;
 import io.fairlead.kv.KvCommand.Origin;
+import io.fairlead.kv.proto.AddRequest;
 import io.fairlead.kv.proto.AlarmMember;
 import io.fairlead.kv.proto.AlarmOrigin;
 import io.fairlead.kv.proto.AlarmRequest;
@@ -90,7 +91,12 @@ final class RandomCommands {
             case PUT -> randomPut();
             case DELETE_RANGE -> requests.randomDelete();
             case TXN -> randomTxn();
-            case ATOMIC_WRITE -> randomAtomicWrite();
+            case ADD ->
+                AddRequest.newBuilder()
+                        .setKey(requests.randomKey())
+                        .setDelta(random.nextLong())
+                        .build();
+            case ATOMIC_WRITE -> oneIn(5) ? randomExpiringPut() : randomAtomicWrite();
             case TREE -> randomTreeRequest();
             case COMPACTION ->
                 CompactionRequest.newBuilder()
@@ -176,6 +182,18 @@ final class RandomCommands {
 
     private TxnRequest randomTxn() {
         return requests.randomTxn(store.currentRevision(), store.currentRevision() - 5);
+    }
+
+    private AtomicWriteRequest randomExpiringPut() {
+        AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder().setEndsEntryLeases(true);
+        long lease = Long.MIN_VALUE + index;
+        write.addGrantsBuilder().setID(lease).setTTL(30);
+        write.getTxnBuilder()
+                .addSuccessBuilder()
+                .getRequestPutBuilder()
+                .setKey(bytes("expiring"))
+                .setLease(lease);
+        return write.build();
     }
 
     private AtomicWriteRequest randomAtomicWrite() {

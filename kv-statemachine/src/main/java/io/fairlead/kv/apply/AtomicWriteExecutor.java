@@ -1,5 +1,6 @@
 package io.fairlead.kv.apply;
 
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
@@ -10,6 +11,7 @@ import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.Removal;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.kv.table.FeatureLevelTable;
 import io.fairlead.kv.table.LeaseTable;
 import io.fairlead.kv.table.LimitTable.Exemption;
 import io.fairlead.kv.txn.Txns;
@@ -27,6 +29,7 @@ import java.util.Map;
 public final class AtomicWriteExecutor {
     private static final int MAX_KEY_BYTES = 2 << 20;
 
+    private final FeatureLevelTable featureLevel;
     private final MvccWriter keys;
     private final LeaseTable leases;
     private final KeyExecutor keyExecutor;
@@ -43,6 +46,7 @@ public final class AtomicWriteExecutor {
     public AtomicWriteExecutor(StoreWriter store, KeyExecutor keyExecutor, Runnable writeBatch) {
         this.keyExecutor = keyExecutor;
         this.writeBatch = writeBatch;
+        featureLevel = store.featureLevel();
         keys = store.mvccWriter();
         leases = store.leases();
         leaseExecutor = new LeaseExecutor(store, writeBatch);
@@ -61,7 +65,9 @@ public final class AtomicWriteExecutor {
         if (write.getTerm() != 0 && write.getTerm() != term) {
             return KvResult.failed(KvError.LEADER_CHANGED);
         }
-        if (!isWellFormed(write)) {
+        boolean endsEntryLeases = write.getEndsEntryLeases()
+                && Feature.ENTRY_LEASES.isAvailableAt(featureLevel.current().number());
+        if (!isWellFormed(write, endsEntryLeases)) {
             return KvResult.failed(KvError.MALFORMED_COMMAND);
         }
         if (!Txns.comparesSucceed(keys, txn)) {
@@ -79,9 +85,14 @@ public final class AtomicWriteExecutor {
             }
             granted.add(grant.getID());
         }
+        leases.setEndsEntryLeases(endsEntryLeases);
         KvResult result = keyExecutor.executeTxn(txn.toBuilder().clearCompare().build(), exemption, maxResponseBytes);
+        leases.setEndsEntryLeases(false);
         if (result.isError() && result.error() != KvError.DONE_RESPONSE_TOO_LARGE) {
             granted.forEach(leases::remove);
+            return result;
+        }
+        if (write.getRemovalsCount() == 0 && revoked.isEmpty()) {
             return result;
         }
         writeValuesBeforeRemoval(write.getRemovalsList());
@@ -100,8 +111,11 @@ public final class AtomicWriteExecutor {
         return write.getRemovalsCount() > 0 ? Exemption.ALL : Exemption.STATUS;
     }
 
-    private static boolean isWellFormed(AtomicWriteRequest write) {
+    private static boolean isWellFormed(AtomicWriteRequest write, boolean endsEntryLeases) {
         boolean writesBatchFirst = Txns.mayBeLargeWrite(write.getTxn()) || Txns.readsPastRevision(write.getTxn());
+        if (endsEntryLeases) {
+            return !writesBatchFirst && write.getRevokesCount() == 0 && write.getRemovalsCount() == 0;
+        }
         return !(writesBatchFirst && write.getGrantsCount() > 0)
                 && !attachesKeyToAnyLease(write.getTxn().getSuccessList(), write.getRevokesList())
                 && write.getRemovalsList().stream()
@@ -129,6 +143,9 @@ public final class AtomicWriteExecutor {
      * keys to revoke.
      */
     private Map<Long, List<byte[]>> collectKeysOfRevocableLeases(List<Long> ids) {
+        if (ids.isEmpty()) {
+            return Map.of();
+        }
         if (ids.stream().anyMatch(leases::hasPendingKeyChanges)) {
             writeBatch.run();
         }

@@ -1,10 +1,13 @@
 package io.fairlead.kv.apply;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvRequests;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.StoreCounters;
 import io.fairlead.kv.mvcc.MvccWriter;
+import io.fairlead.kv.mvcc.StoredVersion;
+import io.fairlead.kv.proto.AddRequest;
 import io.fairlead.kv.proto.CompactionRequest;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.PutRequest;
@@ -13,6 +16,7 @@ import io.fairlead.kv.table.LimitTable.Exemption;
 import io.fairlead.kv.txn.Txns;
 import io.fairlead.kv.txn.WriteOps;
 import io.fairlead.kv.wire.ProtoWriter;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
@@ -54,6 +58,28 @@ public final class KeyExecutor {
         keys.beginWrite();
         writeOps.put(put, out);
         return buildResultFromOutput(keys.endWrite());
+    }
+
+    /** Adds to a counter. The body of the result is the new value, or empty if the sum would overflow. */
+    public KvResult add(AddRequest add) {
+        StoredVersion found = new StoredVersion();
+        byte[] before = keys.get(add.getKey().toByteArray(), 0, true, found) ? found.value() : new byte[Long.BYTES];
+        if (before.length != Long.BYTES) {
+            return KvResult.failed(KvError.MALFORMED_COMMAND);
+        }
+        long sum;
+        try {
+            sum = Math.addExact(ByteBuffer.wrap(before).getLong(), add.getDelta());
+        } catch (ArithmeticException overflow) {
+            return KvResult.of(keys.revision());
+        }
+        byte[] after = ByteBuffer.allocate(Long.BYTES).putLong(sum).array();
+        PutRequest put = PutRequest.newBuilder()
+                .setKey(add.getKey())
+                .setValue(ByteString.copyFrom(after))
+                .build();
+        KvResult result = put(put, KvResult.MAX_BODY_BYTES);
+        return result.isError() ? result : KvResult.of(result.revision(), after);
     }
 
     /** Deletes the keys of a range. */

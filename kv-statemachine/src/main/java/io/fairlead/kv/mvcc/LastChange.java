@@ -36,6 +36,43 @@ public final class LastChange {
         return search.isDone() ? view.state().revision() : search.last;
     }
 
+    /** Returns how far a watcher can skip compacted history. See {@code KvStore.unchangedThrough}. */
+    public static long unchangedThrough(View view, KeyRange range, long after) {
+        long compacted = view.state().compactedRevision();
+        if (compacted <= after
+                || after < view.state().skipped().last()
+                || CompactedDeletions.lastDeletionRevision(view, range) > after) {
+            return after;
+        }
+        boolean[] isWritten = {false};
+        new ViewReader(view).scan(range, compacted, false, version -> {
+            isWritten[0] |= version.modRevision() > after;
+            return !isWritten[0];
+        });
+        return isWritten[0] || hasVersionThatEnded(view, range, after, compacted) ? after : compacted;
+    }
+
+    /** Finds the deletions that the compactor has not yet moved from the history index to its spans. */
+    private static boolean hasVersionThatEnded(View view, KeyRange range, long after, long through) {
+        try (BoundedIterator inRange = historyOf(view, range)) {
+            for (RocksIterator history = inRange.get(); view.database().isIteratorValid(history); history.next()) {
+                long ended = Records.getLong(history.value(), 0);
+                if (after < ended && ended <= through) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    private static BoundedIterator historyOf(View view, KeyRange range) {
+        byte[] to = range.to();
+        BoundedIterator history = new BoundedIterator(
+                view.database(), Family.HISTORY, view.readOptions(), to == null ? null : Records.historyLowerBound(to));
+        history.get().seek(Records.historyLowerBound(range.from()));
+        return history;
+    }
+
     private boolean isDone() {
         return records >= MAX_RECORDS || last == view.state().revision();
     }
@@ -66,11 +103,8 @@ public final class LastChange {
      */
     private void searchDeletions(KeyRange range) {
         KvDatabase db = view.database();
-        byte[] to = range.to();
-        try (BoundedIterator inRange = new BoundedIterator(
-                db, Family.HISTORY, view.readOptions(), to == null ? null : Records.historyLowerBound(to))) {
+        try (BoundedIterator inRange = historyOf(view, range)) {
             RocksIterator history = inRange.get();
-            history.seek(Records.historyLowerBound(range.from()));
             byte[] previous = null;
             while (db.isIteratorValid(history) && recordRevision(Records.getLong(history.value(), 0))) {
                 byte[] entry = history.key();

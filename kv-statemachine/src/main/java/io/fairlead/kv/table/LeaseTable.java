@@ -39,6 +39,8 @@ public final class LeaseTable implements LeaseAttachmentListener {
 
     private byte[] resumeKey = NOTHING;
 
+    private boolean endsEntryLeases;
+
     /** Opens the table. Changes are written to {@code batch}, and leases are counted in {@code limits}. */
     public LeaseTable(KvDatabase db, BatchBuffer batch, LimitTable limits) {
         this.limits = limits;
@@ -106,12 +108,20 @@ public final class LeaseTable implements LeaseAttachmentListener {
         batch.delete(Family.LEASE, LeaseRecords.encodeKey(id), LeaseRecords.ID_BYTES);
     }
 
+    /** Sets whether a lease with a negative ID ends when a key is detached from it, which must be its only key. */
+    public void setEndsEntryLeases(boolean ends) {
+        endsEntryLeases = ends;
+    }
+
     @Override
     public void onLeaseChanged(byte[] key, long from, long to) {
         if (from != 0) {
             withChangedKeys.add(from);
             byte[] record = LeaseRecords.encodeAttachment(from, key);
             batch.delete(Family.ATTACHED, record, record.length);
+            if (endsEntryLeases && from < 0 && find(from) != null) {
+                remove(from);
+            }
         }
         if (to != 0) {
             withChangedKeys.add(to);
