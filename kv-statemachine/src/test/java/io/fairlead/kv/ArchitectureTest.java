@@ -24,6 +24,8 @@ class ArchitectureTest {
     private static final String LEASE = "io.fairlead.kv.lease..";
     private static final String TREE = "io.fairlead.kv.tree..";
     private static final String LIMIT = "io.fairlead.kv.limit..";
+    private static final String LOCAL = "io.fairlead.kv.local..";
+    private static final String MAINTENANCE = "io.fairlead.kv.maintenance..";
     private static final String MVCC = "io.fairlead.kv.mvcc..";
     private static final String PROTO = "io.fairlead.kv.proto..";
     private static final String REQUEST = "io.fairlead.kv.request..";
@@ -158,8 +160,25 @@ class ArchitectureTest {
                     .or(resideInAnyPackage(LEASE, SPACE, "io.fairlead.raft..")));
 
     @ArchTest
+    static final ArchRule store_does_not_depend_on_the_packages_that_run_a_member = noClasses()
+            .that()
+            .resideOutsideOfPackages(LOCAL, MAINTENANCE)
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(LOCAL, MAINTENANCE);
+
+    @ArchTest
+    static final ArchRule local_and_maintenance_packages_change_data_only_through_the_log = noClasses()
+            .that()
+            .resideInAnyPackage(LOCAL, MAINTENANCE)
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(APPLY, TABLE);
+
+    @ArchTest
     static final ArchRule packages_have_no_dependency_cycles = slices().matching(
-                    "io.fairlead.kv.(apply|auth|backup|bolt|lease|limit|mvcc|rocks|space|table|tree|txn|wal|watch|wire)..")
+                    "io.fairlead.kv.(apply|auth|backup|bolt|comparison|lease|limit|local|maintenance|"
+                            + "mvcc|rocks|space|table|tree|txn|wal|watch|wire)..")
             .should()
             .beFreeOfCycles();
 
