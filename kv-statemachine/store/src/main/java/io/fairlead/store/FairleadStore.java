@@ -1,0 +1,477 @@
+package io.fairlead.store;
+
+import io.fairlead.kv.space.Quota;
+import io.fairlead.raft.netty.Tls;
+import io.fairlead.raft.spi.Transport;
+import io.fairlead.store.StoreException.Reason;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member of a replicated key-value store that runs inside the application. It offers maps, counters,
+ * transactions and locks.
+ *
+ * <pre>{@code
+ * try (FairleadStore store = FairleadStore.builder(Path.of("data"))
+ *         .address("a:7400").peers("a:7400", "b:7400", "c:7400").open()) {
+ *     store.map("owners", Codec.STRING).putIfAbsent("order-17", "a");
+ * }
+ * }</pre>
+ *
+ * <p><b>Failure:</b> operations fail with a {@link StoreException}. They wait for a leader up to the request
+ * timeout. A write is applied at most once.
+ *
+ * <p><b>Threads:</b> any. Futures complete on callback threads, where code may block, use the store or close
+ * it. Operations that are in progress at the same time may be applied in any order.
+ */
+public final class FairleadStore implements AutoCloseable {
+    private final StoreMember member;
+    private final Calls calls;
+    private final Administration administration;
+    private final AtomicBoolean isClosing = new AtomicBoolean();
+    private final CompletableFuture<Boolean> released = new CompletableFuture<>();
+
+    private FairleadStore(StoreSettings settings) {
+        member = StoreMember.open(settings);
+        calls = new Calls(member.callbacks());
+        administration = new Administration(member);
+    }
+
+    /**
+     * {@return a builder for the member that keeps its data in a directory}
+     *
+     * @param directory created if it does not exist; each member needs its own
+     */
+    public static Builder builder(Path directory) {
+        return new Builder(directory);
+    }
+
+    StoreMember member() {
+        return member;
+    }
+
+    /**
+     * Waits until this member has caught up and knows a leader.
+     *
+     * @param timeout after this time, a {@link StoreException} says what the member is waiting for
+     */
+    public void awaitReady(Duration timeout) {
+        calls.await(administration.whenReady(timeout), false);
+    }
+
+    /**
+     * Works like {@link #awaitReady}, but does not block.
+     *
+     * @param timeout after this time, a {@link StoreException} says what the member is waiting for
+     * @return a future for the end of the operation
+     */
+    public CompletableFuture<Void> awaitReadyAsync(Duration timeout) {
+        return calls.async(administration.whenReady(timeout), done -> null);
+    }
+
+    /**
+     * Writes a consistent backup with every write that has completed, while the store keeps serving. See {@link
+     * Builder#restoreFrom}.
+     *
+     * @param file created or replaced atomically
+     */
+    public void backup(Path file) {
+        calls.await(administration.backup(file, true), true);
+    }
+
+    /**
+     * Works like {@link #backup}, but does not block.
+     *
+     * @param file created or replaced atomically
+     * @return a future for the end of the operation
+     */
+    public CompletableFuture<Void> backupAsync(Path file) {
+        return calls.async(administration.backup(file, true), done -> null);
+    }
+
+    /**
+     * Writes a consistent backup of this member's data, which may lack the latest writes. It needs no quorum, so
+     * it can save the data of the last surviving member.
+     *
+     * @param file created or replaced atomically
+     */
+    public void backupLocal(Path file) {
+        calls.await(administration.backup(file, false), true);
+    }
+
+    /**
+     * Works like {@link #backupLocal}, but does not block.
+     *
+     * @param file created or replaced atomically
+     * @return a future for the end of the operation
+     */
+    public CompletableFuture<Void> backupLocalAsync(Path file) {
+        return calls.async(administration.backup(file, false), done -> null);
+    }
+
+    /**
+     * Removes this member from the store permanently, and stops it. Call {@link #close} afterward. The member can
+     * only return with an empty directory. The last member cannot leave.
+     */
+    public void leave() {
+        calls.await(remove(member.settings.address()), true);
+    }
+
+    /**
+     * Works like {@link #leave}, but does not block.
+     *
+     * @return a future for the end of the operation
+     */
+    public CompletableFuture<Void> leaveAsync() {
+        return calls.async(remove(member.settings.address()), done -> null);
+    }
+
+    /**
+     * Removes a member permanently, for example because its machine is gone. This needs a quorum.
+     *
+     * @param address the member's address, as {@link #status} lists it
+     * @return whether there was a member with that address
+     */
+    public boolean removeMember(String address) {
+        return calls.await(remove(Addresses.parse(address)), true);
+    }
+
+    /**
+     * Works like {@link #removeMember}, but does not block.
+     *
+     * @param address the member's address, as {@link #status} lists it
+     * @return whether there was a member with that address
+     */
+    public CompletableFuture<Boolean> removeMemberAsync(String address) {
+        return calls.async(remove(Addresses.parse(address)), removed -> removed);
+    }
+
+    private CompletionStage<Boolean> remove(String address) {
+        return administration.remove(address);
+    }
+
+    /**
+     * {@return what this member knows about itself and the store} It asks no other member, and also works after a
+     * stop.
+     */
+    public StoreStatus status() {
+        return administration.status();
+    }
+
+    /** {@return the current values of this member's metrics, sorted by name} The names are the same in every call. */
+    public Map<String, Number> metrics() {
+        return administration.metrics();
+    }
+
+    /**
+     * {@return a future that completes when the store is closed} It fails with a {@link StoreException} if this
+     * member leaves, is removed or fails first.
+     */
+    public CompletableFuture<Void> stopped() {
+        return calls.async(administration.stopped(), cause -> {
+            if (Failures.of(cause).reason() != Reason.CLOSED) {
+                throw cause;
+            }
+            return null;
+        });
+    }
+
+    /**
+     * Stops this member, which remains part of the store and can be opened again. It releases the member's locks
+     * and the entries that end with it, fails the pending operations, and ends its threads. Without a quorum it
+     * takes a few seconds, and the locks expire instead. Further calls have no effect.
+     */
+    @Override
+    public void close() {
+        if (isClosing.getAndSet(true)) {
+            released.join();
+            return;
+        }
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            member.close();
+            administration.close();
+        } finally {
+            // A callback that also closes the store must return before its thread can end.
+            released.complete(true);
+            member.awaitAllThreads();
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /**
+     * Configures and opens a member. The same settings work at every start. An invalid value causes an {@link
+     * IllegalArgumentException}.
+     */
+    public static final class Builder {
+        private final Path directory;
+        private String address = "";
+        private String listenAddress = "";
+        private List<String> peers = List.of();
+        private List<String> joinAddresses = List.of();
+        private boolean joinsOnly;
+        private boolean allowsJoining;
+        private String clusterName = "fairlead";
+        private @Nullable Tls tls;
+        private Duration requestTimeout = Duration.ofSeconds(10);
+        private Duration electionTimeout = Duration.ofMillis(500);
+        private Duration leaseTtl = Duration.ofSeconds(10);
+        private Duration historyRetention = Duration.ofMinutes(5);
+        private long maxBytes = Quota.DEFAULT_BYTES;
+        private @Nullable Path backup;
+        private UnaryOperator<Transport> network = UnaryOperator.identity();
+
+        private Builder(Path directory) {
+            this.directory = directory.toAbsolutePath().normalize();
+        }
+
+        /**
+         * Sets the address at which the other members reach this one. Without it, no port is opened.
+         *
+         * @param address {@code host:port}; it may change between starts
+         * @return this builder
+         */
+        public Builder address(String address) {
+            this.address = Addresses.parse(address);
+            return this;
+        }
+
+        /**
+         * Sets the address to bind, if it differs from {@link #address}.
+         *
+         * @param listenAddress {@code host:port}, such as {@code 0.0.0.0:7400}
+         * @return this builder
+         */
+        public Builder listenAddress(String listenAddress) {
+            this.listenAddress = Addresses.parseListenAddress(listenAddress);
+            return this;
+        }
+
+        /**
+         * Sets the members of the store. Without peers, a new member runs alone. To create a store, all members must
+         * run with the same list. After that, a majority is enough, and the list only serves to find the others: it
+         * removes nobody. A member with an empty directory gets its data from them.
+         *
+         * @param addresses in any order, with or without this member; a string may list several, separated by commas
+         *     or spaces
+         * @return this builder
+         */
+        public Builder peers(String... addresses) {
+            return peers(List.of(addresses));
+        }
+
+        /**
+         * Works like {@link #peers(String...)}.
+         *
+         * @param addresses in any order, with or without this member; a string may list several, separated by commas
+         *     or spaces
+         * @return this builder
+         */
+        public Builder peers(Collection<String> addresses) {
+            peers = Addresses.parseLists(addresses);
+            return this;
+        }
+
+        /**
+         * Makes this member join an existing store, which must {@linkplain #allowJoining allow it}. Unlike with
+         * {@link #peers(String...)}, it never creates a store.
+         *
+         * @param addresses one or more members, of which one must be running at the first start
+         * @return this builder
+         */
+        public Builder join(String... addresses) {
+            joinAddresses = Addresses.parseLists(List.of(addresses));
+            joinsOnly = true;
+            return this;
+        }
+
+        /**
+         * Sets whether new members may join. Set it on all members, because the current leader decides. Only TLS
+         * keeps other processes away from the data.
+         *
+         * @param allowed false by default
+         * @return this builder
+         */
+        public Builder allowJoining(boolean allowed) {
+            allowsJoining = allowed;
+            return this;
+        }
+
+        /**
+         * Names the store, so that a wrong address or directory cannot connect this member to another one.
+         *
+         * @param name the same on all members and at every start; {@code fairlead} by default
+         * @return this builder
+         */
+        public Builder clusterName(String name) {
+            require(!name.isBlank(), "clusterName must not be blank");
+            clusterName = name;
+            return this;
+        }
+
+        /**
+         * Uses mutual TLS between the members, with PEM files.
+         *
+         * @param certificate this member's certificate chain, which must match the host of its address
+         * @param key its private key in PKCS#8 format, without a password
+         * @param ca the certificates of the authorities that sign those of the members
+         * @return this builder
+         */
+        public Builder tls(Path certificate, Path key, Path ca) {
+            tls = PeerTls.ofPem(certificate, key, ca);
+            return this;
+        }
+
+        /**
+         * Uses mutual TLS between the members.
+         *
+         * @param context has this member's key and a certificate that matches the host of its address, and trusts
+         *     only members
+         * @return this builder
+         */
+        public Builder tls(SSLContext context) {
+            tls = PeerTls.of(context);
+            return this;
+        }
+
+        /**
+         * Sets how long an operation may take, including the wait for a leader.
+         *
+         * @param timeout from 1 ms to 1 day; 10 seconds by default
+         * @return this builder
+         */
+        public Builder requestTimeout(Duration timeout) {
+            requestTimeout = inRange("requestTimeout", timeout, Duration.ofMillis(1), Duration.ofDays(1));
+            return this;
+        }
+
+        /**
+         * Sets how long the leader may be silent before another one is elected.
+         *
+         * @param timeout from 10 ms to 50 seconds, the same on all members; 500 ms by default
+         * @return this builder
+         */
+        public Builder electionTimeout(Duration timeout) {
+            electionTimeout = inRange("electionTimeout", timeout, Duration.ofMillis(10), Duration.ofSeconds(50));
+            return this;
+        }
+
+        /**
+         * Sets how long the locks of this member, and the entries that end with it, outlast a crash or a partition.
+         *
+         * @param ttl whole seconds, from 1 second to 1 day; 10 seconds by default
+         * @return this builder
+         */
+        public Builder leaseTtl(Duration ttl) {
+            require(ttl.toNanosPart() == 0, "leaseTtl must be a whole number of seconds");
+            leaseTtl = inRange("leaseTtl", ttl, Duration.ofSeconds(1), Duration.ofDays(1));
+            return this;
+        }
+
+        /**
+         * Sets how long past changes are kept for watches and paged listings. A full store discards them earlier.
+         *
+         * @param retention from 1 second to 365 days, the same on all members; 5 minutes by default
+         * @return this builder
+         */
+        public Builder historyRetention(Duration retention) {
+            historyRetention = inRange("historyRetention", retention, Duration.ofSeconds(1), Duration.ofDays(365));
+            return this;
+        }
+
+        /**
+         * Sets the size at which the store rejects writes that add data. The Raft log and snapshots need further disk
+         * space.
+         *
+         * @param bytes at least 1 MiB, the same on all members; 2 GiB by default
+         * @return this builder
+         */
+        public Builder maxBytes(long bytes) {
+            require(bytes >= 1 << 20, "maxBytes must be at least 1 MiB");
+            maxBytes = bytes;
+            return this;
+        }
+
+        /**
+         * Creates the store from a {@linkplain FairleadStore#backup backup}. All members need an empty directory and
+         * a copy of the same file. The setting never replaces data: it has no effect if the directory or the peers
+         * already have a store. Revisions and fencing tokens continue from the time in microseconds, which is above
+         * all earlier ones unless the clock was set back since an earlier restore.
+         *
+         * @param file the backup; it is only read while the directory is empty
+         * @return this builder
+         */
+        public Builder restoreFrom(Path file) {
+            backup = file.toAbsolutePath();
+            return this;
+        }
+
+        Builder network(UnaryOperator<Transport> decorator) {
+            network = decorator;
+            return this;
+        }
+
+        /**
+         * Starts the member. It does not wait for its peers; see {@link
+         * FairleadStore#awaitReady}.
+         *
+         * @return the store, which must be closed
+         * @throws IllegalArgumentException if the settings contradict each other
+         * @throws StoreException if the directory, the port or the backup cannot be used
+         */
+        public FairleadStore open() {
+            List<String> others = Stream.concat(peers.stream(), joinAddresses.stream())
+                    .filter(peer -> !peer.equals(address))
+                    .distinct()
+                    .sorted()
+                    .toList();
+            require(
+                    !address.isEmpty()
+                            || (others.isEmpty() && listenAddress.isEmpty() && tls == null && !allowsJoining),
+                    "set address(): peers, joining, listenAddress and TLS need it");
+            require(!joinsOnly || !others.isEmpty(), "join() needs the address of another member");
+            require(!joinsOnly || backup == null, "restoreFrom() creates a store, so use peers() instead of join()");
+            return new FairleadStore(new StoreSettings(
+                    directory,
+                    address,
+                    listenAddress.isEmpty() ? address : listenAddress,
+                    others,
+                    joinsOnly,
+                    allowsJoining,
+                    clusterName,
+                    tls,
+                    requestTimeout,
+                    electionTimeout,
+                    leaseTtl,
+                    historyRetention,
+                    maxBytes,
+                    backup,
+                    network));
+        }
+
+        private static Duration inRange(String name, Duration value, Duration min, Duration max) {
+            require(
+                    value.compareTo(min) >= 0 && value.compareTo(max) <= 0,
+                    name + " is " + value + ", must be from " + min + " to " + max);
+            return value;
+        }
+
+        private static void require(boolean condition, String message) {
+            if (!condition) {
+                throw new IllegalArgumentException(message);
+            }
+        }
+    }
+}

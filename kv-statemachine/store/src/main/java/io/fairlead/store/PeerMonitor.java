@@ -1,0 +1,127 @@
+package io.fairlead.store;
+
+import io.fairlead.raft.Membership;
+import io.fairlead.raft.RaftGroup;
+import io.fairlead.raft.RaftStatus;
+import io.fairlead.raft.message.Configuration;
+import io.fairlead.raft.message.Member;
+import io.fairlead.raft.spi.Worker;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds members that have moved, stores their new addresses, and finds out why there is no leader. It sends nothing
+ * while there is a leader and the stored addresses match the settings.
+ *
+ * <p><b>Threads:</b> the worker. Any thread may call {@link #problem}.
+ */
+final class PeerMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerMonitor.class);
+    private static final long TICK_NANOS = 250_000_000;
+    private static final int TICKS_BETWEEN_CHECKS_OF_STRANGERS = 20;
+
+    private final StoreSettings settings;
+    private final RaftGroup<?> group;
+    private final PeerTransport transport;
+    private final Worker worker;
+    private long ticks;
+    private volatile String unreachable = "";
+    private volatile String conflict = "";
+
+    PeerMonitor(StoreSettings settings, RaftGroup<?> group, PeerTransport transport, Worker worker) {
+        this.settings = settings;
+        this.group = group;
+        this.transport = transport;
+        this.worker = worker;
+    }
+
+    void tick() {
+        Configuration members = group.configuration();
+        Set<String> addresses = new TreeSet<>();
+        members.members().stream()
+                .filter(member ->
+                        member.id() != group.memberId() && !member.address().isEmpty())
+                .forEach(member -> addresses.add(member.address()));
+        boolean listsStrangers = addresses.addAll(settings.peers());
+        boolean hasMoved = members.member(group.memberId())
+                .filter(self -> !self.address().equals(settings.address()))
+                .isPresent();
+        if (hasMoved
+                || group.status().leader() == 0
+                || (listsStrangers && ticks++ % TICKS_BETWEEN_CHECKS_OF_STRANGERS == 0)) {
+            var unused = transport
+                    .survey(addresses)
+                    .thenComposeAsync(this::onSurvey, worker::execute)
+                    .whenComplete((done, failure) -> worker.schedule(TICK_NANOS, this::tick));
+        } else {
+            unreachable = "";
+            conflict = listsStrangers ? conflict : "";
+            worker.schedule(TICK_NANOS, this::tick);
+        }
+    }
+
+    private CompletionStage<Configuration> onSurvey(PeerTransport.Survey survey) {
+        RaftStatus status = group.status();
+        Configuration stored = group.configuration();
+        Map<Long, String> current = new HashMap<>();
+        String found = "";
+        for (PeerInfo peer : survey.replies().values()) {
+            if (peer.id() == group.memberId() && !peer.address().equals(settings.address())) {
+                conflict = peer.address() + " runs on a copy of this member's directory: empty one of the two";
+                return CompletableFuture.completedFuture(stored);
+            }
+            if (stored.contains(peer.id())) {
+                current.put(peer.id(), peer.address());
+                transport.addPeer(peer.id(), peer.address());
+            } else if (areUnrelated(stored, peer.members())) {
+                found = peer.address()
+                        + " belongs to another store: empty the directory of the member whose data you do not need";
+            }
+        }
+        if (!found.isEmpty() && !found.equals(conflict)) {
+            LOG.warn("a peer cannot be used: {}", found);
+        }
+        conflict = found;
+        unreachable = String.join("; ", survey.failures().values());
+        current.put(group.memberId(), settings.address());
+        Membership before = Membership.of(stored);
+        Membership after = new Membership(moved(before.voters(), current), moved(before.learners(), current));
+        return status.leader() == 0 || after.equals(before)
+                ? CompletableFuture.completedFuture(stored)
+                : group.changeMembership(after, status.configurationIndex());
+    }
+
+    private static boolean areUnrelated(Configuration own, Configuration other) {
+        return !own.voters().isEmpty()
+                && !other.voters().isEmpty()
+                && other.voters().stream().noneMatch(own::contains);
+    }
+
+    private static List<Member> moved(List<Member> members, Map<Long, String> addresses) {
+        return members.stream()
+                .map(member -> new Member(
+                        member.id(),
+                        addresses.getOrDefault(member.id(), member.address()),
+                        member.incarnation(),
+                        member.priority()))
+                .toList();
+    }
+
+    /** Describes what is wrong with the peers; empty if nothing is known. */
+    String problem() {
+        return group.status().leader() != 0
+                ? conflict
+                : Stream.of("there is no leader, which needs a majority of the members", conflict, unreachable)
+                        .filter(text -> !text.isEmpty())
+                        .collect(Collectors.joining("; "));
+    }
+}

@@ -1,0 +1,247 @@
+package io.fairlead.store;
+
+import io.fairlead.kv.mvcc.StoreClosedException;
+import io.fairlead.kv.rocks.StorageException;
+import io.fairlead.raft.RaftException;
+import io.fairlead.raft.spi.Worker;
+import io.fairlead.store.StoreException.Reason;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds the memory and the duration of the operations in progress. An operation waits here while there is no leader,
+ * and returns here after an attempt that is known to have had no effect.
+ *
+ * <p><b>Threads:</b> any. The lock guards the bookkeeping only; attempts and completions run outside it.
+ */
+final class PendingRequests {
+    private static final long TICK_NANOS = 10_000_000;
+    private static final int OVERHEAD_BYTES = 512;
+
+    private final Worker worker;
+    private final Duration timeout;
+    private final Supplier<@Nullable Replica> replica;
+    private final Supplier<String> problem;
+
+    /** All requests, in the order of their deadlines. */
+    private final Set<Request<?>> pending = new LinkedHashSet<>();
+
+    private int waitingCount;
+    private long bytes;
+    private boolean isTicking;
+    private boolean isResuming;
+    private @Nullable StoreException stopCause;
+
+    PendingRequests(Worker worker, Duration timeout, Supplier<@Nullable Replica> replica, Supplier<String> problem) {
+        this.worker = worker;
+        this.timeout = timeout;
+        this.replica = replica;
+        this.problem = problem;
+    }
+
+    /** An operation. Each attempt ends with {@link #succeed} or {@link #attemptFailed}. */
+    abstract static class Request<T> {
+        private final CompletableFuture<T> result = new CompletableFuture<>();
+        private final PendingRequests owner;
+        private final boolean writes;
+        private final int cost;
+        private long deadlineNanos;
+        private boolean isWaiting;
+        private volatile @Nullable Throwable lastFailure;
+
+        Request(PendingRequests owner, boolean writes, int payloadBytes) {
+            this.owner = owner;
+            this.writes = writes;
+            cost = OVERHEAD_BYTES + 2 * payloadBytes; // A write is held as a message and as a log entry.
+        }
+
+        abstract void attempt(Replica replica);
+
+        boolean canStart(Replica replica) {
+            return replica.isReady();
+        }
+
+        /** Returns whether the request may exceed the memory limit, so that a burst of writes cannot cost a lease. */
+        boolean isEssential() {
+            return false;
+        }
+
+        final boolean isDone() {
+            return result.isDone();
+        }
+
+        final void succeed(T value) {
+            if (owner.remove(this)) {
+                result.complete(value);
+            }
+        }
+
+        final void fail(Throwable failure) {
+            if (owner.remove(this)) {
+                result.completeExceptionally(failure);
+            }
+        }
+
+        final void finish(T value, @Nullable Throwable failure) {
+            if (failure == null) {
+                succeed(value);
+            } else {
+                attemptFailed(failure);
+            }
+        }
+
+        final void attemptFailed(Throwable failure) {
+            Throwable cause = Failures.unwrap(failure);
+            if (writes && cause instanceof RaftException raft && raft.effect() != RaftException.Effect.NONE) {
+                fail(Failures.withUnknownOutcome(
+                        new StoreException(Reason.UNAVAILABLE, false, cause.getMessage(), cause)));
+            } else if (cause instanceof RaftException
+                    || cause instanceof StoreClosedException
+                    || cause instanceof StorageException) {
+                lastFailure = cause;
+                owner.retryLater(this);
+            } else {
+                fail(cause);
+            }
+        }
+
+        private void start(Replica replica) {
+            try {
+                attempt(replica);
+            } catch (RuntimeException e) {
+                attemptFailed(e);
+            }
+        }
+
+        /** Ends a request that was removed, so that no further attempt can start. */
+        private void abort(StoreException cause) {
+            result.completeExceptionally(writes && !isWaiting ? Failures.withUnknownOutcome(cause) : cause);
+        }
+    }
+
+    <T> CompletionStage<T> submit(Request<T> request) {
+        Replica current = replica.get();
+        boolean startsNow = current != null && request.canStart(current);
+        synchronized (this) {
+            if (stopCause != null) {
+                return CompletableFuture.failedFuture(stopCause);
+            }
+            if (bytes > StoreSettings.MAX_PENDING_BYTES * (request.isEssential() ? 2 : 1)) {
+                return CompletableFuture.failedFuture(new StoreException(
+                        Reason.OVERLOADED,
+                        pending.size() + " operations are in progress: wait for some of them to complete"));
+            }
+            // A write does not overtake those that have waited for a leader.
+            startsNow &= !request.writes || (waitingCount == 0 && !isResuming);
+            request.deadlineNanos = System.nanoTime() + timeout.toNanos();
+            bytes += request.cost;
+            pending.add(request);
+            if (!startsNow) {
+                retryLater(request);
+            }
+            if (!isTicking) {
+                isTicking = true;
+                worker.schedule(TICK_NANOS, this::tick);
+            }
+        }
+        if (startsNow && current != null) {
+            request.start(current);
+        }
+        return request.result;
+    }
+
+    private synchronized void retryLater(Request<?> request) {
+        if (pending.contains(request)) {
+            request.isWaiting = true;
+            waitingCount++;
+        }
+    }
+
+    private synchronized boolean remove(Request<?> request) {
+        if (!pending.remove(request)) {
+            return false;
+        }
+        bytes -= request.cost;
+        waitingCount -= request.isWaiting ? 1 : 0;
+        return true;
+    }
+
+    private void tick() {
+        for (Request<?> request : takeExpired()) {
+            String cause = problem.get();
+            Throwable last = request.lastFailure;
+            if (cause.isEmpty()) {
+                cause = last == null ? "no quorum has answered" : String.valueOf(last.getMessage());
+            }
+            request.abort(new StoreException(
+                    last instanceof StorageException ? Reason.FAILED : Reason.UNAVAILABLE,
+                    false,
+                    "no result within " + timeout.toMillis() + " ms: " + cause,
+                    last));
+        }
+        Replica current = replica.get();
+        if (current != null) {
+            takeStartable(current).forEach(request -> request.start(current));
+        }
+        synchronized (this) {
+            // Writes that arrived during this tick follow at once, or a steady load would always have to wait.
+            long delayNanos = isResuming && waitingCount > 0 && !hasWaitingRetry() ? 0 : TICK_NANOS;
+            isResuming = false;
+            isTicking = !pending.isEmpty();
+            if (isTicking) {
+                worker.schedule(delayNanos, this::tick);
+            }
+        }
+    }
+
+    private boolean hasWaitingRetry() {
+        return pending.stream().anyMatch(request -> request.isWaiting && request.lastFailure != null);
+    }
+
+    private synchronized List<Request<?>> takeExpired() {
+        long now = System.nanoTime();
+        List<Request<?>> expired = pending.stream()
+                .takeWhile(request -> request.deadlineNanos - now <= 0)
+                .toList();
+        expired.forEach(this::remove);
+        return expired;
+    }
+
+    private synchronized List<Request<?>> takeStartable(Replica current) {
+        List<Request<?>> startable = new ArrayList<>();
+        if (waitingCount > 0) {
+            boolean wasReady = current.isReady();
+            for (Request<?> request : pending) {
+                if (request.isWaiting && (request.writes ? wasReady : request.canStart(current))) {
+                    request.isWaiting = false;
+                    waitingCount--;
+                    startable.add(request);
+                }
+            }
+        }
+        isResuming = !startable.isEmpty();
+        return startable;
+    }
+
+    synchronized int size() {
+        return pending.size();
+    }
+
+    /** Fails all present and future requests. The first cause is kept. */
+    void stop(StoreException cause) {
+        List<Request<?>> aborted;
+        synchronized (this) {
+            stopCause = stopCause == null ? cause : stopCause;
+            aborted = List.copyOf(pending);
+            aborted.forEach(this::remove);
+        }
+        aborted.forEach(request -> request.abort(cause));
+    }
+}

@@ -1,0 +1,223 @@
+package io.fairlead.store;
+
+import com.google.protobuf.MessageLite;
+import io.fairlead.kv.KvCommand;
+import io.fairlead.kv.KvResult;
+import io.fairlead.kv.KvStore;
+import io.fairlead.kv.local.AbstractLocalMember;
+import io.fairlead.kv.mvcc.StoreClosedException;
+import io.fairlead.kv.rocks.StorageException;
+import io.fairlead.kv.watch.WatchListener;
+import io.fairlead.kv.watch.WatchSpec;
+import io.fairlead.kv.watch.WatchStream;
+import io.fairlead.raft.Consistency;
+import io.fairlead.raft.GroupStoppedException;
+import io.fairlead.raft.RaftException;
+import io.fairlead.raft.runtime.ThreadWorkers;
+import io.fairlead.raft.spi.Worker;
+import io.fairlead.store.StoreException.Reason;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.LongAccumulator;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The member behind a {@link FairleadStore}. <b>Threads:</b> any. Only {@link #open} and {@link #close} block. */
+final class StoreMember extends AbstractLocalMember {
+    static final String THREAD_PREFIX = "fairlead-store-";
+
+    private static final Logger LOG = LoggerFactory.getLogger(StoreMember.class);
+
+    final StoreSettings settings;
+    final PendingRequests requests;
+    final StoreMetrics metrics = new StoreMetrics();
+
+    private final MemberLifecycle lifecycle;
+    private final Worker scanner = new ThreadWorkers(THREAD_PREFIX).start("scan");
+    private final LongAccumulator revision = new LongAccumulator(Math::max, 0);
+
+    private StoreMember(StoreSettings settings, StoreDirectory directory) {
+        super(THREAD_PREFIX);
+        this.settings = settings;
+        lifecycle = new MemberLifecycle(settings, directory, metrics, this::notifyRestarted, this::onFailed);
+        requests = new PendingRequests(worker(), settings.requestTimeout(), lifecycle::replica, lifecycle::problem);
+    }
+
+    static StoreMember open(StoreSettings settings) {
+        try {
+            StoreMember member = new StoreMember(settings, new StoreDirectory(settings));
+            try {
+                member.lifecycle.start();
+                return member;
+            } catch (IOException | RuntimeException | Error e) {
+                member.close();
+                member.awaitAllThreads();
+                throw e;
+            }
+        } catch (IOException | RuntimeException e) {
+            throw Failures.of(e);
+        }
+    }
+
+    private void onFailed(StoreException cause) {
+        if (cause.reason() != Reason.REMOVED) {
+            LOG.error("the store has stopped: directory={}", settings.directory(), cause);
+        }
+        stop(cause);
+        requests.stop(cause);
+    }
+
+    @Override
+    public CompletionStage<KvResult> write(KvCommand.Kind kind, MessageLite request) {
+        if (request.getSerializedSize() > StoreSettings.MAX_REQUEST_BYTES) {
+            return CompletableFuture.failedFuture(new StoreException(
+                    Reason.TOO_LARGE, "the request is larger than " + StoreSettings.MAX_REQUEST_BYTES + " bytes"));
+        }
+        return requests.submit(new WriteRequest(requests, kind, request, revision));
+    }
+
+    @Override
+    public <T> CompletionStage<T> read(boolean linearizable, boolean scans, Function<KvStore, T> reader) {
+        return requests.submit(new PendingRequests.Request<T>(requests, false, 0) {
+            @Override
+            boolean canStart(Replica replica) {
+                return linearizable ? replica.isReady() : replica.hasData(revision.get());
+            }
+
+            @Override
+            void attempt(Replica replica) {
+                if (linearizable) {
+                    var unused = replica.group
+                            .readBarrier(Consistency.LINEARIZABLE)
+                            .whenComplete((index, failure) -> {
+                                if (failure == null) {
+                                    dispatch(replica);
+                                } else {
+                                    attemptFailed(failure);
+                                }
+                            });
+                } else {
+                    dispatch(replica);
+                }
+            }
+
+            private void dispatch(Replica replica) {
+                if (scans) {
+                    scanner.execute(() -> readFrom(replica));
+                } else {
+                    readFrom(replica);
+                }
+            }
+
+            private void readFrom(Replica replica) {
+                try {
+                    if (replica.isFenced()) {
+                        attemptFailed(new GroupStoppedException("the member has stopped", RaftException.Effect.NONE));
+                    } else if (!isDone()) {
+                        T value = reader.apply(replica.store);
+                        revision.accumulate(replica.store.currentRevision());
+                        succeed(value);
+                    }
+                } catch (RuntimeException | Error e) {
+                    attemptFailed(e);
+                }
+            }
+        });
+    }
+
+    @Override
+    public CompletionStage<Long> renew(long lease) {
+        return requests.submit(new PendingRequests.Request<Long>(requests, false, 0) {
+            @Override
+            boolean isEssential() {
+                return true;
+            }
+
+            @Override
+            boolean canStart(Replica replica) {
+                return !replica.isFenced(); // The leader answers, so a member that is being repaired keeps its locks.
+            }
+
+            @Override
+            void attempt(Replica replica) {
+                var unused = replica.maintenance.leases().renew(lease).whenComplete(this::finish);
+            }
+        });
+    }
+
+    @Override
+    public long revision() {
+        return Math.max(revision.get(), peek(KvStore::currentRevision, 0L));
+    }
+
+    /** Reads a figure of the store without waiting, if the store is open. */
+    <T> T peek(Function<KvStore, T> reader, T otherwise) {
+        Replica replica = replica();
+        try {
+            return replica == null || replica.isFenced() ? otherwise : reader.apply(replica.store);
+        } catch (StoreClosedException | StorageException e) {
+            return otherwise;
+        }
+    }
+
+    @Override
+    public WatchStream watch(WatchListener listener) {
+        Replica replica = replica();
+        return replica == null || replica.isFenced() ? new SilentStream() : replica.watches.open(listener);
+    }
+
+    @Override
+    public RuntimeException toException(KvResult error) {
+        return Failures.of(error);
+    }
+
+    @Nullable Replica replica() {
+        return lifecycle.replica();
+    }
+
+    boolean isReady() {
+        Replica replica = replica();
+        return replica != null && replica.isReady();
+    }
+
+    String problem() {
+        return lifecycle.problem();
+    }
+
+    /** Fails the pending operations, and releases the port and the directory. It does not wait for callbacks. */
+    void close() {
+        StoreException cause = new StoreException(Reason.CLOSED, "the store is closed");
+        stop(cause);
+        requests.stop(cause);
+        scanner.close();
+        lifecycle.close();
+    }
+
+    void awaitAllThreads() {
+        awaitThreads();
+        if (!settings.address().isEmpty()) {
+            PeerTransport.awaitSharedThread();
+        }
+    }
+
+    /** The stream of a store that is not open. Its owner opens another one after the restart. */
+    private static final class SilentStream implements WatchStream {
+        @Override
+        public void create(long watchId, WatchSpec spec) {}
+
+        @Override
+        public void cancel(long watchId) {}
+
+        @Override
+        public void requestProgress() {}
+
+        @Override
+        public void resume() {}
+
+        @Override
+        public void close() {}
+    }
+}
