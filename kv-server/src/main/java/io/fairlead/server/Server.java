@@ -1,5 +1,6 @@
 package io.fairlead.server;
 
+import io.fairlead.kv.local.LocalLocks;
 import io.fairlead.kv.local.LocalMember;
 import io.fairlead.kv.maintenance.MemberSupervisor;
 import io.fairlead.raft.GroupStoppedException;
@@ -38,6 +39,7 @@ public final class Server implements AutoCloseable {
     private final ServerConfig config;
     private final MemberSupervisor<ServerRun> supervisor;
     private final ReplicaMember localMember = new ReplicaMember(this::replica);
+    private final LocalLocks localLocks = new LocalLocks(localMember);
     private final CompletableFuture<Long> firstLeader = new CompletableFuture<>();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private volatile @Nullable ServerRun latestRun;
@@ -117,6 +119,12 @@ public final class Server implements AutoCloseable {
     @Internal
     public LocalMember localMember() {
         return localMember;
+    }
+
+    /** {@return the lock requests of this process, which share one view of each queue} */
+    @Internal
+    public LocalLocks localLocks() {
+        return localLocks;
     }
 
     /** Returns the current metrics of {@code /metrics}, for applications that use another metrics library. */

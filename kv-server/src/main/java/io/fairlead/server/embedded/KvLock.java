@@ -1,6 +1,6 @@
 package io.fairlead.server.embedded;
 
-import io.fairlead.kv.proto.LockResponse;
+import io.fairlead.kv.local.LockClaim;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -9,12 +9,10 @@ import java.util.concurrent.CompletableFuture;
  * <p><b>Threads:</b> thread-safe.
  */
 public final class KvLock implements AutoCloseable {
-    private final KvLease lease;
-    private final long fence;
+    private final LockClaim claim;
 
-    KvLock(KvLease lease, LockResponse response) {
-        this.lease = lease;
-        this.fence = response.getHeader().getRevision();
+    KvLock(LockClaim claim) {
+        this.claim = claim;
     }
 
     /**
@@ -23,17 +21,22 @@ public final class KvLock implements AutoCloseable {
      * token is smaller than one that it has already seen.
      */
     public long fence() {
-        return fence;
+        return claim.token();
     }
 
-    /** Returns a future that completes when the lock is released, is lost, or may have been lost. */
+    /** Returns whether the lock is certainly still held. This reads the clock, so it is correct after a pause. */
+    public boolean isHeld() {
+        return claim.isHeld();
+    }
+
+    /** Returns a future that completes when the lock is released or may be lost. If its lease cannot be renewed, that is 10% of the TTL before another client can acquire the lock. */
     public CompletableFuture<Void> lost() {
-        return lease.ended();
+        return claim.lost();
     }
 
-    /** Releases the lock. */
+    /** Releases the lock. Does not wait for the result. */
     @Override
     public void close() {
-        lease.close();
+        var unused = claim.release();
     }
 }

@@ -1,23 +1,17 @@
 package io.fairlead.server.embedded;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.fairlead.kv.KvCommand;
+import io.fairlead.kv.local.LocalLease;
+import io.fairlead.kv.local.LocalLocks;
 import io.fairlead.kv.local.LocalMember;
-import io.fairlead.kv.proto.LeaseGrantRequest;
-import io.fairlead.kv.proto.LockRequest;
-import io.fairlead.kv.proto.LockResponse;
+import io.fairlead.kv.local.LockKeys;
+import io.fairlead.kv.local.LockLeasing;
 import io.fairlead.server.Server;
-import io.fairlead.server.replica.Caller;
-import io.fairlead.server.replica.RefusedException;
-import io.fairlead.server.rpc.LongMessage;
-import io.fairlead.server.rpc.Reply;
-import io.fairlead.server.rpc.Rpc;
-import io.fairlead.server.rpc.RpcError;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 
 /**
  * In-process access to the replicated store, for the application that embeds a member. It needs no client library and
@@ -34,14 +28,16 @@ import java.util.concurrent.ThreadLocalRandom;
  * work to another thread.
  */
 public final class LocalKv {
-    private static final String LOCK = "v3lockpb.Lock/Lock";
+    private static final Duration MIN_TTL = Duration.ofSeconds(2);
 
     private final Server server;
     private final LocalMember member;
+    private final LocalLocks locks;
 
     private LocalKv(Server server) {
         this.server = server;
         this.member = server.localMember();
+        this.locks = server.localLocks();
     }
 
     /** Returns access to the store of a running member. */
@@ -60,63 +56,52 @@ public final class LocalKv {
      * @param time the time to live (TTL) without renewal; rounded up to whole seconds, and at least 2 seconds
      */
     public CompletionStage<KvLease> lease(Duration time) {
-        long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-        long seconds = Math.max(2, time.plusMillis(999).toSeconds());
-        LeaseGrantRequest request =
-                LeaseGrantRequest.newBuilder().setID(id).setTTL(seconds).build();
-        return member.write(KvCommand.Kind.LEASE_GRANT, request).thenApply(result -> {
-            RefusedException.throwIfError(result);
-            return new KvLease(server.replica(), id, Duration.ofSeconds(seconds));
-        });
+        CompletableFuture<KvLease> result = new CompletableFuture<>();
+        var unused = LocalLease.grant(member, ttlOf(time))
+                .whenCompleteAsync(
+                        (lease, failure) -> {
+                            if (failure != null) {
+                                result.completeExceptionally(failure);
+                            } else if (!result.complete(new KvLease(lease))) {
+                                lease.close(); // The caller has canceled the request.
+                            }
+                        },
+                        member.callbacks());
+        return result;
     }
 
     /**
      * Acquires a distributed lock. Waiters get the lock in the order of their requests, including clients of etcd's
-     * Lock service.
+     * Lock service. The lock is not reentrant. To withdraw the request, call {@code cancel} or {@code orTimeout} on the
+     * returned stage's own future, not on one that is derived from it. The request fails when the member stops.
      *
      * @param time the TTL of the lock's lease: how long others wait if this application crashes while it holds the lock
      */
     public CompletionStage<KvLock> lock(String name, Duration time) {
-        return lease(time)
-                .thenCompose(lease -> lock(name, lease).whenComplete((lock, failure) -> {
-                    if (failure != null) {
-                        lease.close();
-                    }
-                }));
+        return acquire(name, time, LocalLocks.NO_TIMEOUT, Optional::orElseThrow);
     }
 
-    private CompletionStage<KvLock> lock(String name, KvLease lease) {
-        if (!(server.rpcs().find(LOCK) instanceof Rpc.UnaryRpc<?> method)) {
-            throw new IllegalStateException("cannot acquire the lock: the embedded server has no gRPC method " + LOCK);
-        }
-        byte[] request = LockRequest.newBuilder()
-                .setName(ByteString.copyFromUtf8(name))
-                .setLease(lease.id())
-                .build()
-                .toByteArray();
-        CompletableFuture<KvLock> locked = new CompletableFuture<>();
-        method.call(Caller.SERVER, request, 0, request.length, new Reply() {
-            @Override
-            public void send(byte[] response) {
-                try {
-                    locked.complete(new KvLock(lease, LockResponse.parseFrom(response)));
-                } catch (InvalidProtocolBufferException e) {
-                    locked.completeExceptionally(e);
-                }
-            }
+    /**
+     * Acquires a lock as {@link #lock} does, but withdraws the request after a timeout.
+     *
+     * @param time the TTL of the lock's lease
+     * @param timeout how long to wait; zero acquires the lock only if it is free
+     * @return the lock, or empty after the timeout
+     */
+    public CompletionStage<Optional<KvLock>> tryLock(String name, Duration time, Duration timeout) {
+        return acquire(name, time, timeout, lock -> lock);
+    }
 
-            @Override
-            public void send(LongMessage response) {
-                response.close();
-                locked.completeExceptionally(
-                        new IllegalStateException("unexpectedly large response to a lock request"));
-            }
+    private <T> CompletionStage<T> acquire(
+            String name, Duration time, Duration timeout, Function<Optional<KvLock>, T> toResult) {
+        return locks.acquire(
+                LockKeys.prefixOf(ByteString.copyFromUtf8(name)),
+                LockLeasing.dedicated(member, ttlOf(time)),
+                timeout,
+                new LocalLocks.Delivery<>(member.callbacks(), holder -> toResult.apply(holder.map(KvLock::new))));
+    }
 
-            @Override
-            public void fail(RpcError error) {
-                locked.completeExceptionally(new IllegalStateException("cannot acquire the lock: " + error.message()));
-            }
-        });
-        return locked;
+    private static Duration ttlOf(Duration time) {
+        return time.compareTo(MIN_TTL) < 0 ? MIN_TTL : time;
     }
 }

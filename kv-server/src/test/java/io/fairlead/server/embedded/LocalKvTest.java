@@ -1,6 +1,5 @@
 package io.fairlead.server.embedded;
 
-import static io.fairlead.server.AdapterSupport.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.server.AdapterSupport;
@@ -12,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -105,25 +105,34 @@ class LocalKvTest {
     }
 
     @Test
-    void open_lease_is_renewed_repeatedly(EmbeddedKv kv) throws Exception {
-        EmbeddedMember member = kv.members().get(0);
-        HttpTester http = AdapterSupport.httpClientFor(member);
-        long id = awaitResult(store.lease(Duration.ofHours(1))).id();
-        long grantedNanos = System.nanoTime();
+    void lock_request_that_timed_out_is_withdrawn() throws Exception {
+        Duration ttl = Duration.ofMinutes(10);
+        KvLock first = awaitResult(store.tryLock("job", ttl, Duration.ZERO)).orElseThrow();
+        CompletableFuture<KvLock> abandoned = store.lock("job", ttl).toCompletableFuture();
+        assertThat(awaitResult(store.tryLock("job", ttl, Duration.ofMillis(1)))).isEmpty();
+        Throwable timeout = awaitResult(abandoned.orTimeout(1, TimeUnit.MILLISECONDS).handle((lock, failure) -> failure));
+assertThat(timeout)
+                .isInstanceOf(TimeoutException.class);
 
-        // This handle renews as often as for a TTL of 2 s, while the real TTL is too long to expire during a pause.
-        try (KvLease lease = new KvLease(member.server().replica(), id, Duration.ofSeconds(2))) {
-            eventually(() -> {
-                Duration elapsed = Duration.ofNanos(System.nanoTime() - grantedNanos);
-                long remainingSeconds = http.send("POST", "/v3/lease/timetolive", "{\"ID\":\"" + id + "\"}")
-                        .json()
-                        .path("TTL")
-                        .asLong();
-                assertThat(elapsed.plusSeconds(remainingSeconds))
-                        .as("time from the grant to the expiry")
-                        .isGreaterThan(Duration.ofHours(1).plusSeconds(2));
-            });
-            assertThat(lease.ended()).isNotDone();
+        first.close();
+
+        awaitResult(store.lock("job", ttl)).close();
+    }
+
+    @Test
+    void lock_waits_for_a_client_of_the_etcd_lock_service(EmbeddedKv kv) throws Exception {
+        HttpTester http = AdapterSupport.httpClientFor(kv.members().get(0));
+        Duration ttl = Duration.ofMinutes(10);
+        var held = http.send("POST", "/v3/lock/lock", "{\"name\":\"ZXRjZA==\"}").json();
+        CompletableFuture<KvLock> waiter = store.lock("etcd", ttl).toCompletableFuture();
+        assertThat(awaitResult(store.tryLock("etcd", ttl, Duration.ZERO))).isEmpty();
+        assertThat(waiter).isNotDone();
+
+        http.send("POST", "/v3/lock/unlock", "{\"key\":" + held.path("key") + "}");
+
+        try (KvLock lock = awaitResult(waiter)) {
+            assertThat(lock.fence())
+                    .isGreaterThan(held.path("header").path("revision").asLong());
         }
     }
 

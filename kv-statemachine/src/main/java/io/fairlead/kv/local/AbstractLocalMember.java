@@ -6,6 +6,9 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +34,7 @@ public abstract class AbstractLocalMember implements LocalMember {
     private final MemberThreads threads;
     private final MemberWorker worker;
     private final CallbackExecutor callbacks;
+    private final ThreadPoolExecutor urgentCallbacks;
     private final Set<Listener> listeners = new LinkedHashSet<>();
     private volatile @Nullable RuntimeException stopCause;
 
@@ -38,6 +42,8 @@ public abstract class AbstractLocalMember implements LocalMember {
         threads = new MemberThreads(threadPrefix);
         worker = new MemberWorker(threads.factory("local"));
         callbacks = new CallbackExecutor(threads);
+        urgentCallbacks = new ThreadPoolExecutor(
+                0, Integer.MAX_VALUE, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), threads.factory("notice"));
     }
 
     @Override
@@ -53,6 +59,11 @@ public abstract class AbstractLocalMember implements LocalMember {
     @Override
     public final Executor callbacks() {
         return callbacks;
+    }
+
+    @Override
+    public final Executor urgentCallbacks() {
+        return urgentCallbacks;
     }
 
     @Override
@@ -94,6 +105,7 @@ public abstract class AbstractLocalMember implements LocalMember {
         }
         worker.close();
         callbacks.endWhenIdle();
+        MemberThreads.endWhenIdle(urgentCallbacks);
     }
 
     /** Returns why the member has stopped, or null if it has not. */

@@ -26,7 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LocalLease {
     private static final Logger LOG = LoggerFactory.getLogger(LocalLease.class);
-    private static final long MIN_SECONDS = 2;
 
     /** Limits the TTL that the timers use, so that deadlines cannot overflow. */
     private static final long MAX_TIMER_NANOS = Long.MAX_VALUE / 4;
@@ -50,16 +49,16 @@ public final class LocalLease {
     private LocalLease(LocalMember member, long seconds) {
         this.member = member;
         ttlNanos = Math.min(MAX_TIMER_NANOS, TimeUnit.SECONDS.toNanos(seconds));
-        notice = new LossNotice(member.callbacks());
+        notice = new LossNotice(member.urgentCallbacks());
     }
 
     /**
      * Grants a lease. The result completes on the worker.
      *
-     * @param ttl rounded up to whole seconds, and to at least 2 seconds
+     * @param ttl rounded up to whole seconds
      */
     public static CompletableFuture<LocalLease> grant(LocalMember member, Duration ttl) {
-        long seconds = Math.max(MIN_SECONDS, ttl.plusNanos(999_999_999).toSeconds());
+        long seconds = Math.max(1, Math.min(ttl.toSeconds(), Long.MAX_VALUE - 1) + (ttl.toNanosPart() > 0 ? 1 : 0));
         LocalLease lease = new LocalLease(member, seconds);
         member.addListener(lease.stopListener);
         member.worker().execute(() -> lease.requestGrant(seconds));
@@ -78,7 +77,7 @@ public final class LocalLease {
 
     /** Returns a future for the application that completes when the lease is closed or may expire. */
     public CompletableFuture<Void> ended() {
-        return notice.subscribe();
+        return isValid() ? notice.subscribe() : CompletableFuture.completedFuture(null);
     }
 
     /** Ends and revokes the lease for the application, without waiting. */

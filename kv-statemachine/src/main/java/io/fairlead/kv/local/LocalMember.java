@@ -52,6 +52,9 @@ public interface LocalMember {
     /** Returns the executor for application code. A task that blocks does not keep the others from running. */
     Executor callbacks();
 
+    /** Returns the executor that notifies the application of a lost lease or lock. Its tasks never wait for others. */
+    Executor urgentCallbacks();
+
     /** Adds a listener. If the member has already stopped, the listener is told on the calling thread. */
     void addListener(Listener listener);
 

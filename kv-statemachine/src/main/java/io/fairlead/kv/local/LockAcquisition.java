@@ -16,6 +16,9 @@ final class LockAcquisition<T> implements LocalMember.Listener {
     /** How long the report of a timeout waits for the withdrawal, so that the caller's next request finds it done. */
     private static final long WITHDRAWAL_NANOS = 250_000_000;
 
+    /** The least time that a request with a timeout has to find out whether the lock is free. */
+    private static final long MIN_ATTEMPT_NANOS = 1_000_000_000;
+
     private final LocalLocks locks;
     private final LocalMember member;
     private final ByteString prefix;
@@ -55,7 +58,7 @@ final class LockAcquisition<T> implements LocalMember.Listener {
         if (timeoutNanos <= 0) {
             isOverdue = true;
         } else if (timeoutNanos < Long.MAX_VALUE / 4) {
-            timer = member.worker().schedule(timeoutNanos, this::onDeadline);
+            timer = member.worker().schedule(timeoutNanos, () -> onDeadline(timeoutNanos));
         }
         locks.register(this);
         attempt();
@@ -77,11 +80,12 @@ final class LockAcquisition<T> implements LocalMember.Listener {
         }
     }
 
-    /** The first attempt runs to its end, so that a free lock is acquired however short the timeout is. */
-    private void onDeadline() {
+    private void onDeadline(long timeoutNanos) {
         isOverdue = true;
-        if (hasWaited || hasRetried) {
+        if (hasWaited || timeoutNanos >= MIN_ATTEMPT_NANOS) {
             timeOut();
+        } else {
+            timer = member.worker().schedule(MIN_ATTEMPT_NANOS - timeoutNanos, this::timeOut);
         }
     }
 

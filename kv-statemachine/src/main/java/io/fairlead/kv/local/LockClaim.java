@@ -45,7 +45,7 @@ public final class LockClaim {
         member = locks.member();
         ticket = leasing.newTicket(prefix, lease);
         ownsQueue = leasing.ownsQueues();
-        notice = new LossNotice(member.callbacks());
+        notice = new LossNotice(member.urgentCallbacks());
     }
 
     /** Returns the fencing token: a revision at which this claim held the lock. */
@@ -182,7 +182,7 @@ public final class LockClaim {
     }
 
     /** Notifies the holder without releasing the lock. The result completes when its callbacks have returned. */
-    CompletableFuture<Void> notifyHolder() {
+    public CompletableFuture<Void> notifyHolder() {
         return notice.send();
     }
 

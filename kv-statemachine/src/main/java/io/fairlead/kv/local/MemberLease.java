@@ -25,7 +25,7 @@ public final class MemberLease {
     public MemberLease(LocalMember member, Duration ttl) {
         this.member = member;
         this.ttl = ttl;
-        nextLoss = new LossNotice(member.callbacks());
+        nextLoss = new LossNotice(member.urgentCallbacks());
         member.addListener(cause -> {
             var unused = beginClose(cause);
             revoked.complete(null);
@@ -68,7 +68,7 @@ public final class MemberLease {
     private synchronized void reportLoss() {
         if (closeCause == null) {
             var unused = nextLoss.send();
-            nextLoss = new LossNotice(member.callbacks());
+            nextLoss = new LossNotice(member.urgentCallbacks());
         }
     }
 

@@ -2,6 +2,7 @@ package io.fairlead.server.adapter.etcd;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.local.LockKeys;
 import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.LeaderRequest;
@@ -69,7 +70,7 @@ final class ElectionObservers {
                     responses.fail(
                             new RpcError(Code.UNKNOWN, EtcdErrors.of(failure).message()));
                 } else if (found.getKvsCount() == 0) {
-                    KeyRange all = KeyRange.ofPrefix(LockQueue.prefixOf(name).toByteArray());
+                    KeyRange all = KeyRange.ofPrefix(LockKeys.prefixOf(name).toByteArray());
                     watchUntil(name, all, found, Event.EventType.PUT);
                 } else {
                     sendLeader(found.getHeader().getRevision(), found.getKvs(0));

@@ -1,15 +1,14 @@
 package io.fairlead.server.adapter.etcd;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.local.LockKeys;
 import io.fairlead.kv.proto.CampaignRequest;
 import io.fairlead.kv.proto.CampaignResponse;
-import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.LeaderKey;
 import io.fairlead.kv.proto.LeaderRequest;
 import io.fairlead.kv.proto.LeaderResponse;
 import io.fairlead.kv.proto.ProclaimRequest;
 import io.fairlead.kv.proto.ProclaimResponse;
-import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.ResignRequest;
 import io.fairlead.kv.proto.ResignResponse;
@@ -125,12 +124,7 @@ final class ElectionService {
     }
 
     private CompletionStage<TxnResponse> putLeaderValue(Caller caller, LeaderKey leader, ByteString value) {
-        RequestOp put = RequestOp.newBuilder()
-                .setRequestPut(PutRequest.newBuilder()
-                        .setKey(leader.getKey())
-                        .setValue(value)
-                        .setLease(leader.getLease()))
-                .build();
+        RequestOp put = LockKeys.put(leader.getKey(), value, leader.getLease());
         return updateIfUnchanged(caller, leader, put).thenApply(txnResponse -> {
             if (!txnResponse.getSucceeded()) {
                 throw new RequestException(NOT_LEADER);
@@ -145,17 +139,14 @@ final class ElectionService {
             return;
         }
         SessionLeases.respond(
-                updateIfUnchanged(caller, request.getLeader(), deleteOp(request.getLeader()))
+                updateIfUnchanged(
+                                caller,
+                                request.getLeader(),
+                                LockKeys.delete(request.getLeader().getKey()))
                         .thenApply(txnResponse -> ResignResponse.newBuilder()
                                 .setHeader(txnResponse.getHeader())
                                 .build()),
                 reply);
-    }
-
-    private static RequestOp deleteOp(LeaderKey leader) {
-        return RequestOp.newBuilder()
-                .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(leader.getKey()))
-                .build();
     }
 
     /** Applies an operation to a candidate's key if the key still has the same create revision. */
@@ -163,7 +154,7 @@ final class ElectionService {
         return kv.txn(
                 caller,
                 TxnRequest.newBuilder()
-                        .addCompare(KvOperations.createRevisionEquals(leader.getKey(), leader.getRev()))
+                        .addCompare(LockKeys.createRevisionEquals(leader.getKey(), leader.getRev()))
                         .addSuccess(change)
                         .build());
     }

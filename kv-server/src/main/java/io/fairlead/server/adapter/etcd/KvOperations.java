@@ -4,11 +4,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
-import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.auth.Need;
-import io.fairlead.kv.proto.Compare;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.DeleteRangeResponse;
 import io.fairlead.kv.proto.RangeRequest;
@@ -62,26 +60,5 @@ final class KvOperations {
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("cannot parse a response from the store", e);
         }
-    }
-
-    /** Builds a request for the oldest or newest key that starts with {@code prefix}. */
-    static RangeRequest.Builder firstByCreateRevision(ByteString prefix, RangeRequest.SortOrder order) {
-        byte[] end = KeyRange.ofPrefix(prefix.toByteArray()).to();
-        return RangeRequest.newBuilder()
-                .setKey(prefix)
-                .setRangeEnd(ByteString.copyFrom(end == null ? new byte[1] : end))
-                .setSortTarget(RangeRequest.SortTarget.CREATE)
-                .setSortOrder(order)
-                .setLimit(1);
-    }
-
-    /** Builds a comparison that is true if the key was created at this revision or, for 0, does not exist. */
-    static Compare createRevisionEquals(ByteString key, long revision) {
-        return Compare.newBuilder()
-                .setKey(key)
-                .setTarget(Compare.CompareTarget.CREATE)
-                .setResult(Compare.CompareResult.EQUAL)
-                .setCreateRevision(revision)
-                .build();
     }
 }

@@ -2,10 +2,9 @@ package io.fairlead.server.adapter.etcd;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
-import io.fairlead.kv.proto.DeleteRangeRequest;
+import io.fairlead.kv.local.LockKeys;
 import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.KeyValue;
-import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RangeResponse;
 import io.fairlead.kv.proto.RequestOp;
@@ -22,8 +21,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * The wait queues of etcd's locks and elections. Each waiter has a key {@code name/lease} attached to its lease, and
- * the oldest key holds the lock. A waiter watches only its predecessor, so a deletion wakes one waiter.
+ * The wait queues of etcd's locks and elections. {@link LockKeys} defines their keys. Every read and watch
+ * uses the client's permissions. A waiter watches only its predecessor, so a deletion wakes one waiter.
  *
  * <p><b>Threads:</b> any; never blocks.
  */
@@ -65,17 +64,13 @@ final class LockQueue {
 
     /** Appends an entry to a queue, or returns the lease's existing entry. */
     CompletionStage<QueueEntry> enqueue(Caller caller, ByteString name, long lease, ByteString value) {
-        ByteString key = prefixOf(name).concat(ByteString.copyFromUtf8(hex(lease)));
+        ByteString key = LockKeys.keyOf(LockKeys.prefixOf(name), lease);
         RequestOp readKey = RequestOp.newBuilder()
                 .setRequestRange(RangeRequest.newBuilder().setKey(key))
                 .build();
         TxnRequest request = TxnRequest.newBuilder()
-                .addCompare(KvOperations.createRevisionEquals(key, 0))
-                .addSuccess(RequestOp.newBuilder()
-                        .setRequestPut(PutRequest.newBuilder()
-                                .setKey(key)
-                                .setValue(value)
-                                .setLease(lease)))
+                .addCompare(LockKeys.createRevisionEquals(key, 0))
+                .addSuccess(LockKeys.put(key, value, lease))
                 .addSuccess(readKey)
                 .addFailure(readKey)
                 .build();
@@ -93,7 +88,8 @@ final class LockQueue {
 
     /** Completes when no older entry remains, even if the entry itself has been deleted. */
     private CompletionStage<Void> awaitPredecessors(Caller caller, QueueEntry entry) {
-        RangeRequest before = KvOperations.firstByCreateRevision(prefixOf(entry.name), RangeRequest.SortOrder.DESCEND)
+        RangeRequest before = LockKeys.firstByCreateRevision(
+                        LockKeys.prefixOf(entry.name), RangeRequest.SortOrder.DESCEND)
                 .setMaxCreateRevision(entry.revision - 1)
                 .setKeysOnly(true)
                 .build();
@@ -127,10 +123,8 @@ final class LockQueue {
         var unused = kv.txn(
                 Caller.SERVER,
                 TxnRequest.newBuilder()
-                        .addCompare(KvOperations.createRevisionEquals(entry.key, entry.revision))
-                        .addSuccess(RequestOp.newBuilder()
-                                .setRequestDeleteRange(
-                                        DeleteRangeRequest.newBuilder().setKey(entry.key)))
+                        .addCompare(LockKeys.createRevisionEquals(entry.key, entry.revision))
+                        .addSuccess(LockKeys.delete(entry.key))
                         .build());
     }
 
@@ -159,17 +153,7 @@ final class LockQueue {
     CompletionStage<RangeResponse> head(Caller caller, ByteString name) {
         return kv.range(
                 caller,
-                KvOperations.firstByCreateRevision(prefixOf(name), RangeRequest.SortOrder.ASCEND)
+                LockKeys.firstByCreateRevision(LockKeys.prefixOf(name), RangeRequest.SortOrder.ASCEND)
                         .build());
-    }
-
-    /** Returns the key prefix of a queue. */
-    static ByteString prefixOf(ByteString name) {
-        return name.concat(ByteString.copyFromUtf8("/"));
-    }
-
-    /** Formats a signed number in hexadecimal, as Go does. */
-    private static String hex(long lease) {
-        return lease < 0 ? "-" + Long.toHexString(-lease) : Long.toHexString(lease);
     }
 }
