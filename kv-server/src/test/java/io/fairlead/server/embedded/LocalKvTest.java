@@ -110,9 +110,9 @@ class LocalKvTest {
         KvLock first = awaitResult(store.tryLock("job", ttl, Duration.ZERO)).orElseThrow();
         CompletableFuture<KvLock> abandoned = store.lock("job", ttl).toCompletableFuture();
         assertThat(awaitResult(store.tryLock("job", ttl, Duration.ofMillis(1)))).isEmpty();
-        Throwable timeout = awaitResult(abandoned.orTimeout(1, TimeUnit.MILLISECONDS).handle((lock, failure) -> failure));
-assertThat(timeout)
-                .isInstanceOf(TimeoutException.class);
+        Throwable timeout =
+                awaitResult(abandoned.orTimeout(1, TimeUnit.MILLISECONDS).handle((lock, failure) -> failure));
+        assertThat(timeout).isInstanceOf(TimeoutException.class);
 
         first.close();
 

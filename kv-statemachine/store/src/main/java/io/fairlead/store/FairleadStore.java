@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class FairleadStore implements AutoCloseable {
     private final StoreMember member;
     private final Calls calls;
+    private final Locks locks;
     private final Administration administration;
     private final AtomicBoolean isClosing = new AtomicBoolean();
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
@@ -44,6 +46,7 @@ public final class FairleadStore implements AutoCloseable {
     private FairleadStore(StoreSettings settings) {
         member = StoreMember.open(settings);
         calls = new Calls(member.callbacks());
+        locks = new Locks(member, calls, settings.leaseTtl());
         administration = new Administration(member);
     }
 
@@ -58,6 +61,76 @@ public final class FairleadStore implements AutoCloseable {
 
     StoreMember member() {
         return member;
+    }
+
+    /**
+     * Acquires a lock, and waits for as long as others hold it. Requests are served in the order in which the store commits
+     * them. Threads of one member exclude each other too. The lock is not reentrant: a holder that requests it again waits
+     * for itself.
+     *
+     * <p>A waiter outlasts failovers and partitions, but moves to the end of the queue if the member loses its lease. A
+     * request that fails or is interrupted is withdrawn.
+     *
+     * @param name the name of the lock, at most 1,024 bytes in UTF-8
+     * @return the lock, which the caller must close
+     * @throws StoreException if two attempts to queue the request fail, the thread is interrupted, or the member stops
+     */
+    public FencedLock lock(String name) {
+        return locks.lock(name);
+    }
+
+    /**
+     * Works like {@link #lock}, but does not block. To withdraw the request, call {@code cancel} or {@code orTimeout} on the
+     * returned future itself. A timeout of {@code get}, or of a derived future, does not reach the request.
+     *
+     * @param name the name of the lock
+     * @return a future for the lock, which the caller must close
+     */
+    public CompletableFuture<FencedLock> lockAsync(String name) {
+        return locks.lockAsync(name);
+    }
+
+    /**
+     * Works like {@link #lock}, but withdraws the request after a timeout.
+     *
+     * @param name the name of the lock
+     * @param timeout how long to wait. The store has at least 1 second to find out whether the lock is free. With zero or
+     *     less, the call waits only for that response, like any other write
+     * @return the lock, which the caller must close; empty after the timeout
+     */
+    public Optional<FencedLock> tryLock(String name, Duration timeout) {
+        return locks.tryLock(name, timeout);
+    }
+
+    /**
+     * Works like {@link #tryLock}, but does not block. It can be withdrawn like {@link #lockAsync}.
+     *
+     * @param name the name of the lock
+     * @param timeout how long to wait
+     * @return a future for the lock, which is empty after the timeout
+     */
+    public CompletableFuture<Optional<FencedLock>> tryLockAsync(String name, Duration timeout) {
+        return locks.tryLockAsync(name, timeout);
+    }
+
+    /**
+     * Starts a task that runs on one member at a time. This method does not block.
+     *
+     * @param name the name of the lock that the task holds while it runs
+     * @param body the work, which starts each time that this member gets the lock
+     * @return the task, which competes until it or the store is closed
+     */
+    public SingletonTask runSingleton(String name, SingletonTask.Body body) {
+        return locks.runSingleton(name, body);
+    }
+
+    /**
+     * {@return a new future that completes when this member next loses its lease, or stops} Its locks and its entries with
+     * {@link Lifetime#MEMBER} end with that lease. Later operations get a new lease, but do not restore the entries. Call
+     * this method before writing them.
+     */
+    public CompletableFuture<Void> leaseLost() {
+        return locks.leaseLost();
     }
 
     /**
@@ -199,11 +272,14 @@ public final class FairleadStore implements AutoCloseable {
         }
         boolean wasInterrupted = Thread.interrupted();
         try {
+            locks.close(new StoreException(Reason.CLOSED, "the store is closed"));
+            wasInterrupted |= Thread.interrupted();
             member.close();
             administration.close();
         } finally {
             // A callback that also closes the store must return before its thread can end.
             released.complete(true);
+            locks.awaitThreads();
             member.awaitAllThreads();
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
