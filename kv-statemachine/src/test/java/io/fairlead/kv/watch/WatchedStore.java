@@ -7,6 +7,7 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvOptions;
 import io.fairlead.kv.KvStateMachine;
+import io.fairlead.kv.KvStore;
 import io.fairlead.kv.proto.CompactionRequest;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.PutRequest;
@@ -52,6 +53,10 @@ final class WatchedStore implements AutoCloseable {
 
     WatchCounts watchCounts() {
         return machine.watches().counts();
+    }
+
+    KvStore store() {
+        return machine.store();
     }
 
     long lastLogIndex() {

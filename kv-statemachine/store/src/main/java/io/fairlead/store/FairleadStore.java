@@ -64,6 +64,31 @@ public final class FairleadStore implements AutoCloseable {
     }
 
     /**
+     * {@return the map with a name} It needs no creation, and is empty at first.
+     *
+     * @param <V> the type of the values
+     * @param name at most 1 KiB in UTF-8; maps, counters and locks have separate names
+     * @param codec converts the values; all members must use the same encoding
+     */
+    public <V> StoreMap<V> map(String name, Codec<V> codec) {
+        return new StoreMap<>(member, calls, this::transaction, name, codec);
+    }
+
+    /**
+     * {@return the counter with a name}
+     *
+     * @param name at most 1 KiB in UTF-8
+     */
+    public Counter counter(String name) {
+        return new Counter(member, calls, name);
+    }
+
+    /** {@return a new, empty transaction over the maps of this store} */
+    public Transaction transaction() {
+        return new Transaction(member, calls, locks::memberLease);
+    }
+
+    /**
      * Acquires a lock, and waits for as long as others hold it. Requests are served in the order in which the store commits
      * them. Threads of one member exclude each other too. The lock is not reentrant: a holder that requests it again waits
      * for itself.

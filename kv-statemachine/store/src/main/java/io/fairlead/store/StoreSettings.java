@@ -38,7 +38,7 @@ record StoreSettings(
         @Nullable Path backup,
         UnaryOperator<Transport> network) {
     static final long GROUP = 1;
-    static final int MAX_REQUEST_BYTES = 2 << 20;
+    static final int MAX_REQUEST_BYTES = 4 << 20;
 
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
