@@ -3,7 +3,7 @@ package io.fairlead.server.embedded;
 /**
  * Receives the changes of a {@link KvMap}. Each change is delivered once, in revision order.
  *
- * <p><b>Threads:</b> called one at a time, on a thread that other watches share. Move slow work to another thread.
+ * <p><b>Threads:</b> called one at a time, on callback threads. A slow listener delays only its own watch.
  *
  * @param <V> the type of the values
  */
@@ -16,7 +16,7 @@ public interface KvListener<V> {
     default void removed(String key, long revision) {}
 
     /**
-     * Called when the watch ends without having been closed: the next revision was compacted, or this listener threw an
+     * Called when the watch ends without having been closed: changes that it needs were compacted, the member has stopped, or this listener or the codec threw an
      * exception. No more changes are delivered.
      */
     default void ended(RuntimeException why) {}

@@ -1,37 +1,22 @@
 package io.fairlead.server.embedded;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
-import com.google.protobuf.Parser;
-import io.fairlead.kv.KeyRange;
-import io.fairlead.kv.KvCommand;
-import io.fairlead.kv.KvResult;
-import io.fairlead.kv.auth.Need;
-import io.fairlead.kv.proto.Compare;
-import io.fairlead.kv.proto.DeleteRangeRequest;
-import io.fairlead.kv.proto.DeleteRangeResponse;
+import io.fairlead.kv.local.KeyMap;
+import io.fairlead.kv.local.LocalMember;
+import io.fairlead.kv.local.MapWrite;
+import io.fairlead.kv.local.RangeWatch;
+import io.fairlead.kv.local.Utf8;
 import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.KeyValue;
-import io.fairlead.kv.proto.PutRequest;
-import io.fairlead.kv.proto.RangeRequest;
-import io.fairlead.kv.proto.RangeResponse;
-import io.fairlead.kv.proto.RequestOp;
-import io.fairlead.kv.proto.ResponseHeader;
-import io.fairlead.kv.proto.TxnRequest;
-import io.fairlead.kv.proto.TxnResponse;
-import io.fairlead.server.replica.Caller;
-import io.fairlead.server.replica.RefusedException;
-import io.fairlead.server.replica.Replica;
-import io.fairlead.server.replica.Replica.Freshness;
-import io.fairlead.server.replica.Replica.Length;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * A typed map over the keys under one prefix of the replicated store. All members and all etcd clients see the same
- * data.
+ * data. A key with an unpaired surrogate has no UTF-8 form, and is refused with an {@link IllegalArgumentException}.
  *
  * <p>Reads are linearizable: they see every write that was acknowledged to any client before the read started. A write
  * is acknowledged when a majority of the members has it on disk.
@@ -40,80 +25,42 @@ import java.util.concurrent.CompletionStage;
  * io.fairlead.server.replica.ReplicaException}. Its {@code isSafeToRepeat()} reports whether a retry is safe or could
  * apply a write twice.
  *
- * <p><b>Threads:</b> thread-safe. No method blocks.
+ * <p><b>Threads:</b> thread-safe. No method blocks. Stages complete, and values are decoded, on callback threads.
  *
  * @param <V> the type of the values
  */
 public final class KvMap<V> {
-    private static final int PAGE_BYTES = 1 << 20;
-
-    private final Replica replica;
-    private final String prefix;
+    private final LocalMember member;
+    private final KeyMap keys;
     private final ValueCodec<V> codec;
 
-    KvMap(Replica replica, String prefix, ValueCodec<V> codec) {
-        this.replica = replica;
-        this.prefix = prefix;
+    KvMap(LocalMember member, String prefix, ValueCodec<V> codec) {
+        this.member = member;
+        this.keys = new KeyMap(
+                member, ByteString.copyFrom(Utf8.encode(prefix, "prefix", Integer.MAX_VALUE)), Integer.MAX_VALUE, true);
         this.codec = codec;
-    }
-
-    private ByteString stored(String key) {
-        return ByteString.copyFromUtf8(prefix + key);
-    }
-
-    private KvEntry<V> entry(KeyValue found) {
-        return new KvEntry<>(
-                found.getKey().toStringUtf8().substring(prefix.length()),
-                codec.decode(found.getValue().toByteArray()),
-                found.getModRevision());
     }
 
     /** Reads a key. The result is empty if the key does not exist. */
     public CompletionStage<Optional<KvEntry<V>>> get(String key) {
-        RangeRequest request = RangeRequest.newBuilder().setKey(stored(key)).build();
-        return replica.read(
-                        Caller.SERVER,
-                        Need.of(request),
-                        Freshness.LINEARIZABLE,
-                        Length.SHORT,
-                        store -> message(store.range(request), RangeResponse.parser())
-                                .getKvsList())
-                .thenApply(found -> found.stream().findFirst().map(this::entry));
+        return onCallbackThread(keys.get(key), found -> found.map(this::entry));
     }
 
     /** Reads all entries at one revision, sorted by key. */
     public CompletionStage<List<KvEntry<V>>> all() {
-        KeyRange range = range();
-        RangeRequest all = RangeRequest.newBuilder()
-                .setKey(ByteString.copyFrom(range.from()))
-                .setRangeEnd(end(range))
-                .build();
-        return replica.read(Caller.SERVER, Need.of(all), Freshness.LINEARIZABLE, Length.LONG, store -> {
-            List<KvEntry<V>> entries = new ArrayList<>();
-            RangeRequest.Builder rest = all.toBuilder().setRevision(Math.max(1, store.currentRevision()));
-            List<KeyValue> page;
-            do {
-                page = message(store.page(rest.build(), PAGE_BYTES), RangeResponse.parser())
-                        .getKvsList();
-                for (KeyValue found : page) {
-                    entries.add(entry(found));
-                    rest.setKey(found.getKey().concat(ByteString.copyFrom(new byte[1])));
-                }
-            } while (!page.isEmpty());
-            return entries;
+        return listing().thenApply(KvListing::entries);
+    }
+
+    /** Reads all entries, together with the revision after which a watch continues without a gap. */
+    public CompletionStage<KvListing<V>> listing() {
+        return onCallbackThread(keys.list(keys.range("")), scan -> {
+            List<KvEntry<V>> entries = new ArrayList<>(scan.entries().size());
+            scan.entries().forEach(found -> entries.add(entry(found)));
+            return new KvListing<>(entries, scan.revision());
         });
     }
 
-    private KeyRange range() {
-        return KeyRange.ofPrefix(ByteString.copyFromUtf8(prefix).toByteArray());
-    }
-
-    private static ByteString end(KeyRange range) {
-        byte[] to = range.to();
-        return ByteString.copyFrom(to == null ? new byte[1] : to);
-    }
-
-    /** Stores a value. The result is the revision of the write. */
+    /** Stores a value without a lease. The result is the revision of the write. */
     public CompletionStage<Long> put(String key, V value) {
         return put(key, value, 0);
     }
@@ -124,51 +71,36 @@ public final class KvMap<V> {
     }
 
     private CompletionStage<Long> put(String key, V value, long lease) {
-        return replica.write(Caller.SERVER, KvCommand.Kind.PUT, putOf(key, value, lease))
-                .thenApply(result -> RefusedException.throwIfError(result).revision());
-    }
-
-    private PutRequest putOf(String key, V value, long lease) {
-        return PutRequest.newBuilder()
-                .setKey(stored(key))
-                .setValue(ByteString.copyFrom(codec.encode(value)))
-                .setLease(lease)
-                .build();
+        MapWrite write = new MapWrite(member).put(keys.storedKey(key), encode(value), lease);
+        return onCallbackThread(write.commit(), MapWrite.Outcome::revision);
     }
 
     /** Stores a value if the key does not exist. If it exists, nothing changes and the result is false. */
     public CompletionStage<Boolean> putIfAbsent(String key, V value) {
-        return replace(key, 0, value);
+        return replace(keys.storedKey(key), 0, value);
     }
 
     /**
      * Compare-and-swap: stores a value if the key has not been modified since {@code read} was read. Otherwise nothing
-     * changes and the result is false.
+     * changes and the result is false. The key keeps its lease.
      */
     public CompletionStage<Boolean> replace(KvEntry<V> read, V value) {
-        return replace(read.key(), read.revision(), value);
+        return replace(keys.storedKey(read.key()), read.revision(), value);
     }
 
-    private CompletionStage<Boolean> replace(String key, long revision, V value) {
-        TxnRequest request = TxnRequest.newBuilder()
-                .addCompare(Compare.newBuilder()
-                        .setKey(stored(key))
-                        .setTarget(Compare.CompareTarget.MOD)
-                        .setResult(Compare.CompareResult.EQUAL)
-                        .setModRevision(revision))
-                .addSuccess(RequestOp.newBuilder().setRequestPut(putOf(key, value, 0)))
-                .build();
-        return replica.write(Caller.SERVER, KvCommand.Kind.TXN, request)
-                .thenApply(result -> message(result, TxnResponse.parser()).getSucceeded());
+    private CompletionStage<Boolean> replace(ByteString key, long revision, V value) {
+        MapWrite write = new MapWrite(member).require(MapWrite.hasRevision(key, revision));
+        if (revision == 0) {
+            write.put(key, encode(value), 0);
+        } else {
+            write.update(key, encode(value));
+        }
+        return onCallbackThread(write.commit(), MapWrite.Outcome::succeeded);
     }
 
     /** Deletes a key. The result is true if the key existed. */
     public CompletionStage<Boolean> remove(String key) {
-        DeleteRangeRequest request =
-                DeleteRangeRequest.newBuilder().setKey(stored(key)).build();
-        return replica.write(Caller.SERVER, KvCommand.Kind.DELETE_RANGE, request)
-                .thenApply(
-                        result -> message(result, DeleteRangeResponse.parser()).getDeleted() > 0);
+        return onCallbackThread(new MapWrite(member).remove(keys.storedKey(key)).commit(), MapWrite.Outcome::removed);
     }
 
     /** Delivers all future changes to the listener, until the watch is closed. */
@@ -179,27 +111,48 @@ public final class KvMap<V> {
     /**
      * Delivers all changes after a revision to the listener, until the watch is closed.
      *
-     * @param after the last revision that the caller already knows, for example that of the newest entry it has read; 0
-     *     to start at the current revision
+     * @param after the last revision that the caller already knows, such as that of a {@link #listing}; 0 to start at
+     *     the current revision
      */
     public KvWatch watch(long after, KvListener<V> listener) {
-        return KvWatch.open(
-                replica,
-                range(),
-                after,
-                event -> {
-                    KeyValue changed = event.getKv();
+        RangeWatch.Receiver receiver = new RangeWatch.Receiver() {
+            @Override
+            public void onEvent(Event event) {
+                KeyValue changed = event.getKv();
+                try {
                     if (event.getType() == Event.EventType.PUT) {
                         listener.put(entry(changed));
                     } else {
-                        listener.removed(
-                                changed.getKey().toStringUtf8().substring(prefix.length()), changed.getModRevision());
+                        listener.removed(keys.keyOf(changed), changed.getModRevision());
                     }
-                },
-                listener::ended);
+                } catch (RuntimeException e) {
+                    throw listenerFailure(e);
+                }
+            }
+
+            @Override
+            public void onEnd(Throwable cause) {
+                listener.ended(cause instanceof RuntimeException unchecked ? unchecked : listenerFailure(cause));
+            }
+        };
+        return new KvWatch(RangeWatch.after(member, keys.range(""), after == 0 ? member.revision() : after, receiver));
     }
 
-    private static <M extends Message> M message(KvResult result, Parser<M> parser) {
-        return RefusedException.throwIfError(result).toMessage(ResponseHeader.getDefaultInstance(), parser);
+    private static IllegalStateException listenerFailure(Throwable cause) {
+        return new IllegalStateException("the watch was canceled because its listener threw an exception", cause);
+    }
+
+    private ByteString encode(V value) {
+        return ByteString.copyFrom(codec.encode(value));
+    }
+
+    private KvEntry<V> entry(KeyValue found) {
+        return new KvEntry<>(keys.keyOf(found), codec.decode(found.getValue().toByteArray()), found.getModRevision());
+    }
+
+    /** Unlike {@code thenApplyAsync}, this also moves a failure off the member's thread. */
+    private <T, R> CompletionStage<R> onCallbackThread(CompletionStage<T> stage, Function<T, R> finish) {
+        return stage.handleAsync(
+                (result, failure) -> finish.apply(stage.toCompletableFuture().join()), member.callbacks());
     }
 }

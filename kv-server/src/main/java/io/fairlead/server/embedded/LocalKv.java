@@ -30,12 +30,10 @@ import java.util.function.Function;
 public final class LocalKv {
     private static final Duration MIN_TTL = Duration.ofSeconds(2);
 
-    private final Server server;
     private final LocalMember member;
     private final LocalLocks locks;
 
     private LocalKv(Server server) {
-        this.server = server;
         this.member = server.localMember();
         this.locks = server.localLocks();
     }
@@ -47,7 +45,7 @@ public final class LocalKv {
 
     /** Returns a typed map over the keys that start with {@code prefix}. */
     public <V> KvMap<V> map(String prefix, ValueCodec<V> codec) {
-        return new KvMap<>(server.replica(), prefix, codec);
+        return new KvMap<>(member, prefix, codec);
     }
 
     /**
