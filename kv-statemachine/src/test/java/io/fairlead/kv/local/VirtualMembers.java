@@ -100,12 +100,9 @@ final class VirtualMembers implements AutoCloseable {
             lease = new MemberLease(this, TTL);
         }
 
-        void closeWatches() {
-            streams.forEach(WatchStream::close);
-        }
-
         void restart() {
-            closeWatches();
+            streams.forEach(WatchStream::close);
+            streams.clear();
             List.copyOf(listeners).forEach(Listener::onRestarted);
         }
 
