@@ -13,11 +13,132 @@
   <name>Fairlead :: store</name>
   <description>A replicated key-value store inside a JVM application, with maps, watches, locks and counters.</description>
 
+  <properties>
+    <api>io.fairlead.store</api> <!-- the packages that are a promise: module-info has the same -->
+    <japicmp.skip>true</japicmp.skip> <!-- no release has this module yet -->
+  </properties>
+
   <dependencies>
+    <!-- These are copied into the jar. -->
     <dependency><groupId>io.fairlead</groupId><artifactId>kv-statemachine</artifactId></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>raft-transport-netty</artifactId></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
+
+    <!-- These remain dependencies. RocksDB cannot be relocated, because its native code names its classes. -->
+    <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
+
+    <!-- Only the module descriptor names it. -->
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>provided</scope></dependency>
 
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource><directory>../..</directory><includes><include>LICENSE</include></includes><targetPath>META-INF</targetPath></resource>
+    </resources>
+    <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <compilerArgs combine.children="append">
+            <arg>-Xdoclint:all/protected</arg>
+            <arg>-Xdoclint/package:${api}</arg>
+          </compilerArgs>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration><legacyMode>true</legacyMode></configuration> <!-- the module descriptor fits only the shaded jar -->
+      </plugin>
+      <plugin>
+        <!-- Otherwise a second build would shade the shaded jar, and keep its outdated classes. -->
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration><forceCreation>true</forceCreation></configuration>
+      </plugin>
+      <plugin>
+        <!-- The application can have any version of these libraries, and any other Fairlead artifact. -->
+        <artifactId>maven-shade-plugin</artifactId>
+        <configuration>
+          <dependencyReducedPomLocation>${project.build.directory}/dependency-reduced-pom.xml</dependencyReducedPomLocation>
+          <artifactSet>
+            <includes>
+              <include>io.fairlead:*</include>
+              <include>io.netty:*</include>
+              <include>com.google.protobuf:*</include>
+            </includes>
+          </artifactSet>
+          <relocations>
+            <relocation><pattern>io.fairlead.raft</pattern><shadedPattern>io.fairlead.store.lib.raft</shadedPattern></relocation>
+            <relocation><pattern>io.fairlead.kv</pattern><shadedPattern>io.fairlead.store.lib.kv</shadedPattern></relocation>
+            <relocation><pattern>com.google.protobuf</pattern><shadedPattern>io.fairlead.store.lib.protobuf</shadedPattern></relocation>
+            <!-- Netty finds its native library only if the package and the file get the same prefix. -->
+            <relocation><pattern>io.netty</pattern><shadedPattern>io.fairlead.store.lib.io.netty</shadedPattern></relocation>
+            <relocation><pattern>META-INF/native/libnetty</pattern><shadedPattern>META-INF/native/libio_fairlead_store_lib_netty</shadedPattern></relocation>
+          </relocations>
+          <filters>
+            <filter>
+              <!-- Other resources, such as schemas and service files, would collide with those of the original jars. -->
+              <artifact>*:*</artifact>
+              <includes>
+                <include>io/**</include>
+                <include>com/**</include>
+                <include>META-INF/native/*</include>
+                <include>META-INF/LICENSE</include>
+                <include>META-INF/THIRD-PARTY-NOTICES.txt</include>
+              </includes>
+            </filter>
+          </filters>
+          <transformers>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer"/>
+          </transformers>
+        </configuration>
+        <executions><execution><phase>package</phase><goals><goal>shade</goal></goals></execution></executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>third-party-notices</id>
+            <phase>prepare-package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <java sourcefile="${project.basedir}/../../kv-server/dist/src/notices/java/ThirdPartyNotices.java" fork="true" failonerror="true">
+                  <jvmarg value="-XX:TieredStopAtLevel=1"/>
+                  <arg file="${project.basedir}/../.."/>
+                  <arg file="${project.build.outputDirectory}/META-INF/THIRD-PARTY-NOTICES.txt"/>
+                  <arg pathref="maven.runtime.classpath"/>
+                </java>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Shading drops module descriptors. ModiTect could add one, but its output depends on the time zone. -->
+            <id>module-descriptor</id>
+            <phase>package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <property name="shaded" location="${project.build.directory}/${project.build.finalName}.jar"/>
+                <exec executable="${java.home}/bin/javac" failonerror="true">
+                  <arg line="--release ${maven.compiler.release} -proc:none"/>
+                  <arg value="--patch-module=io.fairlead.store=${shaded}"/>
+                  <arg value="--module-path"/>
+                  <arg path="${org.rocksdb:rocksdbjni:jar};${org.slf4j:slf4j-api:jar};${org.jspecify:jspecify:jar};${org.bouncycastle:bcpkix-jdk18on:jar};${org.bouncycastle:bcprov-jdk18on:jar};${org.bouncycastle:bcutil-jdk18on:jar}"/>
+                  <arg value="-d"/>
+                  <arg file="${project.build.directory}/module"/>
+                  <arg file="${project.basedir}/src/main/module/module-info.java"/>
+                </exec>
+                <zip destfile="${shaded}" basedir="${project.build.directory}/module" update="true" modificationtime="2000-01-01T12:00:00"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>
