@@ -125,6 +125,7 @@ nav:
       - Import from ZooKeeper: operations/zookeeper-import.md
       - Web console: operations/console.md
   - Raft library:
+      - In-process store: library/store.md
       - Tutorial: library/tutorial.md
       - State machine contract: library/state-machine.md
       - Writes, retries and exactly-once: library/writes.md

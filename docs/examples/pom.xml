@@ -23,6 +23,7 @@
   <dependencies>
     <dependency><groupId>io.fairlead</groupId><artifactId>raft-core</artifactId></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>raft-transport-netty</artifactId></dependency>
+    <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-store</artifactId></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-spring-boot-starter</artifactId></dependency>
     <dependency>
       <groupId>io.fairlead</groupId><artifactId>fairlead-spring-cloud-starter</artifactId>

@@ -1,0 +1,3 @@
+module com.example.store {
+    requires io.fairlead.store;
+}

@@ -1,0 +1,160 @@
+package com.example.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs three members as processes, each together with different libraries. */
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class MainTest {
+    private final List<Process> processes = new CopyOnWriteArrayList<>();
+    private List<String> addresses;
+
+    @TempDir
+    Path directory;
+
+    @AfterEach
+    void kill() throws InterruptedException {
+        for (Process process : processes) {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void map_watch_counter_lock_and_singleton_survive_a_kill() throws Exception {
+        addresses = freeAddresses();
+        List<Member> members = List.of(new Member(0), new Member(1), new Member(2));
+        int scheduler = addresses.indexOf(members.get(0).take("watch: scheduler = "));
+        Member killed = members.get(scheduler);
+        Member second = members.get((scheduler + 1) % 3);
+        Member third = members.get((scheduler + 2) % 3);
+
+        assertEquals("true", killed.type("claim order-17 ann"));
+        assertEquals("false", second.type("claim order-17 bob"));
+        assertEquals("ann", third.take("watch: order-17 = "));
+        assertEquals("1", killed.type("count invoices"));
+        assertEquals("2", third.type("count invoices"));
+        long firstToken = killed.awaitLock();
+        assertEquals("busy", second.type("lock"));
+
+        killed.process.destroyForcibly().waitFor();
+        assertEquals("3", second.type("count invoices"));
+        assertEquals("true", third.type("claim order-18 eve"));
+        assertTrue(second.awaitLock() > firstToken);
+        String successor;
+        do {
+            successor = third.take("watch: scheduler = ");
+        } while (successor.equals(addresses.get(scheduler)));
+
+        Member restarted = new Member(scheduler);
+        assertEquals("eve", restarted.take("watch: order-18 = "));
+        assertEquals("ann", restarted.type("get order-17"));
+        assertEquals("4", restarted.type("count invoices"));
+
+        restarted.process.getOutputStream().close();
+        assertEquals(0, restarted.process.waitFor());
+    }
+
+    private static List<String> launchOptions(int index) {
+        String main = Main.class.getName();
+        String module = "--module=com.example.store/" + main;
+        return switch (index) {
+            case 0 -> List.of("--module-path", path(List.of(), Jars.dependenciesExcept()), module);
+            case 1 -> {
+                List<File> others = Jars.others("fairlead-rocksdb", "fairlead-embedded", "protobuf-java-4.32");
+                yield List.of("--module-path", path(others, Jars.dependenciesExcept("rocksdbjni")), module);
+            }
+            default -> {
+                List<File> others = Jars.others(
+                        "raft-core",
+                        "protobuf-java-3.25",
+                        "netty-common-4.1",
+                        "netty-buffer-4.1",
+                        "netty-transport-4.1",
+                        "slf4j-api-1.7",
+                        "slf4j-simple-1.7");
+                yield List.of("--class-path", path(others, Jars.dependenciesExcept("slf4j")), main);
+            }
+        };
+    }
+
+    private static String path(List<File> first, List<File> second) {
+        return Stream.of(first, second, List.of(new File("target/classes")))
+                .flatMap(List::stream)
+                .map(File::getPath)
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    private static List<String> freeAddresses() throws IOException {
+        InetAddress loopback = InetAddress.getByName("127.0.0.1");
+        try (ServerSocket a = new ServerSocket(0, 1, loopback);
+                ServerSocket b = new ServerSocket(0, 1, loopback);
+                ServerSocket c = new ServerSocket(0, 1, loopback)) {
+            return Stream.of(a, b, c)
+                    .map(socket -> "127.0.0.1:" + socket.getLocalPort())
+                    .toList();
+        }
+    }
+
+    private final class Member {
+        private final Process process;
+        private final List<String> lines = new ArrayList<>();
+
+        Member(int index) throws IOException {
+            List<String> command = new ArrayList<>(List.of(
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                    "-Xmx32m",
+                    "-XX:TieredStopAtLevel=1"));
+            command.addAll(launchOptions(index));
+            command.addAll(List.of(
+                    directory.resolve("member-" + index).toString(),
+                    addresses.get(index),
+                    String.join(",", addresses)));
+            process = new ProcessBuilder(command)
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start();
+            processes.add(process);
+        }
+
+        String type(String command) throws IOException {
+            process.outputWriter().append(command).append('\n').flush();
+            return take("> ");
+        }
+
+        long awaitLock() throws IOException {
+            String response;
+            do {
+                response = type("lock");
+            } while (response.equals("busy"));
+            return Long.parseLong(response.replace("token ", ""));
+        }
+
+        /** Waits for a line with the prefix, removes it, and returns its rest. Other lines stay for later calls. */
+        String take(String prefix) throws IOException {
+            for (int i = 0; ; i++) {
+                if (i == lines.size()) {
+                    lines.add(process.inputReader().readLine());
+                    assertNotNull(lines.get(i), "the process has ended");
+                }
+                if (lines.get(i).startsWith(prefix)) {
+                    return lines.remove(i).substring(prefix.length());
+                }
+            }
+        }
+    }
+}
