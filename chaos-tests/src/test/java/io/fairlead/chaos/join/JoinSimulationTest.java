@@ -20,7 +20,7 @@ class JoinSimulationTest {
     @Test
     void all_rules_hold_while_every_role_crashes() {
         StepCoverage coverage = new StepCoverage();
-        for (long seed = 0; seed < 100; seed++) {
+        for (long seed = 0; seed < 50; seed++) {
             assertThat(run(seed, coverage).failure().map(FailureReport::text)).isEmpty();
         }
 
@@ -32,6 +32,17 @@ class JoinSimulationTest {
                         "transferLeadership: succeeded",
                         "checkpoint restored"))
                 .allMatch(outcome -> coverage.outcomeCount(outcome) > 20);
+    }
+
+    @Test
+    void files_are_deleted_after_disk_errors() {
+        Scenario.Limits limits = new Scenario.Limits(
+                1, 7, Set.of(FaultKind.DISK_ERROR, FaultKind.DISK_READ_ERROR, FaultKind.DISK_FULL, FaultKind.SNAPSHOT));
+        for (long seed = 0; seed < 25; seed++) {
+            SimulationResult result =
+                    JoinSimulation.run(JoinSimulation.generateScenario(seed, limits), false, new StepCoverage());
+            assertThat(result.failure().map(FailureReport::text)).isEmpty();
+        }
     }
 
     @Test

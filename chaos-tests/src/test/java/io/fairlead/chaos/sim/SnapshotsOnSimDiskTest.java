@@ -127,7 +127,7 @@ class SnapshotsOnSimDiskTest {
                     operation == SimDisk.Operation.CHANGE
                             && path.equals(PART)
                             && disk.fileSizesByPath().containsKey(PART);
-                case 1 -> operation == SimDisk.Operation.SYNC && path.endsWith(".meta.taking");
+                case 1 -> operation == SimDisk.Operation.SYNC && path.endsWith(".meta.part");
                 case 2 -> operation == SimDisk.Operation.SYNC && path.equals(PART);
                 default -> false;
             };

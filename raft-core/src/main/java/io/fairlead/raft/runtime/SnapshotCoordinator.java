@@ -153,6 +153,7 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
 
     /** Starts a snapshot or a log compaction if one is due, now that {@code index} is applied. */
     void onApplied(long index, long durable, long now) {
+        retention.onReplayed(index);
         retention.onDurable(durable, now);
         snapshots.onApplied(index, retention.durableIndex());
         deleteAbandonedDownloads(index);
@@ -255,6 +256,10 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
             published.callbackFailures().count(cause);
             published.publishFailedSnapshots(published.failedSnapshots() + 1);
             snapshots.onWriteFailed(cause);
+            if (downloadsObsoleteAfter == Long.MAX_VALUE) { // That deletion also removes the files of failed snapshots.
+                downloadsObsoleteAfter = 0;
+                deleteAbandonedDownloads(published.appliedIndex());
+            }
             retention.freeUnneeded(now);
             context.workers()
                     .loop()
@@ -336,6 +341,7 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
             snapshots.onInstalled(snapshot);
             core.get().onSnapshotInstalled(snapshot, now);
             proposals.onSnapshotRestored(snapshot.lastIncluded().term(), submissionsBeforeSnapshot);
+            retention.onReplayed(snapshot.lastIncluded().index());
             retention.onSnapshotInstalled();
         });
     }

@@ -27,6 +27,9 @@ final class SnapshotRetention {
     private boolean checkScheduled;
     private boolean querying;
 
+    /** The applier still needs the entries after this index. During a repair, it rereads some that are already applied. */
+    private long replayedIndex;
+
     /**
      * Creates the retention of a group.
      *
@@ -49,6 +52,7 @@ final class SnapshotRetention {
         this.applier = applier;
         this.core = core;
         this.receiving = receiving;
+        this.replayedIndex = recovery.replayedFrom().index();
         this.durableIndex = context.stateMachine().durableIndex();
         this.deletionDue = recovery.snapshot().meta() != null;
         this.compactor = new LogCompactor(
@@ -65,6 +69,10 @@ final class SnapshotRetention {
     /** Returns the highest durable index that the state machine has reported for its current state. */
     long durableIndex() {
         return durableIndex;
+    }
+
+    void onReplayed(long index) {
+        replayedIndex = index;
     }
 
     void onDurable(long index, long now) {
@@ -94,8 +102,9 @@ final class SnapshotRetention {
         deleteUnneededSnapshots(server);
         long recoverable =
                 snapshots.isRedundant(durableIndex) ? durableIndex : Math.max(durableIndex, snapshots.availableIndex());
-        compactor.maybeCompact(server, server.appliedIndex(), transfers.compactableUpTo(recoverable), now);
-        if (compactor.isBlockedByFollower() || !transfers.isEmpty() || awaitsDurability()) {
+        compactor.maybeCompact(
+                server, server.appliedIndex(), transfers.compactableUpTo(Math.min(recoverable, replayedIndex)), now);
+        if (compactor.isBlockedByFollower() || !transfers.isEmpty() || needsApplier()) {
             scheduleCheck();
         }
     }
@@ -119,6 +128,10 @@ final class SnapshotRetention {
         snapshots.deleteObsolete();
     }
 
+    private boolean needsApplier() {
+        return awaitsDurability() || context.stateSnapshots().hasLeftovers();
+    }
+
     private boolean awaitsDurability() {
         return (durableIndex > 0 || context.stateSnapshots().isDeclaredPersistent())
                 && snapshots.available() != null
@@ -138,7 +151,7 @@ final class SnapshotRetention {
         RaftServer server = core.get();
         transfers.update(server, snapshots.isWriting() && !snapshots.hasLastAttemptFailed(), now);
         snapshots.onApplied(server.appliedIndex(), durableIndex);
-        if (awaitsDurability() && !querying) {
+        if (needsApplier() && !querying) {
             queryDurableIndex();
         }
         freeUnneeded(now);
@@ -147,10 +160,13 @@ final class SnapshotRetention {
     /** Asks the state machine, because the applier does so only after many entries. */
     private void queryDurableIndex() {
         querying = true;
-        applier.accept(new ApplierTask.QueryDurableIndex(index -> inbox.offer(now -> {
-            querying = false;
-            onDurable(index, now);
-        })));
+        applier.accept(new ApplierTask.QueryDurableIndex(index -> {
+            context.stateSnapshots().deleteLeftovers(); // This runs on the applier, which owns the staging directory.
+            inbox.offer(now -> {
+                querying = false;
+                onDurable(index, now);
+            });
+        }));
     }
 
     private void onCompacted(long firstIndex, long now) {

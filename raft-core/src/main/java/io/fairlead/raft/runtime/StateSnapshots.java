@@ -34,6 +34,8 @@ final class StateSnapshots {
     private final String staging;
     private final AtomicLong appliedBytes = new AtomicLong();
     private long lastCommandIndex;
+    private volatile boolean checkpointOpen;
+    private volatile boolean hasLeftovers;
 
     StateSnapshots(StateMachine<?> stateMachine, SnapshotStore store, Disk disk, String groupDirectory) {
         this.stateMachine = stateMachine;
@@ -102,6 +104,7 @@ final class StateSnapshots {
             discard(files.directory());
             throw e;
         }
+        checkpointOpen = true;
         return new Checkpoint(machine, files, index);
     }
 
@@ -148,10 +151,28 @@ final class StateSnapshots {
         return SnapshotFiles.on(disk, path);
     }
 
+    /** Returns whether temporary files could not be deleted. May be called from any thread. */
+    boolean hasLeftovers() {
+        return hasLeftovers;
+    }
+
+    /** Tries again to delete those files, unless the snapshot worker is using the directory. */
+    void deleteLeftovers() {
+        if (hasLeftovers && !checkpointOpen) {
+            try {
+                deleteTree(staging);
+                hasLeftovers = false;
+            } catch (IOException e) {
+                log.debug("still cannot delete temporary snapshot files: directory={}", staging, e);
+            }
+        }
+    }
+
     private void discard(String path) {
         try {
             deleteTree(path);
         } catch (IOException e) {
+            hasLeftovers = true;
             log.warn("could not delete temporary snapshot files: directory={}", path, e);
         }
     }
@@ -211,6 +232,7 @@ final class StateSnapshots {
         @Override
         public void close() {
             discard(files.directory());
+            checkpointOpen = false;
         }
     }
 }

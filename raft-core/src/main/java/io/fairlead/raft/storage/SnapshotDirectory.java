@@ -14,6 +14,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
@@ -66,6 +68,9 @@ public final class SnapshotDirectory implements SnapshotStore {
 
     /** Saves parsing the list of a checkpoint for every chunk. */
     private final Map<Long, SnapshotContents> checkpoints = new ConcurrentHashMap<>();
+
+    /** The base names of local snapshots that failed, and whose files may remain. */
+    private final Set<String> failedDrafts = ConcurrentHashMap.newKeySet();
 
     private SnapshotDirectory(Disk disk, String directory) {
         this.disk = disk;
@@ -240,6 +245,7 @@ public final class SnapshotDirectory implements SnapshotStore {
         private long writtenBytes;
         private long synced;
         private boolean published;
+        private boolean complete;
         private long movedBytes;
 
         /** The checksum of the archive, if this file is only the list of a checkpoint. */
@@ -364,7 +370,7 @@ public final class SnapshotDirectory implements SnapshotStore {
             disk.rename(path, snapshotFilePath(finalMeta.id(), archiveChecksum == null ? DATA : LIST));
             published = true;
             disk.syncDirectory(directory); // Metadata without contents would look as if they were no longer needed.
-            String draft = snapshotFilePath(finalMeta.id(), META + TAKING);
+            String draft = snapshotFilePath(finalMeta.id(), META + (path.endsWith(PART) ? PART : TAKING));
             try (DiskFile metaFile = disk.open(draft, true)) {
                 metaFile.write(SnapshotMetaFormat.encode(finalMeta), 0);
                 metaFile.sync();
@@ -372,6 +378,7 @@ public final class SnapshotDirectory implements SnapshotStore {
             disk.rename(draft, snapshotFilePath(finalMeta.id(), META));
             disk.syncDirectory(directory);
             stored.add(finalMeta);
+            complete = true;
         }
 
         /** Returns whether the data file was renamed to its final name. */
@@ -380,9 +387,11 @@ public final class SnapshotDirectory implements SnapshotStore {
         }
 
         void deleteUnlessPublished() throws IOException {
-            disk.delete(path); // Has no effect after publishing, which renames the file.
-            if (!disk.exists(snapshotFilePath(meta.id(), META))) {
-                deleteContents(meta);
+            if (!complete) {
+                failedDrafts.add(baseFileName(meta.id()));
+                if (!disk.exists(snapshotFilePath(meta.id(), META))) {
+                    deleteFailedDrafts();
+                }
             }
         }
 
@@ -423,6 +432,7 @@ public final class SnapshotDirectory implements SnapshotStore {
     @Override
     public void deleteObsolete(@Nullable SnapshotMeta keep) throws IOException {
         if (keep == null) {
+            deleteFailedDrafts();
             deleteDurably(name -> name.contains(PART) || orphans.contains(name));
             return;
         }
@@ -435,6 +445,14 @@ public final class SnapshotDirectory implements SnapshotStore {
     public void deleteContents(SnapshotMeta meta) throws IOException {
         deleteDurably(
                 name -> name.startsWith(baseFileName(meta.id())) && (name.endsWith(DATA) || isCheckpointFile(name)));
+    }
+
+    private void deleteFailedDrafts() throws IOException {
+        for (String base : new TreeSet<>(failedDrafts)) {
+            deleteDurably(name -> name.equals(base + META));
+            deleteDurably(name -> name.startsWith(base));
+            failedDrafts.remove(base);
+        }
     }
 
     private void deleteDurably(Predicate<String> filter) throws IOException {
