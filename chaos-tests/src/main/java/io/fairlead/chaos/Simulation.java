@@ -203,10 +203,14 @@ public final class Simulation<R> {
             return true;
         }
         long term = leading.term();
+        long leaderId = leading.leader();
         cluster.runUntil(cluster.scheduler().now() + IDLE_TIMEOUTS * electionTimeout);
         long termNow =
                 readyLeader().map(SimMember::server).map(RaftServer::term).orElse(0L);
-        if (!cluster.hasDifferentPriorities() && termNow != term) {
+        // A member that joins has the default priority, whatever the initial members have.
+        boolean prefersAnotherLeader = leading.configuration().members().stream()
+                .anyMatch(member -> member.priority() > leading.configuration().priority(leaderId));
+        if (!cluster.hasDifferentPriorities() && !prefersAnotherLeader && termNow != term) {
             reportLivenessFailure("L7 an idle group keeps its leader");
             return false;
         }

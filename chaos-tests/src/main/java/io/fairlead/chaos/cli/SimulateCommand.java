@@ -98,6 +98,10 @@ final class SimulateCommand implements Callable<Integer> {
         List<Thread> running = new ArrayList<>();
         for (int i = 0; i < workers; i++) {
             Thread thread = new Thread(this::runSeeds, "simulate-" + i);
+            thread.setUncaughtExceptionHandler((ended, cause) -> {
+                totals.addFailure();
+                cause.printStackTrace(System.out);
+            });
             thread.start();
             running.add(thread);
         }

@@ -7,12 +7,12 @@ import io.fairlead.chaos.invariant.SafetyViolation;
 import io.fairlead.raft.Membership;
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.Configuration;
+import io.fairlead.raft.message.RaftMessage;
 import java.util.HashSet;
-import java.util.Objects;
 import java.util.Set;
 
 /** Compares each committed configuration with what the applications have requested and been told (J1 to J4). */
-final class MembershipChecker extends Invariant implements Invariant.StepObserver {
+final class MembershipChecker extends Invariant implements Invariant.StepObserver, Invariant.MessageObserver {
     private final SimCluster<?> cluster;
     private final Set<Configuration> history = new HashSet<>();
     private final Set<Long> mayBeAdded = new HashSet<>();
@@ -32,10 +32,16 @@ final class MembershipChecker extends Invariant implements Invariant.StepObserve
         return committed;
     }
 
+    /** A leader may commit a change, report it and crash before its step ends. */
+    @Override
+    public void onSend(MemberView from, RaftMessage message) {
+        afterStep(from);
+    }
+
     @Override
     public void afterStep(MemberView member) {
-        RaftServer server = Objects.requireNonNull(member.server());
-        while (commitIndex < server.commitIndex()) {
+        RaftServer server = member.server();
+        while (server != null && commitIndex < server.commitIndex()) {
             Configuration next = server.configurationAt(++commitIndex).configuration();
             if (!next.equals(committed)) {
                 if (!history.isEmpty()) {
