@@ -219,7 +219,8 @@ public final class FairleadStore implements AutoCloseable {
 
     /**
      * Removes this member from the store permanently, and stops it. Call {@link #close} afterward. The member can
-     * only return with an empty directory. The last member cannot leave.
+     * only return with an empty directory. The last member cannot leave. Locks that are still held, and entries that end
+     * with this member, remain until the lease expires.
      */
     public void leave() {
         calls.await(remove(member.settings.address()), true);
@@ -292,7 +293,10 @@ public final class FairleadStore implements AutoCloseable {
     @Override
     public void close() {
         if (isClosing.getAndSet(true)) {
-            released.join();
+            // The first call may be waiting for the callback or task that makes this one.
+            if (!Thread.currentThread().getName().startsWith(StoreMember.THREAD_PREFIX)) {
+                released.join();
+            }
             return;
         }
         boolean wasInterrupted = Thread.interrupted();

@@ -14,6 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +46,7 @@ final class FirstStart implements AutoCloseable {
     /** The addresses that the listed peers use for themselves, which may be spelled differently. */
     private final Map<String, String> ownNames = new HashMap<>();
 
+    private List<String> leaders = List.of();
     private volatile String problem = "no peer has answered yet";
 
     FirstStart(StoreSettings settings, StoreDirectory directory) throws IOException {
@@ -81,7 +83,9 @@ final class FirstStart implements AutoCloseable {
     }
 
     CompletableFuture<PeerTransport.Survey> askPeers() {
-        return transport.survey(settings.peers());
+        return transport.survey(Stream.concat(settings.peers().stream(), leaders.stream())
+                .distinct()
+                .toList());
     }
 
     /** Creates the member if the replies allow it, and returns whether they did. */
@@ -94,10 +98,19 @@ final class FirstStart implements AutoCloseable {
             }
         }
         for (PeerInfo peer : survey.replies().values()) {
-            // A member that is catching up does not have the current members yet.
-            if (peer.leader() != 0 && peer.members().isVoter(peer.id())) {
+            if (peer.leader() == peer.id()) {
                 return tryEnter(peer, survey);
             }
+        }
+        // A follower may still list a member that was removed, so only the leader's reply counts.
+        leaders = survey.replies().values().stream()
+                .flatMap(peer -> peer.members().member(peer.leader()).stream())
+                .map(Member::address)
+                .distinct()
+                .toList();
+        if (!leaders.isEmpty()) {
+            problem = "waiting for the leader at " + String.join(" or ", leaders);
+            return false;
         }
         return tryCreateStore(survey);
     }
@@ -121,6 +134,7 @@ final class FirstStart implements AutoCloseable {
 
     private boolean tryCreateStore(PeerTransport.Survey survey) throws IOException {
         String plan = publishPlan();
+        survey.replies().keySet().retainAll(settings.peers());
         List<String> obstacles = new ArrayList<>(survey.failures().values());
         SortedMap<String, Member> members =
                 new TreeMap<>(Map.of(settings.address(), Member.of(id, settings.address())));

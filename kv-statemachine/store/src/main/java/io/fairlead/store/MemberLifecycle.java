@@ -26,8 +26,9 @@ import org.slf4j.LoggerFactory;
  */
 final class MemberLifecycle implements MemberSupervisor.Lifecycle<Replica> {
     private static final Logger LOG = LoggerFactory.getLogger(MemberLifecycle.class);
-    private static final long SURVEY_NANOS = 100_000_000;
-    private static final int SURVEYS_BETWEEN_WARNINGS = 100;
+    private static final long SURVEY_NANOS = 50_000_000;
+    private static final int MAX_BACKOFF_FACTOR = 10;
+    private static final int SURVEYS_BETWEEN_WARNINGS = 20;
 
     private final StoreSettings settings;
     private final StoreDirectory directory;
@@ -105,7 +106,7 @@ final class MemberLifecycle implements MemberSupervisor.Lifecycle<Replica> {
             if (++surveys % SURVEYS_BETWEEN_WARNINGS == 0) {
                 LOG.warn("the store has not started yet: {}", search.problem());
             }
-            worker.schedule(SURVEY_NANOS, () -> askPeers(search));
+            worker.schedule(SURVEY_NANOS * Math.min(surveys, MAX_BACKOFF_FACTOR), () -> askPeers(search));
         } catch (IOException | RuntimeException | Error e) {
             onFailed(e);
         }

@@ -18,6 +18,15 @@ final class PeerTransport extends ForwardingTransport {
     private static final long INFO_GROUP = -1;
     private static final byte[] INFO_REQUEST = {1};
 
+    static {
+        // Netty's Flight Recorder events are slow to set up. The property is private to the store if Netty is
+        // relocated.
+        String netty = GlobalEventExecutor.class.getPackageName().replace(".util.concurrent", "");
+        if (netty.contains("fairlead")) {
+            System.getProperties().putIfAbsent(netty + ".jfr.enabled", "false");
+        }
+    }
+
     private volatile Supplier<PeerInfo> info;
 
     /** The replies of the peers, and the reasons why the others did not reply, by the address that was called. */

@@ -200,6 +200,7 @@ final class Replica implements AutoCloseable {
                                 RaiseFeatureLevelRequest.newBuilder()
                                         .setLevel(MIN_FEATURE_LEVEL)
                                         .build())))
+                .thenCompose(raised -> promoteIfLearner())
                 .whenCompleteAsync(
                         (result, failure) -> {
                             if (failure == null && group.status().standing() == Standing.WHOLE) {
@@ -215,6 +216,16 @@ final class Replica implements AutoCloseable {
                             }
                         },
                         worker::execute);
+    }
+
+    /** Completes the join of a member that lost its disk before it became a voter. */
+    private CompletionStage<Configuration> promoteIfLearner() {
+        long version = group.status().configurationIndex();
+        Configuration members = group.configuration();
+        long id = group.memberId();
+        return members.learners().contains(id)
+                ? group.changeMembership(Membership.of(members).without(id).withVoter(id, settings.address()), version)
+                : CompletableFuture.completedFuture(members);
     }
 
     static ByteBuffer encode(KvCommand.Kind kind, MessageLite request) {

@@ -67,7 +67,7 @@ record StoreSettings(
                 .maxPendingProposals(1 << 18)
                 .maxPendingBytes(2 * MAX_PENDING_BYTES)
                 .maxUncommittedBytes(2 * MAX_PENDING_BYTES)
-                .maxInflightBytes(MAX_PENDING_BYTES / 4)
+                .maxInflightBytes(CACHE_BYTES)
                 .logCacheBytes(CACHE_BYTES)
                 .segmentBytes(16 << 20)
                 .allowsJoining(allowsJoining)

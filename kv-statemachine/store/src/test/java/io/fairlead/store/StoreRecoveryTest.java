@@ -1,130 +1,145 @@
 package io.fairlead.store;
 
-import java.util.Arrays;
-import com.google.protobuf.ByteString;
-import io.fairlead.kv.maintenance.DurableFiles;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.stream.IntStream;
-import io.fairlead.kv.KvRestore;
-import io.fairlead.kv.KvResult;
-import io.fairlead.kv.KvStore;
-import java.util.List;
-import java.nio.file.Path;
-import java.util.Random;
-import io.fairlead.kv.proto.RangeRequest;
-import io.fairlead.store.StoreException.Reason;
-import java.nio.file.StandardOpenOption;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import static io.fairlead.store.RawKeys.awaitProblem;
 import static io.fairlead.store.RawKeys.count;
 import static io.fairlead.store.RawKeys.failureOf;
-import static io.fairlead.store.RawKeys.failureOfFuture;
 import static io.fairlead.store.RawKeys.put;
 import static io.fairlead.store.RawKeys.putAsync;
 import static io.fairlead.store.StoreCluster.HANG_GUARD;
 import static io.fairlead.store.StoreCluster.await;
-import static io.fairlead.store.StoreCluster.freeAddress;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.KvRestore;
+import io.fairlead.kv.KvResult;
+import io.fairlead.kv.KvStore;
+import io.fairlead.kv.maintenance.DurableFiles;
+import io.fairlead.kv.proto.RangeRequest;
+import io.fairlead.store.StoreException.Reason;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 @Timeout(180)
 class StoreRecoveryTest {
-@TempDir Path root;
+    @TempDir
+    Path root;
 
-private static List<Path> files(Path directory, String pattern) throws IOException {
-try (Stream<Path> files = Files.walk(directory.resolve("data/kv"))) {
-return files.filter(file -> file.getFileName().toString().matches(pattern)).sorted().toList();
-}
-}
+    private static List<Path> files(Path directory, String pattern) throws IOException {
+        try (Stream<Path> files = Files.walk(directory.resolve("data/kv"))) {
+            return files.filter(file -> file.getFileName().toString().matches(pattern))
+                    .sorted()
+                    .toList();
+        }
+    }
 
-private static void corrupt(Path file) throws IOException {
-byte[] bytes = Files.readAllBytes(file);
-Arrays.fill(bytes, 10, 30, (byte) 0x55);
-Files.write(file, bytes, StandardOpenOption.WRITE);
-}
+    private static void corrupt(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        Arrays.fill(bytes, 10, 30, (byte) 0x55);
+        Files.write(file, bytes, StandardOpenOption.WRITE);
+    }
 
-@Test
-void a_corrupt_store_is_kept_until_the_peers_can_replace_it() throws IOException {
-try (StoreCluster cluster = StoreCluster.start(root, 3)) {
-put(cluster.store(0), "a");
-cluster.stopAll();
-Path manifest = files(cluster.directory(0), "MANIFEST.*").get(0);
-corrupt(manifest);
+    @Test
+    void a_corrupt_store_is_kept_until_the_peers_can_replace_it() throws IOException {
+        try (StoreCluster cluster = StoreCluster.start(root, 3)) {
+            put(cluster.store(0), "a");
+            cluster.stopAll();
+            Path manifest = files(cluster.directory(0), "MANIFEST.*").get(0);
+            corrupt(manifest);
 
-FairleadStore store = cluster.restart(0);
-awaitProblem(store, "corrupt");
-assertThat(manifest).exists();
-cluster.restart(1);
-cluster.restart(2);
+            FairleadStore store = cluster.restart(0);
+            awaitProblem(store, "corrupt");
+            assertThat(manifest).exists();
+            cluster.restart(1);
+            cluster.restart(2);
 
-assertThat(count(store)).isEqualTo(1);
-}
-}
+            assertThat(count(store)).isEqualTo(1);
+        }
+    }
 
-@Test
-void corruption_that_a_read_finds_is_repaired_behind_the_same_object() throws IOException {
-try (StoreCluster cluster = StoreCluster.start(root, 3)) {
-FairleadStore store = cluster.store(0);
-byte[] value = new byte[100_000];
-new Random(1).nextBytes(value);
-putAsync(store, "a", value).join();
-KvStore local = store.member().read(true, false, any -> any).toCompletableFuture().join();
-long applied = local.appliedIndex();
-local.startFlush();
-await(() -> local.flushedIndex() >= applied);
-put(store, "b");
-for (Path table : files(cluster.directory(0), ".*sst")) {
-if (Files.size(table) > value.length) { corrupt(table); }
-}
+    @Test
+    void corruption_that_a_read_finds_is_repaired_behind_the_same_object() throws IOException {
+        try (StoreCluster cluster = StoreCluster.start(root, 3)) {
+            FairleadStore store = cluster.store(0);
+            byte[] value = new byte[100_000];
+            new Random(1).nextBytes(value);
+            putAsync(store, "a", value).join();
+            KvStore local = store.member()
+                    .read(true, false, any -> any)
+                    .toCompletableFuture()
+                    .join();
+            long applied = local.appliedIndex();
+            local.startFlush();
+            await(() -> local.flushedIndex() >= applied);
+            put(store, "b");
+            for (Path table : files(cluster.directory(0), ".*sst")) {
+                if (Files.size(table) > value.length) {
+                    corrupt(table);
+                }
+            }
 
-RangeRequest get = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
-KvResult read = store.member().read(true, false, any -> any.range(get)).toCompletableFuture().join();
+            RangeRequest get = RangeRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("a"))
+                    .build();
+            KvResult read = store.member()
+                    .read(true, false, any -> any.range(get))
+                    .toCompletableFuture()
+                    .join();
 
-assertThat(read.body()).containsSequence(value);
-assertThat(local.isOpen()).isFalse();
-put(store, "c");
-}
-}
+            assertThat(read.body()).containsSequence(value);
+            assertThat(local.isOpen()).isFalse();
+            put(store, "c");
+        }
+    }
 
-@Test
-void a_corrupt_store_without_peers_is_not_discarded() throws IOException {
-FairleadStore.Builder builder = FairleadStore.builder(root).requestTimeout(HANG_GUARD);
-try (FairleadStore store = builder.open()) { put(store, "a"); }
-corrupt(files(root, "MANIFEST.*").get(0));
-List<Path> tables = files(root, ".*sst");
+    @Test
+    void a_corrupt_store_without_peers_is_not_discarded() throws IOException {
+        FairleadStore.Builder builder = FairleadStore.builder(root).requestTimeout(HANG_GUARD);
+        try (FairleadStore store = builder.open()) {
+            put(store, "a");
+        }
+        corrupt(files(root, "MANIFEST.*").get(0));
+        List<Path> tables = files(root, ".*sst");
 
-assertThat(failureOf(builder::open).reason()).isEqualTo(Reason.FAILED);
-assertThat(files(root, ".*sst")).isNotEmpty().isEqualTo(tables);
-}
+        assertThat(failureOf(builder::open).reason()).isEqualTo(Reason.FAILED);
+        assertThat(files(root, ".*sst")).isNotEmpty().isEqualTo(tables);
+    }
 
-@Test
-void a_restore_happens_once_advances_revisions_and_keeps_old_members_out() throws IOException {
-Path backup = root.resolve("backups/store.db");
-try (StoreCluster old = StoreCluster.start(root.resolve("old"), 3);
-StoreCluster restored = new StoreCluster(root.resolve("new"), 3, builder -> builder.restoreFrom(backup))) {
-put(old.store(0), "a");
-old.store(1).backup(backup);
-long lost = put(old.store(0), "lost");
-old.stopAll();
-IntStream.range(0, 3).forEach(i -> restored.move(i, old.address(i)));
+    @Test
+    void a_restore_happens_once_advances_revisions_and_keeps_old_members_out() throws IOException {
+        Path backup = root.resolve("backups/store.db");
+        try (StoreCluster old = StoreCluster.start(root.resolve("old"), 3);
+                StoreCluster restored =
+                        new StoreCluster(root.resolve("new"), 3, builder -> builder.restoreFrom(backup))) {
+            put(old.store(0), "a");
+            old.store(1).backup(backup);
+            long lost = put(old.store(0), "lost");
+            old.stopAll();
+            IntStream.range(0, 3).forEach(i -> restored.move(i, old.address(i)));
 
-restored.startAll();
-assertThat(count(restored.store(2))).isEqualTo(1);
-assertThat(put(restored.store(0), "b")).isGreaterThan(lost + 1_000_000_000);
+            restored.startAll();
+            assertThat(count(restored.store(2))).isEqualTo(1);
+            assertThat(put(restored.store(0), "b")).isGreaterThan(lost + 1_000_000_000);
 
-restored.stop(0);
-awaitProblem(old.restart(0), "belongs to another store");
-old.store(0).backupLocal(root.resolve("survivor.db"));
-assertThat(KvRestore.verify(root.resolve("survivor.db")).newest()).isEqualTo(lost);
-old.stop(0);
+            restored.stop(0);
+            awaitProblem(old.restart(0), "belongs to another store");
+            old.store(0).backupLocal(root.resolve("survivor.db"));
+            assertThat(KvRestore.verify(root.resolve("survivor.db")).newest()).isEqualTo(lost);
+            old.stop(0);
 
-DurableFiles.deleteTree(restored.directory(0));
-assertThat(count(restored.restart(0))).isEqualTo(2);
-Files.delete(backup);
-assertThat(count(restored.restart(1))).isEqualTo(2);
-}
-}
+            DurableFiles.deleteTree(restored.directory(0));
+            assertThat(count(restored.restart(0))).isEqualTo(2);
+            Files.delete(backup);
+            assertThat(count(restored.restart(1))).isEqualTo(2);
+        }
+    }
 }
