@@ -16,8 +16,8 @@ public interface KvListener<V> {
     default void removed(String key, long revision) {}
 
     /**
-     * Called when the watch ends without having been closed: changes that it needs were compacted, the member has stopped, or this listener or the codec threw an
-     * exception. No more changes are delivered.
+     * Called when the watch ends without having been closed: changes that it needs were compacted, the member has
+     * stopped, or this listener or the codec threw an exception. No more changes are delivered.
      */
     default void ended(RuntimeException why) {}
 }

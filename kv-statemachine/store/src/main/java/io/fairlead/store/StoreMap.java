@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * value has at most 1 MiB. Other arguments, and null, are refused with an exception at once, also by the asynchronous
  * methods.
  *
- * <p><b>Failure:</b> an operation fails with a {@link StoreException}, which says whether a write may have been applied.
- * Canceling a future does not undo a write.
+ * <p><b>Failure:</b> an operation fails with a {@link StoreException}, which says whether a write may have been
+ * applied. Canceling a future does not undo a write.
  *
  * <p><b>Threads:</b> thread-safe. Operations that are in progress at the same time may take effect in any order.
  *
@@ -338,8 +338,8 @@ public final class StoreMap<V> {
     }
 
     /**
-     * Delivers the current entries with a prefix, and then every change. This waits until the entries have been read, so
-     * a write that starts after it returns arrives as a change.
+     * Delivers the current entries with a prefix, and then every change. This waits until the entries have been read,
+     * so a write that starts after it returns arrives as a change.
      *
      * @param prefix the start of the keys; empty for all
      * @param listener receives the entries and changes
