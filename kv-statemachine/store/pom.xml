@@ -72,12 +72,12 @@
             </includes>
           </artifactSet>
           <relocations>
-            <relocation><pattern>io.fairlead.raft</pattern><shadedPattern>io.fairlead.store.lib.raft</shadedPattern></relocation>
-            <relocation><pattern>io.fairlead.kv</pattern><shadedPattern>io.fairlead.store.lib.kv</shadedPattern></relocation>
-            <relocation><pattern>com.google.protobuf</pattern><shadedPattern>io.fairlead.store.lib.protobuf</shadedPattern></relocation>
-            <!-- Netty finds its native library only if the package and the file get the same prefix. -->
-            <relocation><pattern>io.netty</pattern><shadedPattern>io.fairlead.store.lib.io.netty</shadedPattern></relocation>
-            <relocation><pattern>META-INF/native/libnetty</pattern><shadedPattern>META-INF/native/libio_fairlead_store_lib_netty</shadedPattern></relocation>
+            <relocation><pattern>io.fairlead.raft</pattern><shadedPattern>io.fairlead.store.shaded.raft</shadedPattern></relocation>
+            <relocation><pattern>io.fairlead.kv</pattern><shadedPattern>io.fairlead.store.shaded.kv</shadedPattern></relocation>
+            <relocation><pattern>com.google.protobuf</pattern><shadedPattern>io.fairlead.store.shaded.protobuf</shadedPattern></relocation>
+            <!-- Netty finds its native library only if the package and the file get the same prefix, without "lib" in it. -->
+            <relocation><pattern>io.netty</pattern><shadedPattern>io.fairlead.store.shaded.io.netty</shadedPattern></relocation>
+            <relocation><pattern>META-INF/native/libnetty</pattern><shadedPattern>META-INF/native/libio_fairlead_store_shaded_netty</shadedPattern></relocation>
           </relocations>
           <filters>
             <filter>
@@ -133,7 +133,8 @@
                   <arg file="${project.build.directory}/module"/>
                   <arg file="${project.basedir}/src/main/module/module-info.java"/>
                 </exec>
-                <zip destfile="${shaded}" basedir="${project.build.directory}/module" update="true" modificationtime="2000-01-01T12:00:00"/>
+                <!-- Only this date format means local time, which is what a zip file stores. -->
+                <zip destfile="${shaded}" basedir="${project.build.directory}/module" update="true" modificationtime="01/01/2000 12:00 PM"/>
               </target>
             </configuration>
           </execution>

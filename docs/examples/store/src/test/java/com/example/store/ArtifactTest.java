@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.OS;
 
 /** Checks the shaded jar as an application receives it. */
 class ArtifactTest {
-    private static final String LIBRARIES = "io.fairlead.store.lib.";
+    private static final String LIBRARIES = "io.fairlead.store.shaded.";
 
     @Test
     void dependencies_are_only_rocksdb_slf4j_and_jspecify() {
