@@ -3,6 +3,7 @@ package io.fairlead.server;
 import io.fairlead.kv.local.LocalLocks;
 import io.fairlead.kv.local.LocalMember;
 import io.fairlead.kv.maintenance.MemberSupervisor;
+import io.fairlead.kv.mvcc.StoreClosedException;
 import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.raft.spi.Transport;
 import io.fairlead.server.api.http.WebRoutes;
@@ -125,6 +126,25 @@ public final class Server implements AutoCloseable {
     @Internal
     public LocalLocks localLocks() {
         return localLocks;
+    }
+
+    /** {@return why this member rejects writes; empty if it does not} */
+    @Internal
+    public String problem() {
+        RuntimeException stopped = localMember.stopCause();
+        if (stopped != null) {
+            return String.valueOf(stopped.getMessage());
+        }
+        try {
+            Replica replica = replica();
+            String alarm = replica.alarms().stream()
+                    .findFirst()
+                    .map(type -> "ALARM " + type)
+                    .orElse("");
+            return replica.standing().hasLeader() ? alarm : "no leader is known";
+        } catch (StoreClosedException e) {
+            return "this member is restarting";
+        }
     }
 
     /** Returns the current metrics of {@code /metrics}, for applications that use another metrics library. */

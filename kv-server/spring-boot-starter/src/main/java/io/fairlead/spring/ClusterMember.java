@@ -1,6 +1,5 @@
 package io.fairlead.spring;
 
-import io.fairlead.kv.proto.AlarmType;
 import io.fairlead.server.Server;
 import io.fairlead.server.ServerConfig;
 import io.fairlead.server.Settings;
@@ -13,6 +12,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,9 +80,17 @@ public final class ClusterMember implements AutoCloseable {
         return server.replica().standing().hasLeader();
     }
 
-    /** The raised alarms, the most serious first. */
-    List<AlarmType> alarms() {
-        return server.replica().alarms();
+    /** Why the member rejects writes; empty if it does not. */
+    String problem() {
+        return server.problem();
+    }
+
+    /**
+     * Calls {@code action} when the member has been removed from its cluster, or has failed and cannot repair itself. The
+     * application keeps running. The action must not block.
+     */
+    public void onFailure(Consumer<Throwable> action) {
+        server.onFailure(action);
     }
 
     /** Returns the current values of the member's metrics. */

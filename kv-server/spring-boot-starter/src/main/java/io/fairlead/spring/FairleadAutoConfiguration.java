@@ -6,7 +6,12 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -32,14 +37,15 @@ public class FairleadAutoConfiguration {
         return member.store();
     }
 
-    /** Why the member rejects writes; empty if it does not. */
-    private static String problem(ClusterMember member) {
-        return member.hasLeader()
-                ? member.alarms().stream()
-                        .findFirst()
-                        .map(alarm -> "ALARM " + alarm)
-                        .orElse("")
-                : "no leader is known";
+    /** Reports a member that cannot recover to the application's listeners and to its liveness probe. */
+    @Bean
+    ApplicationListener<ApplicationReadyEvent> fairleadFailureReporter(
+            ClusterMember member, ApplicationEventPublisher events) {
+        // Spring Boot overwrites an earlier state during startup. Listeners need their own thread to close the member.
+        return ready -> member.onFailure(failure -> new Thread(
+                        () -> AvailabilityChangeEvent.publish(events, failure, LivenessState.BROKEN),
+                        "fairlead-failure")
+                .start());
     }
 
     /** The health indicator for Spring Boot 3. */
@@ -49,10 +55,10 @@ public class FairleadAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(name = "fairleadHealthIndicator")
         org.springframework.boot.actuate.health.HealthIndicator fairleadHealthIndicator(ClusterMember member) {
-            return () -> (problem(member).isEmpty()
+            return () -> (member.problem().isEmpty()
                             ? org.springframework.boot.actuate.health.Health.up()
                             : org.springframework.boot.actuate.health.Health.down()
-                                    .withDetail("reason", problem(member)))
+                                    .withDetail("reason", member.problem()))
                     .withDetail("endpoints", member.endpoints())
                     .build();
         }
@@ -65,10 +71,10 @@ public class FairleadAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(name = "fairleadHealthIndicator")
         org.springframework.boot.health.contributor.HealthIndicator fairleadHealthIndicator(ClusterMember member) {
-            return () -> (problem(member).isEmpty()
+            return () -> (member.problem().isEmpty()
                             ? org.springframework.boot.health.contributor.Health.up()
                             : org.springframework.boot.health.contributor.Health.down()
-                                    .withDetail("reason", problem(member)))
+                                    .withDetail("reason", member.problem()))
                     .withDetail("endpoints", member.endpoints())
                     .build();
         }

@@ -4,6 +4,7 @@ import io.fairlead.kv.proto.Member;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftListener;
 import io.fairlead.raft.RaftStatus;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.members.Members;
 import java.time.Duration;
 import java.util.List;
@@ -90,7 +91,7 @@ final class LeaderLossLogger implements RaftListener {
     }
 
     private void scheduleCheck(Duration time, long since) {
-        Executor later = CompletableFuture.delayedExecutor(time.toMillis(), TimeUnit.MILLISECONDS);
+        Executor later = CompletableFuture.delayedExecutor(time.toMillis(), TimeUnit.MILLISECONDS, WorkerPools.RENDER);
         later.execute(() -> check(since));
     }
 

@@ -82,7 +82,11 @@ public final class ReplicaMember extends AbstractLocalMember {
     @Override
     public long revision() {
         try {
-            return seenRevision.accumulateAndGet(replica.get().revision(), Math::max);
+            Replica current = replica.get();
+            boolean hasCaughtUp = current.isWhole();
+            long revision = current.revision();
+            long seen = seenRevision.accumulateAndGet(revision, Math::max);
+            return hasCaughtUp ? revision : seen; // A discarded store may have been ahead of the cluster.
         } catch (StoreClosedException e) {
             return seenRevision.get();
         }

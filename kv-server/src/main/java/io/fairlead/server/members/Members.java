@@ -42,7 +42,8 @@ public final class Members {
 
     private static final byte DONE = 0;
     private static final byte REFUSED = 1;
-    private static final Executor RETRY_EXECUTOR = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+    private static final Executor RETRY_EXECUTOR =
+            CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, Runnable::run);
 
     private final RaftGroup<KvResult> group;
     private final KvStore store;

@@ -38,7 +38,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class MembershipCoordinator {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipCoordinator.class);
-    private static final Executor RETRY_EXECUTOR = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+    private static final Executor RETRY_EXECUTOR =
+            CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, Runnable::run);
     /** A learner must have replicated this fraction of the log before it can be promoted on request. */
     private static final double MIN_CATCH_UP_RATIO = 0.9;
     /** A running learner always lacks the newest entries, which can be most of a short log. It gets this time for them. */

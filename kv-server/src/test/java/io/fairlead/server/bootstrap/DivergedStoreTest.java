@@ -3,16 +3,10 @@ package io.fairlead.server.bootstrap;
 import static io.fairlead.server.ProcessCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.options.GetOption;
-import io.fairlead.kv.KvCommand;
-import io.fairlead.kv.KvOptions;
-import io.fairlead.kv.KvStateMachine;
-import io.fairlead.kv.proto.PutRequest;
-import io.fairlead.raft.spi.Command;
 import io.fairlead.server.ProcessCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,7 +42,7 @@ class DivergedStoreTest {
                 }
                 client.getKVClient().put(bytes("a"), bytes("right")).get(60, TimeUnit.SECONDS);
                 assertThat(cluster.stop(1)).isZero();
-                putBypassingLog(cluster.dataDirectory(1).resolve("kv"), "a", "wrong");
+                StoreFaults.putBypassingLog(cluster.dataDirectory(1).resolve("kv"), "a", "wrong");
                 client.getKVClient().put(bytes("b"), bytes("right")).get(60, TimeUnit.SECONDS);
             }
 
@@ -72,22 +66,5 @@ class DivergedStoreTest {
             return store.get(bytes(key), LOCAL_READ).get(2, TimeUnit.SECONDS).getKvs().stream()
                     .anyMatch(found -> found.getValue().equals(bytes("right")));
         }
-    }
-
-    /**
-     * Writes directly to the store at the next log index, so that the member later skips the real entry at that index.
-     */
-    private static void putBypassingLog(Path store, String key, String value) {
-        KvStateMachine machine = KvStateMachine.open(store, KvOptions.defaults());
-        PutRequest put = PutRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8(key))
-                .setValue(ByteString.copyFromUtf8(value))
-                .build();
-        machine.apply(new Command(
-                machine.store().appliedIndex() + 1,
-                1,
-                KvCommand.encode(KvCommand.Kind.PUT, KvCommand.Origin.NONE, put),
-                false));
-        machine.close();
     }
 }

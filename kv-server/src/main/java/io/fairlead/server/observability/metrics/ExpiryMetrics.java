@@ -34,11 +34,11 @@ public final class ExpiryMetrics {
         GaugeWithCallback.builder()
                 .name("fairlead_api_token_next_expiry_timestamp_seconds")
                 .help("Unix time at which the next API token expires; +Inf if none will.")
-                .callback(callback -> callback.call(tokenExpiries(store)
+                .callback(Exports.unlessStoreIsClosed(callback -> callback.call(tokenExpiries(store)
                         .filter(millis -> millis > clock.millis())
                         .mapToDouble(millis -> millis / 1e3)
                         .min()
-                        .orElse(Double.POSITIVE_INFINITY)))
+                        .orElse(Double.POSITIVE_INFINITY))))
                 .register(registry);
         new Exports(registry)
                 .gauge(

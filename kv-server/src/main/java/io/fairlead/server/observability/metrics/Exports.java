@@ -1,5 +1,6 @@
 package io.fairlead.server.observability.metrics;
 
+import io.fairlead.kv.mvcc.StoreClosedException;
 import io.fairlead.server.common.DurationCounts;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
@@ -35,7 +36,8 @@ record Exports(PrometheusRegistry registry) {
                 .name(name)
                 .help(help)
                 .labelNames(labels.toArray(String[]::new))
-                .callback(callback -> values.accept((value, names) -> callback.call((double) value, names)))
+                .callback(unlessStoreIsClosed(
+                        callback -> values.accept((value, names) -> callback.call((double) value, names))))
                 .register(registry);
     }
 
@@ -44,8 +46,20 @@ record Exports(PrometheusRegistry registry) {
                 .name(name)
                 .help(help)
                 .labelNames(labels.toArray(String[]::new))
-                .callback(callback -> values.accept((value, names) -> callback.call((double) value, names)))
+                .callback(unlessStoreIsClosed(
+                        callback -> values.accept((value, names) -> callback.call((double) value, names))))
                 .register(registry);
+    }
+
+    /** Omits a metric while the store is closed, instead of failing the scrape. */
+    static <T> Consumer<T> unlessStoreIsClosed(Consumer<T> metric) {
+        return callback -> {
+            try {
+                metric.accept(callback);
+            } catch (StoreClosedException e) {
+                // During a repair and after a failure, the other metrics are still needed.
+            }
+        };
     }
 
     /** Each series is the sum of one or more histograms with the same bounds. */
