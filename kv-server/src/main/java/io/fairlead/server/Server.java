@@ -195,10 +195,11 @@ public final class Server implements AutoCloseable {
 
         @Override
         public ServerRun open(MemberSupervisor.Reports reports) {
+            ServerRun previous = latestRun;
             ServerRun run = factory.get();
             latestRun = run;
             run.reportTo(reports);
-            localMember.notifyRestarted();
+            localMember.notifyRestarted(previous != null && previous.hasDiverged());
             var unused = run.led().thenAccept(firstLeader::complete);
             return run;
         }

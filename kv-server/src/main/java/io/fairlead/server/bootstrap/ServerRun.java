@@ -34,6 +34,8 @@ public final class ServerRun implements AutoCloseable {
     /** Stop actions of the background tasks that use the store. */
     private final List<Runnable> backgroundTasks;
 
+    private volatile boolean hasDiverged;
+
     private ServerRun(ServerConfig options, UnaryOperator<Transport> network, StartupResources startup)
             throws IOException {
         SocketFiles.prepare(options);
@@ -105,13 +107,21 @@ public final class ServerRun implements AutoCloseable {
             LOG.info("found the running cluster; restarting to join it");
             reports.needsRestart();
         });
-        var unusedMismatch = storeServices.storeMismatch().thenAccept(reports::differs);
+        var unusedMismatch = storeServices.storeMismatch().thenAccept(mismatch -> {
+            hasDiverged = !consensus.store().isDamaged();
+            reports.differs(mismatch);
+        });
         var unused = consensus.group().stopped().whenComplete((none, failure) -> {
             if (failure != null) {
                 replica().fence();
                 reports.failed(Failures.unwrap(failure));
             }
         });
+    }
+
+    /** Whether the store differs from the majority although its files are intact. */
+    public boolean hasDiverged() {
+        return hasDiverged;
     }
 
     /** The entry point to the store and the membership, for code in this process. */

@@ -17,7 +17,8 @@ public interface KvListener<V> {
 
     /**
      * Called when the watch ends without having been closed: changes that it needs were compacted, the member has
-     * stopped, or this listener or the codec threw an exception. No more changes are delivered.
+     * stopped or has replaced wrong data, or this listener or the codec threw an exception.
+     * No more changes are delivered.
      */
     default void ended(RuntimeException why) {}
 }

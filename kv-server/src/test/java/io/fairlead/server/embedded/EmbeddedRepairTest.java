@@ -10,6 +10,7 @@ import io.fairlead.server.HttpTester;
 import io.fairlead.server.Server;
 import io.fairlead.server.StartException;
 import io.fairlead.server.bootstrap.StoreFaults;
+import io.fairlead.server.replica.RefusedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -78,7 +79,7 @@ class EmbeddedRepairTest {
     }
 
     @Test
-    void maps_watches_health_and_metrics_outlive_a_repair_while_running() {
+    void diverged_store_is_repaired_while_running_and_its_watches_are_told() {
         try (EmbeddedKv kv = startWithKey(3)) {
             EmbeddedMember member = kv.members().get(0);
             StoreFaults.putBypassingLog(stopAndFindStore(member), "m/a", "wrong");
@@ -89,12 +90,26 @@ class EmbeddedRepairTest {
             Server server = member.server();
             KvMap<String> map = mapOf(member);
             Set<String> watched = ConcurrentHashMap.newKeySet();
-            KvWatch watch = map.watch(entry -> watched.add(entry.key()));
+            CompletableFuture<RuntimeException> ended = new CompletableFuture<>();
+            KvListener<String> listener = new KvListener<>() {
+                @Override
+                public void put(KvEntry<String> entry) {
+                    watched.add(entry.key());
+                }
+
+                @Override
+                public void ended(RuntimeException why) {
+                    ended.complete(why);
+                }
+            };
+            var unused = map.watch(listener);
 
             kv.heal();
 
             awaitRightValue(map);
             await().atMost(TIMEOUT).until(server::problem, String::isEmpty);
+            assertThat(ended).succeedsWithin(TIMEOUT).isInstanceOf(RefusedException.class);
+            KvWatch watch = map.watch(listener);
             assertThat(map.put("c", "right")).succeedsWithin(TIMEOUT);
             await().atMost(TIMEOUT).until(() -> watched.contains("c"));
             assertThat(server.figures())

@@ -86,10 +86,15 @@ public abstract class AbstractLocalMember implements LocalMember {
         }
     }
 
-    /** Tells the listeners that the store has been opened again. */
-    public final void notifyRestarted() {
+    /**
+     * Tells the listeners that the store has been opened again.
+     *
+     * @param hadDiverged whether the old store differed from the majority although its files were intact
+     */
+    public final void notifyRestarted(boolean hadDiverged) {
         synchronized (listeners) {
-            listeners.forEach(listener -> worker.execute(listener::onRestarted));
+            listeners.forEach(listener ->
+                    worker.execute(hadDiverged ? listener::onRestartedAfterDivergence : listener::onRestarted));
         }
     }
 

@@ -66,6 +66,11 @@ public interface LocalMember {
         /** Called after the member has opened its store again. The store may be behind the revisions seen so far. */
         default void onRestarted() {}
 
+        /** Called instead of {@link #onRestarted} if the old store may have returned wrong values and revisions. */
+        default void onRestartedAfterDivergence() {
+            onRestarted();
+        }
+
         /** Called once, when the member is closed, is removed or has failed. Pending work must end with the cause. */
         void onStopped(RuntimeException cause);
     }

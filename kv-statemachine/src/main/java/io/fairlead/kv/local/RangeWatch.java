@@ -49,6 +49,9 @@ public final class RangeWatch implements AutoCloseable {
         void onSnapshot(KeyMap.Scan snapshot);
     }
 
+    /** The position of a watch that needs a snapshot, because it has followed a wrong history. */
+    private static final long NO_POSITION = -1;
+
     private final LocalMember member;
     private final KeyRange range;
     private final Receiver receiver;
@@ -135,7 +138,12 @@ public final class RangeWatch implements AutoCloseable {
         closeStream();
         Subscription next = new Subscription();
         subscription = next;
-        next.stream.create(WatchSpec.of(range, position + 1));
+        if (position != NO_POSITION) {
+            next.stream.create(WatchSpec.of(range, position + 1));
+        } else {
+            next.startOverOrEnd(KvResult.failed(
+                    KvError.CORRUPT, "this member's data was wrong and has been replaced: read it again"));
+        }
         if (!isOpen()) {
             closeStream(); // A concurrent close() may have seen the previous stream.
         }
@@ -190,6 +198,11 @@ public final class RangeWatch implements AutoCloseable {
         @Override
         public void onRestarted() {
             enqueue(guarded(RangeWatch.this::subscribe));
+        }
+
+        @Override
+        public void onRestartedAfterDivergence() {
+            enqueue(guarded(() -> skipTo(NO_POSITION)));
         }
 
         @Override
@@ -260,15 +273,21 @@ public final class RangeWatch implements AutoCloseable {
         private void continueAfterCompaction(long unchangedThrough) {
             if (unchangedThrough > position) {
                 skipTo(unchangedThrough);
-            } else if (receiver instanceof SnapshotReceiver target) {
+            } else {
+                startOverOrEnd(KvResult.failed(KvError.COMPACTED));
+            }
+        }
+
+        private void startOverOrEnd(KvResult error) {
+            if (receiver instanceof SnapshotReceiver target) {
                 read(store -> KeyMap.scan(store, range), snapshot -> startOver(snapshot, target));
             } else {
-                end(member.toException(KvResult.failed(KvError.COMPACTED)));
+                end(member.toException(error));
             }
         }
 
         private <T> void read(Function<KvStore, T> reader, Consumer<T> next) {
-            var unused = member.read(false, true, reader).whenComplete((result, failure) -> {
+            var unused = member.read(position == NO_POSITION, true, reader).whenComplete((result, failure) -> {
                 if (failure == null) {
                     submit(() -> next.accept(result));
                 } else if (isOpen()) {

@@ -165,6 +165,21 @@ class RangeWatchTest {
         }
     }
 
+    @Test
+    void watch_that_was_ahead_on_a_diverged_store_starts_over() throws IOException {
+        try (Member member = new Member(1)) {
+            member.put("k1", "");
+            Recorder recorder = member.watchAfter(10);
+
+            member.listeners.forEach(LocalMember.Listener::onRestartedAfterDivergence);
+            member.workers.runUntilIdle();
+            member.put("k2", "");
+            member.workers.runUntilIdle();
+
+            assertThat(recorder.received).containsExactly(new Change("", 2), new Change("k2", 3));
+        }
+    }
+
     private record Change(String key, long revision) {
         boolean isSnapshot() {
             return key.isEmpty();

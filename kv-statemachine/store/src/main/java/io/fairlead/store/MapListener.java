@@ -12,7 +12,8 @@ package io.fairlead.store;
 public interface MapListener<V> {
     /**
      * Called with all watched entries, which replace everything that the listener knows. This happens at the start of
-     * a watch without a revision, and otherwise only if the watch needs history that is no longer retained.
+     * a watch without a revision, and otherwise only if the watch needs history that is no longer retained, or
+     * if this member's data was wrong and has been replaced.
      *
      * @param snapshot the entries
      */

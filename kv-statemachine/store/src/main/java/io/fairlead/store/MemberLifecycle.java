@@ -33,7 +33,7 @@ final class MemberLifecycle implements MemberSupervisor.Lifecycle<Replica> {
     private final StoreSettings settings;
     private final StoreDirectory directory;
     private final Metrics metrics;
-    private final Runnable onOpened;
+    private final Consumer<Boolean> onOpened;
     private final Consumer<StoreException> onFailed;
     private final Worker worker = new ThreadWorkers(StoreMember.THREAD_PREFIX).start("lifecycle");
     private final MemberSupervisor<Replica> supervisor;
@@ -45,13 +45,14 @@ final class MemberLifecycle implements MemberSupervisor.Lifecycle<Replica> {
     private volatile long id;
     private volatile @Nullable FirstStart firstStart;
     private volatile @Nullable Replica replica;
+    private volatile boolean hadDiverged;
     private int surveys;
 
     MemberLifecycle(
             StoreSettings settings,
             StoreDirectory directory,
             Metrics metrics,
-            Runnable onOpened,
+            Consumer<Boolean> onOpened,
             Consumer<StoreException> onFailed) {
         this.settings = settings;
         this.directory = directory;
@@ -116,7 +117,7 @@ final class MemberLifecycle implements MemberSupervisor.Lifecycle<Replica> {
     public Replica open(MemberSupervisor.Reports reports) {
         Replica run = new Replica(settings, directory, id, metrics, reports);
         replica = run;
-        onOpened.run();
+        onOpened.accept(hadDiverged);
         return run;
     }
 
@@ -188,6 +189,7 @@ final class MemberLifecycle implements MemberSupervisor.Lifecycle<Replica> {
     @Override
     public void close(Replica failed) {
         replica = null;
+        hadDiverged = failed.hasDiverged();
         failed.close();
     }
 

@@ -66,6 +66,7 @@ final class Replica implements AutoCloseable {
     private volatile boolean hasLeader;
     private volatile boolean hasCaughtUp;
     private volatile boolean isFenced;
+    private volatile boolean hasDiverged;
 
     Replica(
             StoreSettings settings,
@@ -155,8 +156,14 @@ final class Replica implements AutoCloseable {
                 "");
     }
 
+    /** Whether the store differs from the majority although its files are intact. */
+    boolean hasDiverged() {
+        return hasDiverged;
+    }
+
     private void onMismatch() {
         isFenced = true;
+        hasDiverged = !store.isDamaged();
         reports.differs(new StoreException(
                 Reason.FAILED, "the data of this member is corrupt, or differs from that of the others"));
     }
