@@ -50,7 +50,7 @@ public final class RangeWatch implements AutoCloseable {
     }
 
     /** The position of a watch that needs a snapshot, because it has followed a wrong history. */
-    private static final long NO_POSITION = -1;
+    private static final long NO_POSITION = Long.MIN_VALUE;
 
     private final LocalMember member;
     private final KeyRange range;
