@@ -40,6 +40,7 @@ final class Administration implements LocalMember.Listener {
         member.addListener(this);
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
     private CompletableFuture<Boolean> newOperation() {
         CompletableFuture<Boolean> operation = new CompletableFuture<>();
         pending.add(operation);
