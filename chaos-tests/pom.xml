@@ -22,6 +22,7 @@
     <dependency><groupId>io.fairlead</groupId><artifactId>raft-transport-netty</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>kv-statemachine</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>kv-server</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-store</artifactId><version>${project.version}</version><optional>true</optional></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><optional>true</optional></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><optional>true</optional></dependency>

@@ -16,7 +16,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumSet;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -62,11 +62,12 @@ final class RunCommand implements Callable<Integer> {
             names = "--workload",
             paramLabel = "NAME",
             split = ",",
-            description = "Comma-separated client workloads, which run at the same time (default: register)."
+            description = "Comma-separated client workloads, which run at the same time (default: register;"
+                    + " for --target store, all store-* workloads)."
                     + " Values: ${COMPLETION-CANDIDATES}.")
     private List<Workloads> workloads = List.of();
 
-    @Option(names = "--all-workloads", description = "Run all workloads except churn at the same time.")
+    @Option(names = "--all-workloads", description = "Run all of the target's workloads except churn at the same time.")
     private boolean allWorkloads;
 
     @Option(names = "--secure", description = "Enable TLS for clients and peers, and authentication. Needs openssl.")
@@ -83,8 +84,9 @@ final class RunCommand implements Callable<Integer> {
             names = "--nemesis",
             paramLabel = "NAME",
             split = ",",
-            description = "Comma-separated faults to inject (default: all). Values: ${COMPLETION-CANDIDATES}.")
-    private List<Nemeses> nemeses = List.copyOf(EnumSet.complementOf(EnumSet.of(Nemeses.NONE)));
+            description = "Comma-separated faults to inject (default: all short ones; for --target store,"
+                    + " kills, pauses and partitions). Values: ${COMPLETION-CANDIDATES}.")
+    private List<Nemeses> nemeses = List.of();
 
     @Option(
             names = "--duration",
@@ -132,7 +134,7 @@ final class RunCommand implements Callable<Integer> {
             names = "--target",
             paramLabel = "NAME",
             defaultValue = "fairlead",
-            description = "The server to test (default: ${DEFAULT-VALUE}). One of: ${COMPLETION-CANDIDATES}.")
+            description = "The product to test (default: ${DEFAULT-VALUE}). One of: ${COMPLETION-CANDIDATES}.")
     private Target target = Target.FAIRLEAD;
 
     @Option(
@@ -142,10 +144,11 @@ final class RunCommand implements Callable<Integer> {
                     + " replaces it with the current build.")
     private @Nullable Path from;
 
-    /** The server products that can be tested. All of them implement the etcd API. */
+    /** The products that can be tested. */
     private enum Target {
         FAIRLEAD,
-        ETCD;
+        ETCD,
+        STORE;
 
         @Override
         public String toString() {
@@ -171,16 +174,15 @@ final class RunCommand implements Callable<Integer> {
         }
         long runSeed = seed != null ? seed : ThreadLocalRandom.current().nextLong(1_000_000);
         Map<String, Nemesis> byName = new LinkedHashMap<>();
-        nemeses.forEach(each -> byName.put(each.toString(), each.create()));
+        selectedNemeses().forEach(each -> byName.put(each.toString(), each.create()));
         if (server != null && (target != Target.FAIRLEAD || !Files.isExecutable(server))) {
             throw new ParameterException(
                     spec.commandLine(), "--server must be an executable file, and cannot be combined with --target");
         }
         Map<String, Workload> running = new LinkedHashMap<>();
-        Stream.concat(workloads.stream(), allWorkloads ? Workloads.faultTolerantWorkloads().stream() : Stream.empty())
-                .forEach(each -> running.put(each.toString(), each.create()));
-        if (running.isEmpty()) {
-            running.put(Workloads.REGISTER.toString(), Workloads.REGISTER.create());
+        selectedWorkloads().forEach(each -> running.put(each.toString(), each.create()));
+        if (from != null && target == Target.STORE) {
+            throw new ParameterException(spec.commandLine(), "--from cannot be combined with --target store");
         }
         PrintWriter out = spec.commandLine().getOut();
         String title = String.format(
@@ -192,9 +194,11 @@ final class RunCommand implements Callable<Integer> {
                 runSeed);
         out.println(title);
         out.flush();
-        Program newest = target == Target.ETCD
-                ? Program.etcd()
-                : server != null ? Program.ofLauncher(server) : Program.ofThisBuild();
+        Program newest = switch (target) {
+            case FAIRLEAD -> server != null ? Program.ofLauncher(server) : Program.ofThisBuild();
+            case ETCD -> Program.etcd();
+            case STORE -> Program.storeApplication();
+        };
         Program first = from == null ? newest : Program.ofBuild(from);
         ExperimentPlan plan = new ExperimentPlan(nodes, first, newest, clients, rate, duration, runSeed, secure);
         Report report = new Experiment(plan, running, byName).run();
@@ -207,6 +211,37 @@ final class RunCommand implements Callable<Integer> {
         }
         out.flush();
         return report.allChecksPassed() ? 0 : report.anyCheckFailed() ? EXIT_FAILED : EXIT_UNDECIDED;
+    }
+
+    private Collection<Nemeses> selectedNemeses() {
+        if (nemeses.isEmpty()) {
+            return target == Target.STORE ? Nemeses.storeDefaults() : Nemeses.serverDefaults();
+        }
+        for (Nemeses each : nemeses) {
+            if (target == Target.STORE && !each.supportsStore()) {
+                throw new ParameterException(spec.commandLine(), "--target store does not support --nemesis " + each);
+            }
+        }
+        return nemeses;
+    }
+
+    private Collection<Workloads> selectedWorkloads() {
+        boolean isStore = target == Target.STORE;
+        for (Workloads each : workloads) {
+            if (Workloads.storeWorkloads().contains(each) != isStore) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "--workload " + each + (isStore ? " cannot be combined with" : " needs") + " --target store");
+            }
+        }
+        if (isStore) {
+            return allWorkloads || workloads.isEmpty() ? Workloads.storeWorkloads() : workloads;
+        }
+        if (allWorkloads) {
+            return Stream.concat(workloads.stream(), Workloads.faultTolerantWorkloads().stream())
+                    .toList();
+        }
+        return workloads.isEmpty() ? List.of(Workloads.REGISTER) : workloads;
     }
 
     private Path writeReport(long seed, String page) throws IOException {

@@ -30,7 +30,9 @@ public enum HistoryModel {
     /** The model of fenced writes: a lock owner or leader must not write after one with a greater fencing token has. */
     FENCES,
     /** The model of watches, which must deliver every key change exactly once and in order. */
-    WATCHES;
+    WATCHES,
+    /** The model of a counter, which must count every increment exactly once. */
+    COUNTER;
 
     /**
      * The result of checking a history file.
@@ -59,6 +61,7 @@ public enum HistoryModel {
             case ACCOUNTS -> parseAndCheck(lines, AccountsChecker.FORMAT, AccountsChecker::check);
             case FENCES -> parseAndCheck(lines, FencingChecker.FORMAT, FencingChecker::check);
             case WATCHES -> parseAndCheck(lines, WatchChecker.FORMAT, WatchChecker::check);
+            case COUNTER -> parseAndCheck(lines, CounterChecker.FORMAT, CounterChecker::check);
         };
     }
 

@@ -25,7 +25,7 @@ import javax.net.ssl.SSLException;
  * history.
  */
 public final class ClientSession {
-    private static final long TIMEOUT_MILLIS = 5_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final long FAILURE_BACKOFF_MILLIS = 50;
 
     private final Cluster cluster;
@@ -112,7 +112,8 @@ public final class ClientSession {
     }
 
     /**
-     * Makes a call and records it in the history. A failure or timeout is recorded as an unknown outcome.
+     * Makes a call and records it in the history. A failure or timeout is recorded as an unknown outcome, unless it is
+     * a {@link NotAppliedException}.
      *
      * @param requestFields the fields of the invocation, including the operation name {@code f}
      * @param request sends the request
@@ -124,16 +125,27 @@ public final class ClientSession {
             Supplier<CompletableFuture<T>> request,
             Function<T, Map<String, ?>> responseFields)
             throws IOException, InterruptedException {
+        return callAndRecord(requestFields, request, responseFields, TIMEOUT);
+    }
+
+    /** Works like {@link #callAndRecord(Map, Supplier, Function)}, with the given timeout. */
+    public <T> Optional<T> callAndRecord(
+            Map<String, ?> requestFields,
+            Supplier<CompletableFuture<T>> request,
+            Function<T, Map<String, ?>> responseFields,
+            Duration timeout)
+            throws IOException, InterruptedException {
         HistoryRecorder.PendingCall call = recorder.recordInvocation(process, requestFields);
         CompletableFuture<T> response = request.get();
         try {
-            T result = response.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            T result = response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             recorder.recordCompletion(call, Outcome.OK, responseFields.apply(result));
             return Optional.of(result);
         } catch (ExecutionException | TimeoutException e) {
             response.cancel(true);
             recorder.recordFailure(e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e);
-            recorder.recordCompletion(call, Outcome.UNKNOWN, Map.of());
+            Outcome outcome = e.getCause() instanceof NotAppliedException ? Outcome.FAILED : Outcome.UNKNOWN;
+            recorder.recordCompletion(call, outcome, Map.of());
             process = recorder.nextProcessId();
             end.await(FAILURE_BACKOFF_MILLIS, TimeUnit.MILLISECONDS);
             return Optional.empty();

@@ -79,7 +79,7 @@ public final class Experiment {
             workloads.values().forEach(workload -> workload.configureMembers(cluster));
             cluster.startAll();
             cluster.awaitServing();
-            if (plan.isSecure()) {
+            if (plan.isSecure() && plan.program().isServer()) {
                 cluster.enableAuthentication();
             }
             Timeline timeline = newTimeline();
@@ -119,7 +119,9 @@ public final class Experiment {
             for (ActiveWorkload each : all) {
                 each.workload.readFinalState(newSession(cluster, each.recorder, 0));
             }
-            verdicts.put("all members have the same data", StoreHashChecker.check(cluster));
+            if (plan.program().isServer()) {
+                verdicts.put("all members have the same data", StoreHashChecker.check(cluster));
+            }
             verdicts.put("no member exited unexpectedly", cluster.checkNoUnexpectedExits());
         }
         nemeses.values().forEach(nemesis -> verdicts.putAll(nemesis.verdicts()));

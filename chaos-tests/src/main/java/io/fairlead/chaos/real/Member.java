@@ -26,6 +26,7 @@ public final class Member {
     private final int clientPort = FreePort.next();
     private final int peerPort = FreePort.next();
     private final Optional<Tls> tls;
+    private final String clientUrl;
     private final GatewayClient gateway;
     private final Map<String, String> environment = new HashMap<>();
     private final List<String> options = new ArrayList<>();
@@ -45,7 +46,8 @@ public final class Member {
     Member(String name, Path directory, Program program, Optional<Tls> tls) {
         this.name = name;
         this.tls = tls;
-        this.gateway = new GatewayClient(urlForPort(clientPort), tls);
+        this.clientUrl = program.isServer() ? urlForPort(clientPort) : "http://127.0.0.1:" + clientPort;
+        this.gateway = new GatewayClient(clientUrl, tls);
         tls.ifPresent(own -> options.addAll(own.serverOptions()));
         this.disk = directory.resolve(name);
         this.logFile = directory.resolve(name + ".log");
@@ -58,7 +60,7 @@ public final class Member {
 
     /** Returns the URL on which the member serves clients. */
     public String clientUrl() {
-        return urlForPort(clientPort);
+        return clientUrl;
     }
 
     private String urlForPort(int port) {
@@ -81,7 +83,11 @@ public final class Member {
 
     /** Disables the registry's self-preservation from the member's next start. */
     public synchronized void disableSelfPreservation() {
-        String option = "--registry-self-preservation=false";
+        addOption("--registry-self-preservation=false");
+    }
+
+    /** Adds a command-line option for the member's next starts. */
+    public synchronized void addOption(String option) {
         if (!options.contains(option)) {
             options.add(option);
         }

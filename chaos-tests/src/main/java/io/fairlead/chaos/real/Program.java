@@ -12,6 +12,7 @@ import java.util.List;
  */
 public record Program(List<String> command) {
     private static final String MAIN = "io.fairlead.server.Main";
+    private static final String STORE_MAIN = "io.fairlead.chaos.real.store.StoreApplication";
 
     /** Makes a defensive copy of the command line. */
     public Program {
@@ -41,6 +42,11 @@ public record Program(List<String> command) {
         return new Program(List.of(launcher.toAbsolutePath().toString()));
     }
 
+    /** Returns the command for an application that embeds {@code fairlead-store}. */
+    public static Program storeApplication() {
+        return jvmCommand(System.getProperty("java.class.path")).withOptions(STORE_MAIN);
+    }
+
     /** Returns the command for the etcd binary on the PATH. */
     public static Program etcd() {
         return new Program(List.of("etcd", "--logger", "zap"));
@@ -51,6 +57,11 @@ public record Program(List<String> command) {
         List<String> longer = new ArrayList<>(command);
         longer.addAll(List.of(options));
         return new Program(longer);
+    }
+
+    /** Returns whether the program has the etcd API, with authentication and TLS for clients. */
+    boolean isServer() {
+        return !command.contains(STORE_MAIN);
     }
 
     boolean isJava() {

@@ -37,10 +37,10 @@ class ExperimentTest {
     private static final String[] LONG_TIMEOUTS = {"--heartbeat-interval=100", "--election-timeout=1000"};
 
     /**
-     * The faults that need an earlier build, more than three members or root privileges, and the one that does nothing.
+     * The faults that need an earlier build, more than three members or root privileges.
      */
     private static final Set<Nemeses> EXCLUDED_NEMESES =
-            EnumSet.of(Nemeses.UPGRADE, Nemeses.PARTITION_RING, Nemeses.POWER_LOSS, Nemeses.FULL_DISK, Nemeses.NONE);
+            EnumSet.of(Nemeses.UPGRADE, Nemeses.PARTITION_RING, Nemeses.POWER_LOSS, Nemeses.FULL_DISK);
 
     /** The workloads that share one run, which saves time and covers TLS and authentication. */
     private static final Set<Workloads> COMBINED_WORKLOADS = EnumSet.of(
@@ -62,7 +62,8 @@ class ExperimentTest {
 
     /** Picks two nemeses for a workload from a shuffled list, so that none repeats before all have been used. */
     private static Map<String, Nemesis> pickTwoNemeses(Workloads workload) {
-        List<Nemeses> all = new ArrayList<>(EnumSet.complementOf(EnumSet.copyOf(EXCLUDED_NEMESES)));
+        List<Nemeses> all = new ArrayList<>(Nemeses.serverDefaults());
+        all.removeAll(EXCLUDED_NEMESES);
         Collections.shuffle(all, new Random(SEED));
         int first = 2 * List.of(Workloads.values()).indexOf(workload);
         Map<String, Nemesis> selected = new LinkedHashMap<>();

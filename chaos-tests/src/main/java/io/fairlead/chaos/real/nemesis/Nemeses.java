@@ -1,7 +1,9 @@
 package io.fairlead.chaos.real.nemesis;
 
 import io.fairlead.chaos.real.Nemesis;
+import java.util.EnumSet;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** The faults that {@code --nemesis} can select. */
@@ -12,6 +14,8 @@ public enum Nemeses {
     KILL_LEADER(() -> new KillNemesis(TargetSelector.LEADER)),
     /** Suspends the leader, one member, a majority or all members with SIGSTOP. */
     PAUSE(() -> new PauseNemesis(TargetSelector.ANY)),
+    /** Suspends the leader for longer than a lease. */
+    PAUSE_LONG(() -> new ProlongedNemesis(new PauseNemesis(TargetSelector.LEADER))),
     /** Partitions the network in a randomly chosen topology. */
     PARTITION(() -> new PartitionNemesis(PartitionTopology.values())),
     /** Isolates one member, usually the leader. */
@@ -24,6 +28,9 @@ public enum Nemeses {
     PARTITION_BRIDGE(() -> new PartitionNemesis(PartitionTopology.BRIDGE)),
     /** Connects each member only to its two neighbors in a ring. */
     PARTITION_RING(() -> new PartitionNemesis(PartitionTopology.RING)),
+    /** Cuts off one member, in one or both directions, for longer than a lease. */
+    PARTITION_LONG(() -> new ProlongedNemesis(new PartitionNemesis(
+            PartitionTopology.ISOLATED, PartitionTopology.RECEIVE_ONLY, PartitionTopology.SEND_ONLY))),
     /** Adds delay, jitter and packet loss between members. */
     BAD_NETWORK(BadNetworkNemesis::new),
     /** Transfers leadership to another member. */
@@ -58,6 +65,31 @@ public enum Nemeses {
 
     Nemeses(Supplier<Nemesis> nemesis) {
         this.nemesis = nemesis;
+    }
+
+    /** Returns the faults that a server gets unless others are selected. */
+    public static Set<Nemeses> serverDefaults() {
+        return EnumSet.complementOf(EnumSet.of(NONE, PAUSE_LONG, PARTITION_LONG));
+    }
+
+    /** Returns the faults that the embedded store gets unless others are selected. */
+    public static Set<Nemeses> storeDefaults() {
+        return EnumSet.of(KILL, PAUSE, PAUSE_LONG, PARTITION, PARTITION_LONG);
+    }
+
+    /** Returns whether this fault can be injected into an application that embeds the store. */
+    public boolean supportsStore() {
+        return switch (this) {
+            case KILL, KILL_LEADER, PAUSE, PAUSE_LONG, BAD_NETWORK, RESTART, NONE -> true;
+            case PARTITION,
+                    PARTITION_ONE,
+                    PARTITION_HALVES,
+                    PARTITION_ONE_WAY,
+                    PARTITION_BRIDGE,
+                    PARTITION_RING,
+                    PARTITION_LONG -> true;
+            default -> false;
+        };
     }
 
     /** Creates a new nemesis for one experiment. */

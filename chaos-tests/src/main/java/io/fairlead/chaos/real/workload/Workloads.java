@@ -1,6 +1,10 @@
 package io.fairlead.chaos.real.workload;
 
 import io.fairlead.chaos.real.Workload;
+import io.fairlead.chaos.real.store.StoreCounterWorkload;
+import io.fairlead.chaos.real.store.StoreLockWorkload;
+import io.fairlead.chaos.real.store.StoreMapWorkload;
+import io.fairlead.chaos.real.store.StoreWatchWorkload;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
@@ -49,7 +53,17 @@ public enum Workloads {
     /** Writes through every member to measure the length of outages. */
     AVAILABILITY(AvailabilityWorkload::new),
     /** Deployments, publications and znode writes at a high rate, without faults. */
-    CHURN(ChurnWorkload::new);
+    CHURN(ChurnWorkload::new),
+    /** Reads, writes and removes keys of the embedded store. */
+    STORE_MAP(StoreMapWorkload::new),
+    /** Increments and reads a counter of the embedded store. */
+    STORE_COUNTER(StoreCounterWorkload::new),
+    /** Writes and watches keys of the embedded store. */
+    STORE_WATCH(StoreWatchWorkload::new),
+    /** Holds locks of the embedded store. */
+    STORE_LOCK(StoreLockWorkload::ofLocks),
+    /** Runs singleton tasks of the embedded store. */
+    STORE_SINGLETON(StoreLockWorkload::ofSingletons);
 
     @SuppressWarnings("ImmutableEnumChecker") // The supplier is stateless.
     private final Supplier<Workload> workload;
@@ -58,9 +72,16 @@ public enum Workloads {
         this.workload = workload;
     }
 
-    /** Returns the workloads that can run while faults are injected. */
+    /** Returns the workloads for a server that can run while faults are injected. */
     public static Set<Workloads> faultTolerantWorkloads() {
-        return EnumSet.complementOf(EnumSet.of(CHURN));
+        Set<Workloads> workloads = EnumSet.complementOf(EnumSet.of(CHURN));
+        workloads.removeAll(storeWorkloads());
+        return workloads;
+    }
+
+    /** Returns the workloads for an application that embeds the store. */
+    public static Set<Workloads> storeWorkloads() {
+        return EnumSet.range(STORE_MAP, STORE_SINGLETON);
     }
 
     /** Creates a new workload for one experiment. */

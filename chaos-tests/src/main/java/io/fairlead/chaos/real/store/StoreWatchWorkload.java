@@ -1,0 +1,140 @@
+package io.fairlead.chaos.real.store;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.chaos.check.Verdict;
+import io.fairlead.chaos.history.HistoryModel;
+import io.fairlead.chaos.real.ClientSession;
+import io.fairlead.chaos.real.Cluster;
+import io.fairlead.chaos.real.HistoryRecorder;
+import io.fairlead.chaos.real.Member;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Writes and watches keys while the history is compacted every few seconds. Each client has one watch that stays open
+ * through the faults, and one that keeps starting again at an earlier revision.
+ */
+public final class StoreWatchWorkload extends StoreWorkload {
+    private static final int KEYS = 10;
+    private static final int MAX_REWIND = 300;
+    private static final Duration RETENTION = Duration.ofSeconds(3);
+
+    private final AtomicLong ids = new AtomicLong();
+    private final AtomicLong lastWrite = new AtomicLong();
+    private final AtomicLong events = new AtomicLong();
+    private final AtomicLong compactedSnapshots = new AtomicLong();
+    private final Queue<Watcher> watchers = new ConcurrentLinkedQueue<>();
+
+    public StoreWatchWorkload() {
+        super("watch", HistoryModel.WATCHES);
+    }
+
+    @Override
+    public void configureMembers(Cluster cluster) {
+        cluster.members().forEach(member -> member.addOption(StoreApplication.RETENTION_OPTION + "=" + RETENTION));
+    }
+
+    @Override
+    public void runClient(ClientSession session) throws Exception {
+        Watcher steady = new Watcher(session.assignedMember());
+        Watcher rewinding = new Watcher(session.assignedMember());
+        watchers.addAll(List.of(steady, rewinding));
+        while (session.awaitNextCall()) {
+            switch (session.random().nextInt(10)) {
+                case 0, 1 -> steady.poll(session);
+                case 2, 3, 4 -> rewinding.poll(session);
+                case 5 ->
+                    rewinding.restartAt(
+                            Math.max(0, lastWrite.get() - session.random().nextInt(MAX_REWIND)));
+                default -> put(session);
+            }
+        }
+    }
+
+    private boolean put(ClientSession session) throws IOException, InterruptedException {
+        Optional<JsonNode> response = call(
+                session,
+                session.assignedMember(),
+                Map.of("f", "put", "key", session.random().nextInt(KEYS), "value", ids.incrementAndGet()));
+        response.ifPresent(
+                written -> lastWrite.accumulateAndGet(written.path("revision").asLong(), Math::max));
+        return response.isPresent();
+    }
+
+    /** Requires that every watch reaches the last write, because the history does not show a watch that has stalled. */
+    @Override
+    public void readFinalState(ClientSession session) throws Exception {
+        requireProgress("the last write keeps failing", () -> put(session));
+        Watcher fromStart = new Watcher(session.assignedMember());
+        fromStart.restartAt(2);
+        watchers.add(fromStart);
+        for (Watcher watcher : watchers) {
+            requireProgress("a watch on " + watcher.member + " does not reach revision " + lastWrite, () -> {
+                watcher.poll(session);
+                return watcher.from > lastWrite.get();
+            });
+        }
+    }
+
+    /** A client's position in a watch. One thread uses it at a time. */
+    private final class Watcher {
+        private final long number = ids.incrementAndGet();
+        private final Member member;
+        private long watchId;
+        private long from;
+
+        Watcher(Member member) {
+            this.member = member;
+        }
+
+        void restartAt(long revision) {
+            watchId++;
+            from = revision;
+        }
+
+        void poll(ClientSession session) throws IOException, InterruptedException {
+            JsonNode response = call(
+                            session, member, Map.of("f", "watch", "watcher", number, "id", watchId, "from", from))
+                    .orElse(null);
+            if (response == null) {
+                restartAt(from); // The lost response may have had events.
+            } else if (response.has("snapshot")) {
+                compactedSnapshots.addAndGet(from == 0 ? 0 : 1);
+                from = response.path("snapshot").asLong() + 1;
+            } else {
+                for (JsonNode event : response.path("events")) {
+                    events.incrementAndGet();
+                    from = event.path(0).asLong() + 1;
+                }
+            }
+        }
+    }
+
+    @Override
+    public Verdict checkHistory(HistoryRecorder recorder) throws IOException {
+        Verdict verdict = super.checkHistory(recorder);
+        return verdict.isLinearizable() && (events.get() == 0 || compactedSnapshots.get() == 0)
+                ? new Verdict.Unknown("the watches received only " + deliveries())
+                : verdict;
+    }
+
+    private String deliveries() {
+        return events + " events and " + compactedSnapshots + " snapshots after a compaction";
+    }
+
+    @Override
+    public List<String> measurements() {
+        return List.of(reportedFailures(), "store-watch: " + deliveries());
+    }
+
+    @Override
+    public String checkedPropertyName() {
+        return "no watch event is lost, duplicated or reordered";
+    }
+}
