@@ -179,7 +179,10 @@ final class LeaseCallBatcher {
         if (!isLocal) {
             nextSendNanos = now + (calls.size() > 1 ? BUSY_BATCH_INTERVAL_NANOS : BATCH_INTERVAL_NANOS);
         }
-        if (!calls.isEmpty()) {
+        if (calls.isEmpty()) {
+            // All calls were answered late or have timed out. No response will follow, so the worker must go idle now.
+            worker.execute(this::sendPendingCalls);
+        } else {
             inFlight = calls;
             sentNanos = now;
             long number = ++requestNumber;

@@ -136,6 +136,22 @@ class LeaseCallBatcherTest {
     }
 
     @Test
+    void renewals_continue_after_a_response_that_arrives_just_before_the_resend() {
+        for (int millis = 900; millis < 1_400; millis += 10) {
+            CompletableFuture<Boolean> delay = new CompletableFuture<>();
+            leader = request -> delay.thenCompose(over -> echoResponse(request));
+            CompletableFuture<TimeToLive> slow = renewLease(1);
+            time.advance(Duration.ofMillis(millis));
+            delay.complete(true);
+            time.advance(TIMEOUT);
+
+            assertThat(slow).isCompleted();
+            assertThat(renewLease(2)).as("after a delay of %d ms", millis).isCompleted();
+            time.advance(TIMEOUT);
+        }
+    }
+
+    @Test
     void unexpected_error_is_reported_as_an_unknown_outcome() {
         makeLeaderFailWith(new IllegalStateException("broken"));
         CompletableFuture<TimeToLive> call = renewLease(1);
