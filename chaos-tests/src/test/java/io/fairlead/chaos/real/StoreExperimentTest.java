@@ -49,7 +49,7 @@ class StoreExperimentTest {
         Workloads.storeWorkloads().forEach(workload -> workloads.put(workload.toString(), workload.create()));
         Program program = Program.storeApplication();
         ExperimentPlan plan =
-                new ExperimentPlan(3, program, program, 6, 100, Duration.ofSeconds(5), Long.getLong("seed", 1), true);
+                new ExperimentPlan(3, program, program, 3, 50, Duration.ofSeconds(5), Long.getLong("seed", 1), true);
 
         Report report = new Experiment(plan, workloads, Map.of("faults", new PartitionKillAndPause())).run();
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.fairlead.server.logging.MemberLog;
 import io.fairlead.store.Codec;
 import io.fairlead.store.FairleadStore;
 import io.fairlead.store.StoreException;
@@ -92,6 +93,7 @@ public final class StoreApplication {
             failure.printStackTrace();
             Runtime.getRuntime().halt(1); // An unexpected exit fails the experiment.
         });
+        MemberLog.enable();
         System.setProperty("sun.net.httpserver.nodelay", "true");
         Options options = Options.parse(args);
         StoreApplication application = new StoreApplication(options);
