@@ -15,10 +15,10 @@ import java.util.Arrays;
  *
  * <p><b>Threads:</b> only the applier thread writes. Any thread may call {@link #find} after it has acquired its view.
  *
- * <p><b>Memory:</b> one array that grows up to 8 MiB; nothing is allocated per version.
+ * <p><b>Memory:</b> one array that grows up to 8 MiB, or 512 KiB in a small heap; nothing is allocated per version.
  */
 final class HotVersionCache {
-    private static final int MAX_SLOTS = 1 << 14;
+    private static final int MAX_SLOTS = Runtime.getRuntime().maxMemory() < (100 << 20) ? 1 << 10 : 1 << 14;
     private static final int INITIAL_SLOTS = 1 << 6;
     private static final int SLOT_BYTES = 512;
     private static final int WAYS = 8;
