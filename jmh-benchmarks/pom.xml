@@ -24,6 +24,7 @@
     <dependency><groupId>io.fairlead</groupId><artifactId>raft-core</artifactId></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>raft-transport-netty</artifactId></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>kv-statemachine</artifactId></dependency>
+    <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-store</artifactId></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>kv-server</artifactId></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>chaos-tests</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

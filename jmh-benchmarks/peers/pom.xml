@@ -9,7 +9,7 @@
   <version>0.1.0-SNAPSHOT</version>
 
   <name>Fairlead :: jmh-benchmarks :: peers</name>
-  <description>Other Raft libraries under the embedded benchmark. Built with -Ppeers only; never published.</description>
+  <description>Other Raft libraries and embedded stores, for comparisons. Built with -Ppeers only; never published.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -29,6 +29,8 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.20</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><version>2.0.20</version></dependency>
     <dependency><groupId>com.alipay.sofa</groupId><artifactId>jraft-core</artifactId><version>1.3.15</version></dependency>
+    <dependency><groupId>com.alipay.sofa</groupId><artifactId>jraft-rheakv-core</artifactId><version>1.3.15</version></dependency>
+    <dependency><groupId>com.hazelcast</groupId><artifactId>hazelcast</artifactId><version>5.3.8</version></dependency>
     <dependency><groupId>io.microraft</groupId><artifactId>microraft</artifactId><version>0.7</version></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>3.3.0</version></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>3.3.0</version></dependency>

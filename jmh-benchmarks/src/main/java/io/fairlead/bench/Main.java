@@ -6,6 +6,7 @@ import io.fairlead.bench.compare.FleetCommand;
 import io.fairlead.bench.compare.ManyCommand;
 import io.fairlead.bench.compare.RegistryCommand;
 import io.fairlead.bench.embedded.EmbeddedCommand;
+import io.fairlead.bench.store.StoresCommand;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Command;
             FleetCommand.class,
             EmbeddedCommand.class,
             GroupsCommand.class,
+            StoresCommand.class,
             ChartsCommand.class
         })
 public final class Main {

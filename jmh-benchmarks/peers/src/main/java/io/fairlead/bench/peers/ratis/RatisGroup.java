@@ -1,8 +1,8 @@
 package io.fairlead.bench.peers.ratis;
 
 import io.fairlead.bench.embedded.EmbeddedGroup;
+import io.fairlead.bench.net.Ports;
 import io.fairlead.bench.peers.LeaderFinder;
-import io.fairlead.bench.peers.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.fairlead.bench.peers;
+package io.fairlead.bench.net;
 
 import java.io.IOException;
 import java.net.InetAddress;
