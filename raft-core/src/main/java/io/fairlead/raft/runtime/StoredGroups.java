@@ -102,6 +102,10 @@ final class StoredGroups {
             Configuration newest = NewestConfigurationStore.open(disk, OfflineGroups.directoryOf(groupId))
                     .pickNewer(new ConfigurationAt(EntryId.ZERO, Configuration.empty()))
                     .configuration();
+            if (newest.members().isEmpty()) {
+                // The member has learned nothing since an earlier deletion, so the result of that one still holds.
+                return disk.exists(markerPath(ABANDONED, groupId));
+            }
             return newest.contains(memberId) && newest.members().size() > 1;
         } catch (AtomicFile.CorruptFileException e) {
             return true;

@@ -164,6 +164,10 @@ class StoredGroupsTest {
         node.deleteGroup(1);
 
         assertThatThrownBy(() -> use(node, 1)).isInstanceOf(InvalidConfigException.class);
+        close(node.openGroup(1, Membership.of(), new CommandCounter()));
+        assertThat(node.deleteGroup(1)).isTrue();
+        assertThatThrownBy(() -> use(node, 1)).as("after a second deletion").isInstanceOf(InvalidConfigException.class);
+
         RaftGroup<Long> again = node.openGroup(1, Membership.of(), new CommandCounter());
         assertThat(again.status().standing()).isEqualTo(Standing.UNPROVEN);
         time.advanceTime(5_000_000_000L);
