@@ -54,6 +54,10 @@ final class DiskStallMonitor {
         if (isAtLeastElectionTimeouts(STEP_DOWN_TIMEOUTS, unsyncedNanos)) {
             server.roles.stepDown("the disk is stalled, and no other member took over", now);
         } else {
+            server.outbox.onAutomaticTransfer(
+                    successor.peer,
+                    "the disk is stalled: a write has waited " + unsyncedNanos / 1_000_000
+                            + " ms for a sync; if that is normal for this disk, raise electionTimeout");
             leadership.leadershipTransfer().start(0, successor.peer, now);
         }
     }

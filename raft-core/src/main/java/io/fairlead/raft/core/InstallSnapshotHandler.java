@@ -22,6 +22,8 @@ final class InstallSnapshotHandler {
     private @Nullable SnapshotMeta snapshot;
     private long from;
     private boolean installing;
+    private long firstProgressNanos = Progress.NEVER;
+    private long lastProgressNanos;
 
     InstallSnapshotHandler(RaftServer server, AppendEntriesHandler appendHandler) {
         this.server = server;
@@ -61,14 +63,37 @@ final class InstallSnapshotHandler {
             appendHandler.queueAcknowledgment(offer.from(), last.index(), 0, 0);
         } else if (isCurrentSnapshot(offered.id()) && (installing || from == offer.from())) {
             sendFetchStatus(offer.from(), offered.id(), Status.FETCHING);
-        } else if (!installing) {
+        } else if (!installing && (isCurrentSnapshot(offered.id()) || !isFetchAdvancing(now))) {
             // Accept the snapshot even if its configuration lacks this member: the entry that adds the member may come
             // later, and may need its acknowledgment to commit. If another leader offered the same snapshot before,
             // switch to the new sender, because the previous one may be down.
             snapshot = offered;
             from = offer.from();
+            firstProgressNanos = Progress.NEVER;
             server.outbox.fetchSnapshot(from, offered);
         }
+    }
+
+    void onFetchProgress(long snapshotId, long now) {
+        if (isCurrentSnapshot(snapshotId)) {
+            if (firstProgressNanos == Progress.NEVER) {
+                firstProgressNanos = now;
+            }
+            lastProgressNanos = now;
+        }
+    }
+
+    /**
+     * Returns whether the current fetch should finish although another snapshot is offered. Any member's snapshot is
+     * committed state, and a fetch that restarts with each new leader might never end. The more work would be lost,
+     * the longer it may pause. The leader repeats an unanswered offer, which then replaces a stalled fetch.
+     */
+    private boolean isFetchAdvancing(long now) {
+        if (snapshot == null || firstProgressNanos == Progress.NEVER) {
+            return false;
+        }
+        long maxPauseNanos = server.settings.electionTimeoutNanos() + (lastProgressNanos - firstProgressNanos) / 2;
+        return now - lastProgressNanos < maxPauseNanos;
     }
 
     private boolean isCurrentSnapshot(long snapshotId) {

@@ -34,6 +34,7 @@ final class LeaderPriorityPolicy {
                         && progress.matchIndex() >= server.log.commitIndex());
         if (preferred != null) {
             nextAttempt = now + RETRY_TIMEOUTS * server.settings.electionTimeoutNanos();
+            server.outbox.onAutomaticTransfer(preferred.peer, "the target has a higher priority");
             leadership.leadershipTransfer().start(0, preferred.peer, now);
         }
     }

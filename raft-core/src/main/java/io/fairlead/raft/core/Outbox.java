@@ -98,6 +98,9 @@ public interface Outbox {
      */
     default void onBootstrapMismatch(long member, String reason) {}
 
+    /** Reports that this leader starts a leadership transfer that no caller has requested. */
+    default void onAutomaticTransfer(long target, String reason) {}
+
     /** Reports that a log compaction has ended, so that the log may have disk space to give back. */
     default void onLogCompacted() {}
 

@@ -214,6 +214,11 @@ public final class RaftServer {
         return leadership == null ? null : leadership.progressOf(peer);
     }
 
+    /** Called when more bytes of the snapshot requested by {@link Outbox#fetchSnapshot} have been stored. */
+    public void onSnapshotFetchProgress(long snapshotId, long now) {
+        snapshotHandler.onFetchProgress(snapshotId, now);
+    }
+
     /** Called when the snapshot requested by {@link Outbox#fetchSnapshot} has been fetched and is durable. */
     public void onSnapshotReceived(SnapshotMeta snapshot, long now) {
         snapshotHandler.onSnapshotReceived(snapshot);

@@ -17,6 +17,7 @@ import io.fairlead.raft.spi.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +89,30 @@ final class AdminContext {
     /** Returns the time of the last contact with a leader. A quiescent member relies on the heartbeats of nodes. */
     long lastLeaderContact(long now) {
         return server.isQuiesced() ? now : Math.min(now, server.lastLeaderContactNanos());
+    }
+
+    /** Describes a voter whose transport advertises another address than the group uses. A join moves only learners. */
+    Optional<String> describeMovedVoter() {
+        HostContext host = group.host();
+        if (!host.transportStarted().get()
+                || !server.configuration().isVoter(self)
+                || host.peers().newAddresses().containsKey(self)) {
+            return Optional.empty();
+        }
+        String advertised;
+        try {
+            advertised = host.transport().advertisedAddress();
+        } catch (RuntimeException e) {
+            return Optional.empty(); // A member that has already joined does not need to advertise an address.
+        }
+        return server.configuration()
+                .member(self)
+                .filter(stored -> !stored.address().equals(advertised))
+                .map(stored ->
+                        "this member advertises " + advertised + ", but the group contacts it at " + stored.address()
+                                + ", and join() does not move a voter. If it has moved, restart it at the old address, or"
+                                + " change its address with changeMembership() on the leader. Without a leader, pass the"
+                                + " addresses to RaftNode.Builder.newAddresses on all members");
     }
 
     /** Stops the group after this member's removal, unless the settings keep it open. */

@@ -39,6 +39,7 @@ final class AdminRequests {
     private final JoinHandler joins;
     private final List<AdminTask> tasks = new ArrayList<>();
     private boolean isTimerSet;
+    private boolean wasJoinCalled;
     private @Nullable RaftException stopFailure;
 
     AdminRequests(AdminContext context) {
@@ -97,6 +98,7 @@ final class AdminRequests {
                                     "member " + context.self
                                             + " has bootstrapped a group of its own; to join another one, open it with Membership.of() and an empty data directory")));
         } else {
+            wasJoinCalled = true;
             startTask(new JoinTask(context, addresses, asVoter, done, now), now);
         }
     }
@@ -118,11 +120,14 @@ final class AdminRequests {
         startTask(new LeaveTask(context, done, now), now);
     }
 
-    /** Returns a finding for {@code explain()} for each join in progress. */
+    /** Returns a finding for {@code explain()} for each join in progress, and for an address that a join did not store. */
     List<String> describeJoins() {
-        return joinTasks().stream()
-                .map(join -> "this member is joining the group: " + join.describe())
-                .toList();
+        List<String> findings = new ArrayList<>();
+        joinTasks().forEach(join -> findings.add("this member is joining the group: " + join.describe()));
+        if (wasJoinCalled) {
+            context.describeMovedVoter().ifPresent(findings::add);
+        }
+        return findings;
     }
 
     private List<JoinTask> joinTasks() {

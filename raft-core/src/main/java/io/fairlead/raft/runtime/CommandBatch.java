@@ -82,10 +82,11 @@ final class CommandBatch<R> {
             // Attach the details as a suppressed exception, so that the application still gets its own exception type.
             e.addSuppressed(new GroupStoppedException(
                     "the state machine failed at entry " + failed.index() + " of term " + failed.term()
-                            + ", a command of " + failed.payloadLength() + " bytes, and will fail in the same way on"
-                            + " every member: " + e
-                            + ". Change the state machine to return a result for this command, even an error result,"
-                            + " and restart the members: they will apply the command again",
+                            + ", a command of " + failed.payloadLength() + " bytes: " + e
+                            + ". If the cause is local, such as a full disk, correct it and restart this member."
+                            + " If the command is the cause, it fails on every member: change the state machine to"
+                            + " return a result for this command, even an error result, and restart the members:"
+                            + " they will apply the command again",
                     Effect.UNKNOWN));
             throw e;
         }

@@ -424,6 +424,16 @@ final class Effects<R> implements Outbox, Applier.Listener {
     }
 
     @Override
+    public void onAutomaticTransfer(long target, String reason) {
+        log.info(
+                "transferring leadership: group={} member={} target={} because={}",
+                context.groupId(),
+                host.memberId(),
+                target,
+                reason);
+    }
+
+    @Override
     public void onSnapshotOfferFailed(long peer) {
         snapshots.onSnapshotOfferFailed(peer);
     }

@@ -100,8 +100,13 @@ final class ForwardedRequest {
                     "");
         }
         return now - startNanos >= context.config.requestTimeout().toNanos()
-                ? Reply.notLeader("no leader accepted the request within requestTimeout", "")
+                ? Reply.notLeader("no leader accepted the request within " + callerTimeoutName(), "")
                 : null;
+    }
+
+    /** Names the limit that the caller sees. A leave makes new requests until its own limit is reached. */
+    private String callerTimeoutName() {
+        return request.kind() == Kind.LEAVE ? "membershipTimeout" : "requestTimeout";
     }
 
     private @Nullable Reply checkReceiverResponds(long now) {

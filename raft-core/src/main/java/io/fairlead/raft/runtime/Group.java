@@ -63,6 +63,7 @@ public final class Group<R> implements RaftGroup<R> {
     private final Runnable onClosed;
     private final ThreadGuard loopGuard;
     private final ThreadGuard applierGuard;
+    private final ApplyThreadProbe applyThreadProbe;
     private final CompletableFuture<Void> stopped;
     private volatile boolean closing;
 
@@ -95,6 +96,7 @@ public final class Group<R> implements RaftGroup<R> {
         this.requestTimeoutNanos = host.config().requestTimeout().toNanos();
         this.source = context.random().nextId();
         this.watchdog = new RequestWatchdog(context, pending, callbackFailures);
+        this.applyThreadProbe = new ApplyThreadProbe(workers, host.clock(), host.config());
         this.expiredReads = new ExpiredBacklog(workers.applier(), maxPendingReads);
         this.events = new EventDispatcher(context.groupId(), host.memberId(), callbackFailures);
         this.timeoutAdvisor = new ElectionTimeoutAdvisor(
@@ -448,7 +450,10 @@ public final class Group<R> implements RaftGroup<R> {
                     findings.addAll(effects.snapshotCoordinator().describeFailures());
                     findings.addAll(0, effects.adminRequests().describeJoins());
                     findings.addAll(timeoutAdvisor.recommendations());
-                    context.workers().notifier().execute(() -> done.complete(List.copyOf(findings)));
+                    applyThreadProbe.check(blocked -> {
+                        findings.addAll(blocked);
+                        done.complete(List.copyOf(findings));
+                    });
                 })
                 .exceptionally(failure -> List.of(String.valueOf(failure.getMessage())));
     }
@@ -634,11 +639,12 @@ public final class Group<R> implements RaftGroup<R> {
     private void closeRemainingStages(@Nullable Throwable cause) {
         onEnding.run();
         effects.releaseLogMemory();
+        boolean removed = cause instanceof GroupStoppedException stop && stop.isRemoval();
         GroupWorkers workers = context.workers();
         effects.applier()
                 .queueTask(new ApplierTask.Close(error -> workers.background().execute(() -> {
-                    Throwable failure =
-                            closeAndKeepFirstFailure(effects.snapshotCoordinator()::close, firstOf(cause, error));
+                    Throwable failure = closeAndKeepFirstFailure(
+                            () -> effects.snapshotCoordinator().close(removed), firstOf(cause, error));
                     workers.snapshots()
                             .execute(() ->
                                     effects.logWriter().close(logError -> finishClose(firstOf(failure, logError))));
@@ -664,6 +670,7 @@ public final class Group<R> implements RaftGroup<R> {
             // One task does both, because a node that closes no longer waits for a group that is unregistered.
             Throwable failure = closeAndKeepFirstFailure(onClosed::run, storeFailure);
             published.publishStopCause(failure);
+            applyThreadProbe.onResponse(); // The workers may close before a queued probe returns.
             if (failure == null) {
                 stopped.complete(null);
             } else {

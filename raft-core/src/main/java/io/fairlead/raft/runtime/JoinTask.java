@@ -81,7 +81,11 @@ final class JoinTask implements AdminTask {
         }
         completeIfDurable();
         // A voter finds out from its pre-vote that it was removed while it was down. A learner has to ask.
-        if (succeeded && (contactNanos >= startNanos || server.configuration().isVoter(context.self))) {
+        if (succeeded
+                && host.transportStarted().get()
+                && (contactNanos >= startNanos || server.configuration().isVoter(context.self))) {
+            context.describeMovedVoter()
+                    .ifPresent(problem -> host.peers().warnOfUnusedAddresses(context.group.groupId(), problem));
             end();
         }
         boolean isLeaderSilent = now - Math.max(startNanos, contactNanos)

@@ -191,9 +191,12 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
         snapshots.failPendingRequests(failure);
     }
 
-    /** Cancels any snapshot download. Must run on the background worker. */
-    void close() {
+    /** Cancels any snapshot download, and deletes it if this member was removed. Must run on the background worker. */
+    void close(boolean removed) throws IOException {
         fetcher.close();
+        if (removed) {
+            context.snapshots().deleteObsolete(null);
+        }
     }
 
     /** Provides a snapshot at {@code minIndex} or later, for a follower that needs entries that have been compacted. */
@@ -297,6 +300,11 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
         if (fetching != null && fetching.id() == snapshotId) {
             fetching = null;
         }
+    }
+
+    @Override
+    public void onSnapshotFetchProgress(SnapshotMeta snapshot) {
+        inbox.offer(now -> core.get().onSnapshotFetchProgress(snapshot.id(), now));
     }
 
     @Override

@@ -52,6 +52,9 @@ final class SnapshotFetcher {
 
     /** Receives the outcome of a snapshot download. <b>Threads:</b> called on the background worker. */
     interface Listener {
+        /** Reports that another chunk is stored. */
+        default void onSnapshotFetchProgress(SnapshotMeta snapshot) {}
+
         /** Reports that the snapshot is completely downloaded, verified and durable. */
         void onSnapshotFetched(SnapshotMeta snapshot);
 
@@ -257,6 +260,7 @@ final class SnapshotFetcher {
             }
             incoming.write(next.data().duplicate());
             fetch.received += length;
+            listener.onSnapshotFetchProgress(fetch.snapshot);
             fetch.timelyChunks++;
             if (fetch.timelyChunks >= fetch.growsAfterChunks) {
                 fetch.timelyChunks = 0;

@@ -46,6 +46,11 @@ final class SnapshotTransfers {
             this.progressNanos = now;
             this.workingNanos = now;
         }
+
+        /** A peer that has not begun this download may be finishing an older snapshot from an earlier leader. */
+        long compactableUpTo() {
+            return installed || servedBytes > 0 ? index : 0;
+        }
     }
 
     /** Records that a peer waits for a snapshot at {@code minIndex} or later. */
@@ -122,6 +127,6 @@ final class SnapshotTransfers {
     long compactableUpTo(long limit) {
         return isEmpty()
                 ? limit
-                : byPeer.values().stream().mapToLong(transfer -> transfer.index).reduce(limit, Math::min);
+                : byPeer.values().stream().mapToLong(Transfer::compactableUpTo).reduce(limit, Math::min);
     }
 }

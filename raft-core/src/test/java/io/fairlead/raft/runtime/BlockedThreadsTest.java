@@ -76,6 +76,17 @@ class BlockedThreadsTest {
     }
 
     @Test
+    void explain_names_the_apply_thread_while_it_is_blocked() {
+        SteppedCluster cluster = new SteppedCluster(1, settings -> settings).start();
+        SteppedNode node = cluster.node(1);
+        node.pauseWorker(SteppedNode.APPLIER);
+        assertThat(cluster.awaitResult(node.group().explain())).anyMatch(finding -> finding.contains("apply thread"));
+
+        node.resumeWorker(SteppedNode.APPLIER);
+        assertThat(cluster.awaitResult(node.group().explain())).noneMatch(finding -> finding.contains("apply thread"));
+    }
+
+    @Test
     void change_that_timed_out_before_it_started_is_never_made() {
         SteppedCluster cluster = new SteppedCluster(1, settings -> settings).start();
         RaftGroup<Long> group = cluster.node(1).group();

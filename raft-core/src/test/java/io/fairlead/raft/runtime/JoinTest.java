@@ -100,6 +100,20 @@ class JoinTest {
     }
 
     @Test
+    void voter_that_joins_again_at_another_address_is_told_how_to_move() {
+        SteppedNode node = joinedMember();
+        node.address = "moved";
+        cluster.awaitResult(join(restart(node)));
+        assertThat(cluster.awaitResult(node.group().explain()))
+                .anyMatch(finding -> finding.contains("advertises moved, but the group contacts it at member-4"));
+
+        cluster.advanceTime(Duration.ofSeconds(1));
+        cluster.awaitResult(cluster.node(1).group().changeMembership(cluster.initial.withVoter(4, "moved"), -1));
+        cluster.awaitConvergence();
+        assertThat(cluster.awaitResult(node.group().explain())).noneMatch(finding -> finding.contains("advertises"));
+    }
+
+    @Test
     void finished_join_succeeds_again_without_any_other_member() {
         SteppedNode node = joinedMember();
         cluster.nodes().forEach(SteppedNode::crash);

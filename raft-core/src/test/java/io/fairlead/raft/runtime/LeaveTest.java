@@ -19,6 +19,14 @@ class LeaveTest {
     }
 
     @Test
+    void leave_without_a_leader_names_the_timeout_that_ended_it() {
+        var left = cluster.startNewNode(4).group().leave();
+        cluster.advanceTime(cluster.config.membershipTimeout());
+
+        assertThat(cluster.awaitFailure(left)).hasMessageContaining("within membershipTimeout");
+    }
+
+    @Test
     void all_members_leave_at_once_except_the_last_voter() {
         var leaves = cluster.nodes().stream()
                 .map(node -> node.group().leave().handle((none, failure) -> String.valueOf(failure)))

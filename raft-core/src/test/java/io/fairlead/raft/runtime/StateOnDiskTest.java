@@ -77,6 +77,40 @@ class StateOnDiskTest {
         assertThat(learner.machine.restores).isOne();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void checkpoints_work_with_a_custom_store_that_overrides_no_default_method(boolean persistent) throws IOException {
+        leader.stop();
+        directory = Files.createDirectory(directory.resolve("custom"));
+        leader = new Replica(1);
+        learner = new Replica(2);
+        for (Replica replica : List.of(leader, learner)) {
+            replica.stores = new MemoryStores();
+            replica.machine.persistent = persistent;
+        }
+        leader.start();
+        beginTransfer();
+        awaitLearner();
+
+        learner.restart();
+        write(1, 1);
+        awaitLearner();
+        assertThat(learner.machine.count).isEqualTo(6);
+        assertThat(learner.machine.restores).isEqualTo(persistent ? 1 : 2);
+        assertThat(learner.snapshotContents()).isEmpty();
+    }
+
+    @Test
+    void member_that_leaves_deletes_its_partial_download() throws IOException {
+        beginTransfer();
+        assertThat(learner.snapshotContents()).isNotEmpty();
+
+        cluster.awaitResult(learner.group().leave());
+        cluster.advanceTimeUntil("the stop", learner.group()::isStopped);
+
+        assertThat(learner.snapshotContents()).isEmpty();
+    }
+
     @Test
     void sender_serves_hard_links_in_place() throws IOException {
         beginTransfer();
@@ -255,6 +289,9 @@ class StateOnDiskTest {
         final long id;
         final Path home;
         final FileCounter machine;
+
+        @Nullable MemoryStores stores;
+
         private final Random random;
         private @Nullable RaftNode node;
         private @Nullable RaftGroup<Long> group;
@@ -271,8 +308,11 @@ class StateOnDiskTest {
             if (!machine.persistent) {
                 machine.loseState();
             }
-            node = RaftNode.builder()
-                    .clusterId(7)
+            RaftNode.Builder builder = RaftNode.builder();
+            if (stores != null) {
+                builder.stores(stores);
+            }
+            node = builder.clusterId(7)
                     .memberId(id)
                     .config(cluster.config)
                     .dataDirectory(home)
