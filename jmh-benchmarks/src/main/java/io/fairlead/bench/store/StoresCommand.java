@@ -86,6 +86,10 @@ public final class StoresCommand implements Callable<Integer> {
                                 CpuProfiler.JVM_OPTION,
                                 "-Djmh.shutdownTimeout=0",
                                 "-Dlogback.configurationFile=" + home().resolve("conf/logback.xml"),
+                                "--add-modules=java.se",
+                                "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
+                                "--add-opens=java.management/sun.management=ALL-UNNAMED",
+                                "--add-opens=jdk.management/com.sun.management.internal=ALL-UNNAMED",
                                 "--add-opens=java.base/java.lang=ALL-UNNAMED",
                                 "--add-opens=java.base/java.util=ALL-UNNAMED",
                                 "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED")
