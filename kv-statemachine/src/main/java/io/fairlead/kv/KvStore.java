@@ -199,16 +199,21 @@ public final class KvStore {
      * @return a result without a body; an error if the revision is compacted or in the future
      */
     public KvResult scan(KeyRange range, long revision, Consumer<KeyValue> visitor) {
+        return scanWhile(range, revision, entry -> {
+            visitor.accept(entry);
+            return true;
+        });
+    }
+
+    /** Works like {@link #scan}, but stops when the visitor returns false. */
+    public KvResult scanWhile(KeyRange range, long revision, Predicate<KeyValue> visitor) {
         counters.add(StoreCounters.Kind.RANGES, 1);
         return withKeySpace(keySpace -> {
             Optional<KvError> error = RangeQuery.checkRevision(keySpace, revision);
             if (error.isPresent()) {
                 return KvResult.failed(error.get());
             }
-            keySpace.scan(range, revision, true, version -> {
-                visitor.accept(version.toMessage());
-                return true;
-            });
+            keySpace.scan(range, revision, true, version -> visitor.test(version.toMessage()));
             return KvResult.of(keySpace.revision());
         });
     }

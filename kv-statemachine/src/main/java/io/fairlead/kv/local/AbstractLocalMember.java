@@ -122,4 +122,10 @@ public abstract class AbstractLocalMember implements LocalMember {
     public final void awaitThreads() {
         threads.join(CALLBACK_GRACE);
     }
+
+    /** Interrupts the callbacks that have outlasted {@link #awaitThreads}, except for the caller, and waits again. */
+    public final void interruptThreads(Set<Thread> exempt) {
+        threads.interrupt(exempt);
+        awaitThreads();
+    }
 }

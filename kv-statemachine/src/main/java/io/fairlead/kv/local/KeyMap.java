@@ -2,6 +2,7 @@ package io.fairlead.kv.local;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.proto.KeyValue;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record KeyMap(LocalMember member, ByteString prefix, int maxKeyBytes, boolean linearizable) {
     private static final int MAX_PAGE_BYTES = 4 << 20;
+    private static final int ENTRY_OVERHEAD_BYTES = 128;
 
     /**
      * Entries in key order.
@@ -69,14 +71,31 @@ public record KeyMap(LocalMember member, ByteString prefix, int maxKeyBytes, boo
 
     /** Reads a whole range. */
     public CompletionStage<Scan> list(KeyRange range) {
-        return member.read(linearizable, true, store -> scan(store, range));
+        return member.read(linearizable, true, store -> scan(store, range, member.maxListingBytes()))
+                .thenApply(scan -> scan.orElseThrow(() -> tooLarge(member)));
     }
 
-    /** Reads a range from one view of the store, which neither a write nor a compaction changes. */
-    static Scan scan(KvStore store, KeyRange range) {
+    /**
+     * Reads a range from one view of the store, which neither a write nor a compaction changes. The result is empty if the
+     * entries exceed the limit.
+     */
+    static Optional<Scan> scan(KvStore store, KeyRange range, long maxBytes) {
         List<KeyValue> entries = new ArrayList<>();
-        long revision = store.scan(range, 0, entries::add).revision();
-        return new Scan(entries, revision, null);
+        long[] bytes = {0};
+        KvResult result = store.scanWhile(range, 0, entry -> {
+            entries.add(entry);
+            bytes[0] += entry.getKey().size() + entry.getValue().size() + ENTRY_OVERHEAD_BYTES;
+            return bytes[0] <= maxBytes;
+        });
+        return bytes[0] <= maxBytes ? Optional.of(new Scan(entries, result.revision(), null)) : Optional.empty();
+    }
+
+    static RuntimeException tooLarge(LocalMember member) {
+        return member.toException(KvResult.failed(
+                KvError.RESPONSE_TOO_LARGE,
+                "the entries exceed the limit of " + member.maxListingBytes()
+                        + " bytes for this heap: read them in pages with list(prefix, size),"
+                        + " and follow them with watch(prefix, afterRevision, listener)"));
     }
 
     /** Reads the first entries of a range at a revision, or at the current one if that is 0. */

@@ -37,6 +37,11 @@ public interface LocalMember {
     /** Returns a revision that includes every operation that has completed on this member, also during a restart. */
     long revision();
 
+    /** Returns the size limit of a listing without pages, and of the snapshot of a watch. */
+    default long maxListingBytes() {
+        return Long.MAX_VALUE;
+    }
+
     /** Opens a watch stream. It delivers nothing during or after a {@linkplain Listener#onRestarted restart}. */
     WatchStream watch(WatchListener listener);
 

@@ -52,6 +52,13 @@ final class MemberThreads {
         }
     }
 
+    /** Interrupts all threads but the caller and the exempt ones. */
+    void interrupt(Set<Thread> exempt) {
+        threads.stream()
+                .filter(thread -> !thread.equals(Thread.currentThread()) && !exempt.contains(thread))
+                .forEach(Thread::interrupt);
+    }
+
     private Optional<Thread> anyOther() {
         return threads.stream()
                 .filter(thread -> thread.isAlive() && !thread.equals(Thread.currentThread()))

@@ -280,7 +280,10 @@ public final class RangeWatch implements AutoCloseable {
 
         private void startOverOrEnd(KvResult error) {
             if (receiver instanceof SnapshotReceiver target) {
-                read(store -> KeyMap.scan(store, range), snapshot -> startOver(snapshot, target));
+                read(
+                        store -> KeyMap.scan(store, range, member.maxListingBytes()),
+                        scan -> scan.ifPresentOrElse(
+                                snapshot -> startOver(snapshot, target), () -> end(KeyMap.tooLarge(member))));
             } else {
                 end(member.toException(error));
             }

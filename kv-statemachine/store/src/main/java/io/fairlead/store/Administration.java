@@ -145,7 +145,7 @@ final class Administration implements LocalMember.Listener {
     /** Removes the member at an address, and returns whether there was one. */
     CompletionStage<Boolean> remove(String address) {
         boolean isSelf = address.equals(member.settings.address());
-        CompletionStage<Boolean> removed = member.read(true, false, store -> true)
+        return member.read(true, false, store -> true)
                 .thenCompose(current ->
                         member.requests.submit(new PendingRequests.Request<Boolean>(member.requests, true, 0) {
                             @Override
@@ -164,7 +164,7 @@ final class Administration implements LocalMember.Listener {
                                 if (id == 0) {
                                     succeed(false);
                                 } else if (rest.voters().isEmpty()) {
-                                    fail(new StoreException(Reason.REJECTED, "the last member cannot leave the store"));
+                                    fail(Failures.lastMember());
                                 } else {
                                     CompletionStage<?> change =
                                             isSelf ? group.leave() : group.changeMembership(rest, version);
@@ -172,11 +172,6 @@ final class Administration implements LocalMember.Listener {
                                 }
                             }
                         }));
-        // A member that leaves may stop before it has the reply.
-        return removed.exceptionallyCompose(
-                failure -> isSelf && Failures.of(failure).reason() == Reason.REMOVED
-                        ? CompletableFuture.completedFuture(true)
-                        : CompletableFuture.failedFuture(failure));
     }
 
     void close() {

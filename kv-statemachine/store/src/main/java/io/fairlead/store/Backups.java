@@ -3,6 +3,7 @@ package io.fairlead.store;
 import io.fairlead.kv.KvBackup;
 import io.fairlead.kv.KvRestore;
 import io.fairlead.kv.KvStore;
+import io.fairlead.kv.bolt.CorruptFileException;
 import io.fairlead.kv.maintenance.DurableFiles;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -55,7 +56,12 @@ final class Backups {
         if (!Files.isRegularFile(file)) {
             throw new IOException("the backup " + file + " does not exist, or is not a file");
         }
-        KvRestore.verify(file);
+        try {
+            KvRestore.verify(file);
+        } catch (CorruptFileException e) {
+            throw new IOException(
+                    file + " is truncated, corrupt or not a backup: copy it again, or use another backup", e);
+        }
         try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
             in.skipNBytes(Files.size(file) - CHECKSUM_BYTES);
             return in.readLong();

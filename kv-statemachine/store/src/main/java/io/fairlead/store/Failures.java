@@ -28,7 +28,7 @@ final class Failures {
         }
         Reason reason = Reason.FAILED;
         if (cause instanceof GroupStoppedException stopped && stopped.isRemoval()) {
-            reason = Reason.REMOVED;
+            return removed();
         } else if (cause instanceof NotAcceptedException refused) {
             reason = switch (refused.reason()) {
                 case TOO_LARGE -> Reason.TOO_LARGE;
@@ -61,6 +61,16 @@ final class Failures {
                 ? "the store is full: remove entries, or raise maxBytes on all members"
                 : error.errorMessage().replaceFirst("^etcdserver: (mvcc: )?", "");
         return new StoreException(reason, error.error() == KvError.DONE_RESPONSE_TOO_LARGE, message, null);
+    }
+
+    static StoreException lastMember() {
+        return new StoreException(Reason.REJECTED, "the last member cannot leave the store");
+    }
+
+    static StoreException removed() {
+        return new StoreException(
+                Reason.REMOVED,
+                "this member has left the store or was removed: to return, it must join with an empty directory");
     }
 
     static StoreException withUnknownOutcome(StoreException failure) {

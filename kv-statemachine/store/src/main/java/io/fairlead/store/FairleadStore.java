@@ -10,13 +10,17 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A member of a replicated key-value store that runs inside the application. It offers maps, counters,
@@ -36,10 +40,16 @@ import org.jspecify.annotations.Nullable;
  * it. Operations that are in progress at the same time may be applied in any order.
  */
 public final class FairleadStore implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FairleadStore.class);
+
+    /** The threads that must not be interrupted. A callback of one store may be closing another. */
+    private static final Set<Thread> CLOSING_THREADS = ConcurrentHashMap.newKeySet();
+
     private final StoreMember member;
     private final Calls calls;
     private final Locks locks;
     private final Administration administration;
+    private final Departure departure;
     private final AtomicBoolean isClosing = new AtomicBoolean();
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
 
@@ -48,6 +58,7 @@ public final class FairleadStore implements AutoCloseable {
         calls = new Calls(member.callbacks());
         locks = new Locks(member, calls, settings.leaseTtl());
         administration = new Administration(member);
+        departure = new Departure(member, locks, administration);
     }
 
     /**
@@ -219,11 +230,14 @@ public final class FairleadStore implements AutoCloseable {
 
     /**
      * Removes this member from the store permanently, and stops it. Call {@link #close} afterward. The member can
-     * only return with an empty directory. The last member cannot leave. Locks that are still held, and entries that end
-     * with this member, remain until the lease expires.
+     * only return with an empty directory. It first releases its locks and the entries that end with it, like
+     * {@link #close}. That interrupts singleton tasks, so they should use {@link #leaveAsync}.
+     *
+     * <p>After a failure, the store remains usable. The last member, and one without a majority, are refused before anything
+     * is released.
      */
     public void leave() {
-        calls.await(remove(member.settings.address()), true);
+        calls.await(departure.leave(), true);
     }
 
     /**
@@ -232,7 +246,7 @@ public final class FairleadStore implements AutoCloseable {
      * @return a future for the end of the operation
      */
     public CompletableFuture<Void> leaveAsync() {
-        return calls.async(remove(member.settings.address()), done -> null);
+        return calls.async(departure.leave(), done -> null);
     }
 
     /**
@@ -256,7 +270,7 @@ public final class FairleadStore implements AutoCloseable {
     }
 
     private CompletionStage<Boolean> remove(String address) {
-        return administration.remove(address);
+        return address.equals(member.settings.address()) ? departure.leave() : administration.remove(address);
     }
 
     /**
@@ -273,25 +287,44 @@ public final class FairleadStore implements AutoCloseable {
     }
 
     /**
-     * {@return a future that completes when the store is closed} It fails with a {@link StoreException} if this
-     * member leaves, is removed or fails first.
+     * {@return a future that completes when the store is closed or this member has left} It fails with a {@link
+     * StoreException} if this member fails or is removed by another one first.
      */
     public CompletableFuture<Void> stopped() {
+        RuntimeException known = member.stopCause();
+        if (known != null) {
+            return isVoluntary(known) ? CompletableFuture.completedFuture(null) : CompletableFuture.failedFuture(known);
+        }
         return calls.async(administration.stopped(), cause -> {
-            if (Failures.of(cause).reason() != Reason.CLOSED) {
+            if (!isVoluntary(cause)) {
                 throw cause;
             }
             return null;
         });
     }
 
+    private boolean isVoluntary(RuntimeException stopCause) {
+        Reason reason = Failures.of(stopCause).reason();
+        return reason == Reason.CLOSED || (reason == Reason.REMOVED && departure.isRequested());
+    }
+
     /**
      * Stops this member, which remains part of the store and can be opened again. It releases the member's locks
      * and the entries that end with it, fails the pending operations, and ends its threads. Without a quorum it
-     * takes a few seconds, and the locks expire instead. Further calls have no effect.
+     * takes a few seconds, and the locks expire instead. Callbacks that still run 1 second after the stop are
+     * interrupted. Further calls have no effect.
      */
     @Override
     public void close() {
+        CLOSING_THREADS.add(Thread.currentThread());
+        try {
+            closeOnce();
+        } finally {
+            CLOSING_THREADS.remove(Thread.currentThread());
+        }
+    }
+
+    private void closeOnce() {
         if (isClosing.getAndSet(true)) {
             // The first call may be waiting for the callback or task that makes this one.
             if (!Thread.currentThread().getName().startsWith(StoreMember.THREAD_PREFIX)) {
@@ -309,7 +342,7 @@ public final class FairleadStore implements AutoCloseable {
             // A callback that also closes the store must return before its thread can end.
             released.complete(true);
             locks.awaitThreads();
-            member.awaitAllThreads();
+            member.endThreads(CLOSING_THREADS);
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
             }
@@ -326,6 +359,7 @@ public final class FairleadStore implements AutoCloseable {
         private String listenAddress = "";
         private List<String> peers = List.of();
         private List<String> joinAddresses = List.of();
+        private boolean hasEmptyPeers;
         private boolean joinsOnly;
         private boolean allowsJoining;
         private String clusterName = "fairlead";
@@ -340,6 +374,10 @@ public final class FairleadStore implements AutoCloseable {
 
         private Builder(Path directory) {
             this.directory = directory.toAbsolutePath().normalize();
+            // JNI passes paths in modified UTF-8, which encodes these characters differently.
+            require(
+                    this.directory.toString().codePoints().allMatch(Character::isBmpCodePoint),
+                    "RocksDB cannot open a path with an emoji or another character above U+FFFF: " + this.directory);
         }
 
         /**
@@ -386,6 +424,7 @@ public final class FairleadStore implements AutoCloseable {
          */
         public Builder peers(Collection<String> addresses) {
             peers = Addresses.parseLists(addresses);
+            hasEmptyPeers = peers.isEmpty();
             return this;
         }
 
@@ -532,7 +571,7 @@ public final class FairleadStore implements AutoCloseable {
          * Starts the member. It does not wait for its peers; see {@link
          * FairleadStore#awaitReady}.
          *
-         * @return the store, which must be closed
+         * @return the store, which keeps the JVM running until it is closed
          * @throws IllegalArgumentException if the settings contradict each other
          * @throws StoreException if the directory, the port or the backup cannot be used
          */
@@ -548,6 +587,11 @@ public final class FairleadStore implements AutoCloseable {
                     "set address(): peers, joining, listenAddress and TLS need it");
             require(!joinsOnly || !others.isEmpty(), "join() needs the address of another member");
             require(!joinsOnly || backup == null, "restoreFrom() creates a store, so use peers() instead of join()");
+            if (hasEmptyPeers && !joinsOnly) {
+                LOG.warn(
+                        "peers() is empty, so a new member creates a separate store of its own: directory={}",
+                        directory);
+            }
             return new FairleadStore(new StoreSettings(
                     directory,
                     address,

@@ -31,29 +31,39 @@ final class Locks {
 
     private final LocalMember member;
     private final Calls calls;
-    private final LocalLocks locks;
-    private final MemberLease lease;
-    private final LockLeasing leasing;
+    private final Duration ttl;
     private final Set<SingletonTask> tasks = ConcurrentHashMap.newKeySet();
+    private volatile Session session;
 
     /** Guarded by this, so that no task starts after the others were stopped. */
     private @Nullable RuntimeException stopCause;
 
+    /** The parts that cannot be used again after a release. */
+    private record Session(LocalLocks locks, MemberLease lease, LockLeasing leasing) {
+        static Session open(LocalMember member, Duration ttl) {
+            MemberLease lease = new MemberLease(member, ttl);
+            return new Session(new LocalLocks(member), lease, LockLeasing.shared(member, lease, GUARD_PREFIX));
+        }
+
+        CompletableFuture<Void> notifyHolders(RuntimeException cause) {
+            return CompletableFuture.allOf(locks.beginClose(cause), lease.beginClose(cause));
+        }
+    }
+
     Locks(LocalMember member, Calls calls, Duration ttl) {
         this.member = member;
         this.calls = calls;
-        locks = new LocalLocks(member);
-        lease = new MemberLease(member, ttl);
-        leasing = LockLeasing.shared(member, lease, GUARD_PREFIX);
+        this.ttl = ttl;
+        session = Session.open(member, ttl);
         member.addListener(this::stopTasks);
     }
 
     CompletionStage<Long> memberLease() {
-        return lease.id();
+        return session.lease().id();
     }
 
     CompletableFuture<Void> leaseLost() {
-        return lease.lost();
+        return session.lease().lost();
     }
 
     FencedLock lock(String name) {
@@ -98,12 +108,15 @@ final class Locks {
 
     private <T> CompletableFuture<T> acquire(
             ByteString prefix, Duration timeout, Executor executor, Function<Optional<FencedLock>, T> toResult) {
-        return locks.acquire(
-                prefix,
-                leasing,
-                timeout,
-                new LocalLocks.Delivery<>(
-                        executor, holder -> toResult.apply(holder.map(claim -> new FencedLock(member, calls, claim)))));
+        Session current = session;
+        return current.locks()
+                .acquire(
+                        prefix,
+                        current.leasing(),
+                        timeout,
+                        new LocalLocks.Delivery<>(
+                                executor,
+                                holder -> toResult.apply(holder.map(claim -> new FencedLock(member, calls, claim)))));
     }
 
     private static ByteString prefixOf(String name) {
@@ -124,10 +137,29 @@ final class Locks {
     void close(RuntimeException cause) {
         stopTasks(cause);
         long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
-        awaitAtMost(CompletableFuture.allOf(locks.beginClose(cause), lease.beginClose(cause)), STOP_TIMEOUT);
+        awaitAtMost(session.notifyHolders(cause), STOP_TIMEOUT);
         tasks.forEach(task -> task.awaitEnd(deadline - System.nanoTime()));
         if (tasks.stream().noneMatch(SingletonTask::isRunning)) {
-            awaitAtMost(lease.revoke(), REVOKE_TIMEOUT);
+            awaitAtMost(session.lease().revoke(), REVOKE_TIMEOUT);
+        }
+    }
+
+    /** Works like {@link #close}, but keeps the singleton tasks for a {@link #resume}. */
+    void suspend(RuntimeException cause) {
+        Session ending = session;
+        long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        awaitAtMost(ending.notifyHolders(cause), STOP_TIMEOUT);
+        CompletableFuture<Void> idle = CompletableFuture.allOf(
+                tasks.stream().map(SingletonTask::runEnded).toArray(CompletableFuture<?>[]::new));
+        awaitAtMost(
+                idle.thenCompose(ended -> ending.lease().revoke()),
+                REVOKE_TIMEOUT.plusNanos(deadline - System.nanoTime()));
+    }
+
+    /** Accepts requests again, with a new lease. */
+    synchronized void resume() {
+        if (stopCause == null) {
+            session = Session.open(member, ttl);
         }
     }
 

@@ -36,6 +36,7 @@ final class PeerMonitor {
     private long ticks;
     private volatile String unreachable = "";
     private volatile String conflict = "";
+    private volatile boolean othersHaveLeader;
 
     PeerMonitor(StoreSettings settings, RaftGroup<?> group, PeerTransport transport, Worker worker) {
         this.settings = settings;
@@ -64,6 +65,7 @@ final class PeerMonitor {
                     .whenComplete((done, failure) -> worker.schedule(TICK_NANOS, this::tick));
         } else {
             unreachable = "";
+            othersHaveLeader = false;
             conflict = listsStrangers ? conflict : "";
             worker.schedule(TICK_NANOS, this::tick);
         }
@@ -91,6 +93,11 @@ final class PeerMonitor {
             LOG.warn("a peer cannot be used: {}", found);
         }
         conflict = found;
+        // A follower may still name a leader that has crashed, so its reply counts only for a member that is joining.
+        othersHaveLeader = status.leader() == 0
+                && survey.replies().values().stream()
+                        .anyMatch(peer -> peer.members().contains(group.memberId())
+                                && (stored.members().isEmpty() ? peer.leader() != 0 : peer.leader() == peer.id()));
         unreachable = String.join("; ", survey.failures().values());
         current.put(group.memberId(), settings.address());
         Membership before = Membership.of(stored);
@@ -120,8 +127,17 @@ final class PeerMonitor {
     String problem() {
         return group.status().leader() != 0
                 ? conflict
-                : Stream.of("there is no leader, which needs a majority of the members", conflict, unreachable)
+                : Stream.of(describeMissingLeader(), conflict, unreachable)
                         .filter(text -> !text.isEmpty())
                         .collect(Collectors.joining("; "));
+    }
+
+    private String describeMissingLeader() {
+        if (!othersHaveLeader) {
+            return "there is no leader, which needs a majority of the members";
+        }
+        return "no leader has reached this member, although the others have one: check that they can connect to "
+                + settings.address()
+                + (settings.tls() == null ? "" : ", and that the TLS certificate of this member matches that host");
     }
 }

@@ -37,6 +37,7 @@ public final class SingletonTask implements AutoCloseable {
     private @Nullable CompletableFuture<FencedLock> request;
     private @Nullable FencedLock running;
     private boolean isInterrupted;
+    private CompletableFuture<Void> runEnded = CompletableFuture.completedFuture(null);
 
     /** The work of a singleton task. */
     @FunctionalInterface
@@ -83,6 +84,13 @@ public final class SingletonTask implements AutoCloseable {
         return !thread.isAlive();
     }
 
+    /** Returns a future for the end of the body's latest run. */
+    CompletableFuture<Void> runEnded() {
+        synchronized (monitor) {
+            return runEnded;
+        }
+    }
+
     /** Ends the task without blocking. */
     void stop() {
         synchronized (monitor) {
@@ -114,7 +122,7 @@ public final class SingletonTask implements AutoCloseable {
             try {
                 runWith(requestLock().join());
             } catch (RuntimeException e) {
-                if (!isStopped()) {
+                if (!isStopped() && Failures.of(e).reason() != StoreException.Reason.REMOVED) {
                     LOG.warn(
                             "singleton task cannot request its lock, and tries again: name={} reason={}",
                             name,
@@ -141,6 +149,7 @@ public final class SingletonTask implements AutoCloseable {
                     return;
                 }
                 running = lock;
+                runEnded = new CompletableFuture<>();
                 isInterrupted = false;
                 var unused = lock.lost().thenRun(() -> interrupt(lock));
             }
@@ -156,6 +165,7 @@ public final class SingletonTask implements AutoCloseable {
                 running = null;
                 var unused = Thread.interrupted();
             }
+            runEnded().complete(null);
             lock.close();
         }
     }

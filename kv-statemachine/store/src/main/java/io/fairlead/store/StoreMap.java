@@ -298,7 +298,8 @@ public final class StoreMap<V> {
     }
 
     /**
-     * Reads all entries with a prefix into memory.
+     * Reads all entries with a prefix into memory. This fails with {@code TOO_LARGE} if they exceed 1/6 of the maximum
+     * heap size, counting 128 extra bytes for each. Use {@linkplain #list(String, int) pages} for more.
      *
      * @param prefix the start of the keys; empty for all
      * @return the entries at one revision
@@ -339,7 +340,8 @@ public final class StoreMap<V> {
 
     /**
      * Delivers the current entries with a prefix, and then every change. This waits until the entries have been read,
-     * so a write that starts after it returns arrives as a change.
+     * so a write that starts after it returns arrives as a change. Every snapshot has the size limit of
+     * {@link #list(String)}.
      *
      * @param prefix the start of the keys; empty for all
      * @param listener receives the entries and changes

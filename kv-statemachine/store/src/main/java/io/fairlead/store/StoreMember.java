@@ -6,6 +6,9 @@ import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.local.AbstractLocalMember;
 import io.fairlead.kv.mvcc.StoreClosedException;
+import io.fairlead.kv.proto.AtomicWriteRequest;
+import io.fairlead.kv.proto.LeaseGrantRequest;
+import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.rocks.StorageException;
 import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchSpec;
@@ -17,6 +20,7 @@ import io.fairlead.raft.runtime.ThreadWorkers;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.store.StoreException.Reason;
 import java.io.IOException;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAccumulator;
@@ -54,7 +58,7 @@ final class StoreMember extends AbstractLocalMember {
                 return member;
             } catch (IOException | RuntimeException | Error e) {
                 member.close();
-                member.awaitAllThreads();
+                member.endThreads(Set.of());
                 throw e;
             }
         } catch (IOException | RuntimeException e) {
@@ -62,7 +66,8 @@ final class StoreMember extends AbstractLocalMember {
         }
     }
 
-    private void onFailed(StoreException cause) {
+    /** Stops serving, because the member has failed or was removed. */
+    void onFailed(StoreException cause) {
         if (cause.reason() != Reason.REMOVED) {
             LOG.error("the store has stopped: directory={}", settings.directory(), cause);
         }
@@ -76,7 +81,22 @@ final class StoreMember extends AbstractLocalMember {
             return CompletableFuture.failedFuture(new StoreException(
                     Reason.TOO_LARGE, "the request is larger than " + StoreSettings.MAX_REQUEST_BYTES + " bytes"));
         }
-        return requests.submit(new WriteRequest(requests, kind, request, revision));
+        // Only locks and the member's lease use these two commands. A full store needs them for a task that cleans up.
+        return switch (kind) {
+            case TXN -> writeIgnoringQuota(AtomicWriteRequest.newBuilder().setTxn((TxnRequest) request));
+            case LEASE_GRANT ->
+                writeIgnoringQuota(AtomicWriteRequest.newBuilder().addGrants((LeaseGrantRequest) request));
+            default -> requests.submit(new WriteRequest(requests, kind, request, revision));
+        };
+    }
+
+    private CompletionStage<KvResult> writeIgnoringQuota(AtomicWriteRequest.Builder request) {
+        return write(KvCommand.Kind.ATOMIC_WRITE, request.setIgnoresQuota(true).build());
+    }
+
+    @Override
+    public long maxListingBytes() {
+        return Runtime.getRuntime().maxMemory() / 6; // The decoded entries need as much again, or more.
     }
 
     @Override
@@ -196,8 +216,9 @@ final class StoreMember extends AbstractLocalMember {
         lifecycle.close();
     }
 
-    void awaitAllThreads() {
+    void endThreads(Set<Thread> exemptFromInterrupt) {
         awaitThreads();
+        interruptThreads(exemptFromInterrupt);
         if (!settings.address().isEmpty()) {
             PeerTransport.awaitSharedThread();
         }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -150,6 +151,10 @@ class StoreMemberTest {
                     .findFirst()
                     .orElseThrow();
             assertThat(Failures.of(refused).reason()).isEqualTo(Reason.NO_SPACE);
+            store.lock("cleanup").close();
+            assertThat(failureOf(() -> store.map("m", Codec.BYTES).put("k", value))
+                            .reason())
+                    .isEqualTo(Reason.NO_SPACE);
 
             store.member()
                     .write(
@@ -161,6 +166,38 @@ class StoreMemberTest {
                     .toCompletableFuture()
                     .join();
             await(() -> !putAsync(store, "a", value).join().isError());
+        }
+    }
+
+    @Test
+    void close_interrupts_a_blocked_callback() {
+        CompletableFuture<Boolean> interrupted;
+        try (FairleadStore store = FairleadStore.builder(root).open()) {
+            interrupted = store.stopped().thenApply(stopped -> {
+                try {
+                    new CountDownLatch(1).await();
+                    return false;
+                } catch (InterruptedException e) {
+                    return true;
+                }
+            });
+        }
+        assertThat(interrupted).succeedsWithin(StoreCluster.HANG_GUARD).isEqualTo(true);
+    }
+
+    @Test
+    void a_write_on_an_isolated_leader_has_an_unknown_outcome() {
+        try (StoreCluster cluster =
+                StoreCluster.start(root, 2, builder -> builder.electionTimeout(Duration.ofSeconds(2)))) {
+            int leader = cluster.leader();
+            StoreMap<String> map = cluster.store(leader).map("m", Codec.STRING);
+            map.put("k", "before");
+            cluster.isolate(leader);
+            CompletableFuture<Long> write = map.putAsync("k", "isolated");
+            StoreCluster.await(() -> !cluster.store(leader).status().isLeader());
+            cluster.stop(leader);
+
+            assertThat(failureOfFuture(write).isOutcomeUnknown()).isTrue();
         }
     }
 }

@@ -16,7 +16,9 @@ import io.fairlead.kv.maintenance.DurableFiles;
 import io.fairlead.store.StoreException.Reason;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -77,10 +79,14 @@ class StoreMembershipTest {
 
     @Test
     void a_store_that_ran_alone_grows_and_shrinks() throws IOException {
-        try (StoreCluster cluster = new StoreCluster(root, 0, builder -> builder.allowJoining(true))) {
+        try (StoreCluster cluster =
+                new StoreCluster(root, 0, builder -> builder.allowJoining(true).leaseTtl(Duration.ofHours(1)))) {
             put(cluster.open(0, FairleadStore.builder(cluster.directory(0)).requestTimeout(HANG_GUARD)), "a");
             FairleadStore first = cluster.restart(0);
+            FencedLock held = first.lock("l");
             assertThat(failureOf(first::leave).reason()).isEqualTo(Reason.REJECTED);
+            assertThat(held.isHeld()).isTrue();
+            held.close();
             FairleadStore second = cluster.open(1, cluster.builder(1).join(cluster.address(0)));
             cluster.open(2, cluster.builder(2).peers(cluster.address(0))).awaitReady(HANG_GUARD);
             assertThat(count(second)).isEqualTo(1);
@@ -95,8 +101,14 @@ class StoreMembershipTest {
 
             assertThat(second.removeMember(cluster.address(2))).isTrue();
             assertThat(second.removeMember(cluster.address(2))).isFalse();
+            first.map("m", Codec.STRING).withLifetime(Lifetime.MEMBER).put("k", "v");
+            held = first.lock("l");
+            SingletonTask task = first.runSingleton("s", lock -> new CountDownLatch(1).await());
+            await(task::isRunning);
             first.leave();
-            assertThat(failureOfFuture(first.stopped()).reason()).isEqualTo(Reason.REMOVED);
+            assertThat(held.isHeld()).isFalse();
+            assertThat(task.isRunning()).isFalse();
+            assertThat(first.stopped()).isCompleted();
 
             second = cluster.open(1, cluster.builder(1).join(cluster.address(0)));
             assertThat(count(second)).isEqualTo(1);

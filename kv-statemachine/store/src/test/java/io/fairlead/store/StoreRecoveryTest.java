@@ -22,7 +22,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -67,9 +69,15 @@ class StoreRecoveryTest {
     }
 
     @Test
-    void corruption_that_a_read_finds_is_repaired_behind_the_same_object() throws IOException {
-        try (StoreCluster cluster = StoreCluster.start(root, 3)) {
+    void corruption_that_a_read_finds_is_repaired_behind_the_same_object() throws Exception {
+        try (StoreCluster cluster = StoreCluster.start(root, 3, builder -> builder.leaseTtl(HANG_GUARD))) {
             FairleadStore store = cluster.store(0);
+            QueueListener<String> listener = new QueueListener<>();
+            store.map("m", Codec.STRING).watch("", listener);
+            assertThat(listener.next()).isInstanceOf(Listing.class);
+            FencedLock held = cluster.store(1).lock("l");
+            CompletableFuture<FencedLock> waiter = store.lockAsync("l");
+            await(() -> count(store) == 2);
             byte[] value = new byte[100_000];
             new Random(1).nextBytes(value);
             putAsync(store, "a", value).join();
@@ -97,7 +105,11 @@ class StoreRecoveryTest {
 
             assertThat(read.body()).containsSequence(value);
             assertThat(local.isOpen()).isFalse();
-            put(store, "c");
+            long revision = store.map("m", Codec.STRING).put("k", "v");
+            assertThat(listener.next()).isEqualTo(new Change<>("k", Optional.of("v"), revision));
+            assertThat(waiter).isNotDone();
+            held.close();
+            assertThat(waiter.get().token()).isGreaterThan(held.token());
         }
     }
 
@@ -122,6 +134,10 @@ class StoreRecoveryTest {
                         new StoreCluster(root.resolve("new"), 3, builder -> builder.restoreFrom(backup))) {
             put(old.store(0), "a");
             old.store(1).backup(backup);
+            Path cut = Files.write(
+                    root.resolve("cut"), Arrays.copyOf(Files.readAllBytes(backup), (int) Files.size(backup) - 32));
+            assertThat(failureOf(FairleadStore.builder(root.resolve("other")).restoreFrom(cut)::open))
+                    .hasMessageContaining("is truncated, corrupt");
             long lost = put(old.store(0), "lost");
             old.stopAll();
             IntStream.range(0, 3).forEach(i -> restored.move(i, old.address(i)));

@@ -3,10 +3,12 @@ package io.fairlead.store;
 import static io.fairlead.store.RawKeys.awaitProblem;
 import static io.fairlead.store.RawKeys.put;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPairGenerator;
 import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -55,13 +57,24 @@ class StoreTlsTest {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(own.getKeyManagers(), trusted.getTrustManagers(), null);
 
-        try (StoreCluster cluster = new StoreCluster(root, 2, builder -> {})) {
+        try (StoreCluster cluster = new StoreCluster(root, 2, builder -> builder.allowJoining(true))) {
             cluster.open(0, cluster.builder(0).tls(certificate, key, certificate));
             put(cluster.open(1, cluster.builder(1).tls(context)), "a");
 
             awaitProblem(cluster.restart(2), "TLS");
             String otherName = cluster.address(0).replace("127.0.0.1", "localhost");
             awaitProblem(cluster.open(3, cluster.builder(3).peers(otherName).tls(context)), "match the address");
+            cluster.move(4, cluster.address(4).replace("127.0.0.1", "localhost"));
+            awaitProblem(cluster.open(4, cluster.builder(4).tls(context)), "certificate of this member matches");
+
+            Path otherKey = pem(
+                    "PRIVATE KEY",
+                    KeyPairGenerator.getInstance("EC")
+                            .generateKeyPair()
+                            .getPrivate()
+                            .getEncoded());
+            assertThatThrownBy(() -> cluster.builder(0).tls(certificate, otherKey, certificate))
+                    .hasMessageContaining("does not belong");
         }
     }
 }
