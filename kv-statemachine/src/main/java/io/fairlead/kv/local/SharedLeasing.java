@@ -125,7 +125,7 @@ final class SharedLeasing implements LockLeasing {
                                 .addSuccess(LockKeys.delete(key))
                                 .build());
             }
-            // A full store accepts this, unlike the transaction above.
+            // An overloaded member accepts this, unlike the transaction above.
             writeUntilDone(KvCommand.Kind.DELETE_RANGE, LockKeys.delete(key).getRequestDeleteRange());
             return freed;
         }

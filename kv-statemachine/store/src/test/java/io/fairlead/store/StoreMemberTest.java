@@ -14,9 +14,11 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
+import io.fairlead.kv.local.LocalMember;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.store.StoreException.Reason;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -82,7 +84,8 @@ class StoreMemberTest {
         List<CompletableFuture<KvResult>> writes;
         CompletableFuture<Void> closedAgain;
         try (store) {
-            assertThat(failureOfFuture(putAsync(store, "a", new byte[3 << 20])).reason())
+            assertThat(failureOfFuture(putAsync(store, "a", new byte[StoreSettings.MAX_REQUEST_BYTES]))
+                            .reason())
                     .isEqualTo(Reason.TOO_LARGE);
             writes = IntStream.range(0, 40)
                     .mapToObj(i -> putAsync(store, "a", new byte[1 << 20]))
@@ -182,7 +185,7 @@ class StoreMemberTest {
                 }
             });
         }
-        assertThat(interrupted).succeedsWithin(StoreCluster.HANG_GUARD).isEqualTo(true);
+        assertThat(interrupted).succeedsWithin(HANG_GUARD).isEqualTo(true);
     }
 
     @Test
@@ -194,10 +197,55 @@ class StoreMemberTest {
             map.put("k", "before");
             cluster.isolate(leader);
             CompletableFuture<Long> write = map.putAsync("k", "isolated");
-            StoreCluster.await(() -> !cluster.store(leader).status().isLeader());
+            await(() -> !cluster.store(leader).status().isLeader());
             cluster.stop(leader);
 
             assertThat(failureOfFuture(write).isOutcomeUnknown()).isTrue();
+        }
+    }
+
+    @Test
+    void listings_and_snapshots_have_a_size_limit() throws InterruptedException {
+        try (FairleadStore store =
+                FairleadStore.builder(root).requestTimeout(HANG_GUARD).open()) {
+            LocalMember limited = (LocalMember) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {LocalMember.class},
+                    (proxy, method, arguments) -> method.getName().equals("maxListingBytes")
+                            ? 1_000L
+                            : method.invoke(store.member(), arguments));
+            StoreMap<String> map =
+                    new StoreMap<>(limited, new Calls(Runnable::run), store::transaction, "m", Codec.STRING);
+            QueueListener<String> listener = new QueueListener<>();
+            map.watch("", listener);
+            store.map("m", Codec.STRING).put("k", "v".repeat(1_000));
+            assertThat(listener.next()).isInstanceOf(Listing.class);
+            assertThat(listener.next()).isInstanceOf(Change.class);
+
+            assertThat(failureOf(() -> map.list("")).reason()).isEqualTo(Reason.TOO_LARGE);
+            assertThat(failureOf(() -> map.watch("", listener))).hasMessageContaining("in pages");
+            assertThat(map.list("", 1).entries()).hasSize(1);
+            store.member().notifyRestarted(true);
+            assertThat(((StoreException) listener.next()).reason()).isEqualTo(Reason.TOO_LARGE);
+        }
+    }
+
+    @Test
+    void locks_and_singletons_resume_after_a_suspension() {
+        try (FairleadStore store =
+                FairleadStore.builder(root).requestTimeout(HANG_GUARD).open()) {
+            Locks locks = new Locks(store.member(), new Calls(Runnable::run), Duration.ofHours(1));
+            FencedLock held = locks.lock("l");
+            try (SingletonTask task = locks.runSingleton("s", lock -> new CountDownLatch(1).await())) {
+                await(task::isRunning);
+                locks.suspend(Failures.removed());
+                await(() -> !task.isRunning());
+
+                locks.resume();
+
+                assertThat(locks.lock("l").token()).isGreaterThan(held.token());
+                await(task::isRunning);
+            }
         }
     }
 }
