@@ -46,6 +46,12 @@ class JoinSimulationTest {
     }
 
     @Test
+    void member_that_joins_again_does_not_stop_at_its_earlier_removal() {
+        assertThat(run(8326744106387676L, new StepCoverage()).failure().map(FailureReport::text))
+                .isEmpty();
+    }
+
+    @Test
     void second_run_of_a_seed_has_the_same_events() {
         for (long seed = 0; seed < 10; seed++) {
             assertThat(run(seed, new StepCoverage()).hash())

@@ -2,6 +2,7 @@ package io.fairlead.raft.core;
 
 import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.Configuration;
+import io.fairlead.raft.message.Standing;
 
 /**
  * Decides whether this member may campaign, whether it was removed, and whether leader stickiness forbids it to vote.
@@ -74,9 +75,10 @@ final class ElectionEligibility {
     /**
      * Returns whether this member was once a voter and is missing from the active, committed configuration. This does
      * not prove removal: a member that is still catching up may not have reached a later entry that adds it again.
+     * That is to be expected of a member that started without data, so its log does not count until it has caught up.
      */
     boolean isRemovedAccordingToLog() {
-        return isRemoved(self) && computeAndCacheWasVoter();
+        return isRemoved(self) && computeAndCacheWasVoter() && server.repairState() != Standing.UNPROVEN;
     }
 
     /** Returns whether this member is or was a voter in a committed configuration, and caches a positive result. */
