@@ -100,6 +100,9 @@
       </plugin>
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
+        <dependencies>
+          <dependency><groupId>org.ow2.asm</groupId><artifactId>asm-commons</artifactId><version>9.10.1</version></dependency>
+        </dependencies>
         <executions>
           <execution>
             <id>third-party-notices</id>
@@ -112,6 +115,20 @@
                   <arg file="${project.basedir}/../.."/>
                   <arg file="${project.build.outputDirectory}/META-INF/THIRD-PARTY-NOTICES.txt"/>
                   <arg pathref="maven.runtime.classpath"/>
+                </java>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Saves a quarter of the CPU time that a member needs to start. -->
+            <id>rewrite-invokedynamic</id>
+            <phase>package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <java sourcefile="${project.basedir}/src/build/java/InvokeDynamicRewriter.java" classpathref="maven.plugin.classpath" fork="true" failonerror="true">
+                  <jvmarg value="-XX:TieredStopAtLevel=1"/>
+                  <arg file="${project.build.directory}/${project.build.finalName}.jar"/>
                 </java>
               </target>
             </configuration>

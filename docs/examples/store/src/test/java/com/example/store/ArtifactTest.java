@@ -1,6 +1,7 @@
 package com.example.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fairlead.store.FairleadStore;
@@ -73,6 +74,23 @@ class ArtifactTest {
             assertTrue(schemas.contains(LIBRARIES + "kv.proto.RpcProto"));
             for (String schema : schemas) {
                 loader.loadClass(schema).getMethod("getDescriptor").invoke(null);
+            }
+        }
+    }
+
+    /** The build rewrites the lambdas and records of Fairlead's own classes. Reflection makes the JVM verify them. */
+    @Test
+    void rewritten_classes_pass_bytecode_verification() throws Exception {
+        try (ZipFile jar = new ZipFile(Jars.store())) {
+            List<String> names = jar.stream()
+                    .map(ZipEntry::getName)
+                    .filter(name -> name.matches("io/fairlead/store/(?!shaded/(io|protobuf)/).*\\.class"))
+                    .map(name -> name.replace(".class", "").replace('/', '.'))
+                    .toList();
+            assertTrue(names.contains("io.fairlead.store.StoreMap$$Fn0"));
+            for (String name : names) {
+                assertNotNull(
+                        FairleadStore.class.getClassLoader().loadClass(name).getDeclaredMethods());
             }
         }
     }
