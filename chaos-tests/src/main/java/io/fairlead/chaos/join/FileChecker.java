@@ -80,19 +80,19 @@ final class FileChecker {
         long deadline = cluster.scheduler().now() + CLEANUP_TIME;
         for (Member listed : configuration.members()) {
             SimMember<?> member = cluster.member(listed.id());
-            List<String> left;
-            while (!(left = unneededFiles(member, snapshotsWereRequested)).isEmpty()) {
+            List<String> left = unneededFiles(member, snapshotsWereRequested);
+            while (!left.isEmpty()) {
                 long now = cluster.scheduler().now();
                 if (now > deadline || !cluster.runUntil(now + SECONDS / 4)) {
                     throw report(
                             "F3", "no copy or temporary file stays", "member " + member.id() + " still has " + left);
                 }
+                left = unneededFiles(member, snapshotsWereRequested);
             }
         }
     }
 
     private List<String> unneededFiles(SimMember<?> member, boolean snapshotsWereRequested) {
-
         StateMachine<?> machine = member.machine();
         if (machine == null) {
             return List.of();

@@ -27,6 +27,7 @@ final class CallbackExecutor implements Executor {
     private final AtomicBoolean isMonitoring = new AtomicBoolean();
     private final AtomicLong finished = new AtomicLong();
 
+    @SuppressWarnings("ErroneousThreadPoolConstructorChecker") // The pool grows by raising its core size.
     CallbackExecutor(MemberThreads threads) {
         pool = new ThreadPoolExecutor(
                 THREADS,
