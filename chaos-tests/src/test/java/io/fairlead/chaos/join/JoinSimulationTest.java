@@ -52,6 +52,12 @@ class JoinSimulationTest {
     }
 
     @Test
+    void download_that_finishes_after_its_cancellation_is_not_deleted_as_obsolete() {
+        assertThat(run(7299888472447087L, new StepCoverage()).failure().map(FailureReport::text))
+                .isEmpty();
+    }
+
+    @Test
     void second_run_of_a_seed_has_the_same_events() {
         for (long seed = 0; seed < 10; seed++) {
             assertThat(run(seed, new StepCoverage()).hash())

@@ -156,21 +156,34 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
         retention.onReplayed(index);
         retention.onDurable(durable, now);
         snapshots.onApplied(index, retention.durableIndex());
+        adoptUnusedDownload(index, now);
         deleteAbandonedDownloads(index);
+    }
+
+    /** Treats a download that the log has overtaken as a local snapshot, so that the same rules keep and delete it. */
+    private void adoptUnusedDownload(long appliedIndex, long now) {
+        SnapshotMeta download = unusedDownload;
+        if (download == null || download.lastIncluded().index() > appliedIndex || isReceiving()) {
+            return;
+        }
+        unusedDownload = null;
+        if (download.lastIncluded().index() > snapshots.latestIndex()) {
+            snapshots.onInstalled(download);
+            core.get().onSnapshotAvailable(download, now);
+        }
+        retention.onSnapshotWritten(now);
     }
 
     private void deleteAbandonedDownloads(long appliedIndex) {
         long threshold = downloadsObsoleteAfter;
         if (appliedIndex > threshold && !isReceiving()) {
             downloadsObsoleteAfter = Long.MAX_VALUE;
-            fetcher.deleteLeftovers(
-                    unusedDownload,
-                    () -> retryDeletion(now -> {
-                        if (downloadsObsoleteAfter == Long.MAX_VALUE) { // No other download has begun since.
-                            downloadsObsoleteAfter = threshold;
-                            deleteAbandonedDownloads(appliedIndex);
-                        }
-                    }));
+            fetcher.deleteLeftovers(() -> retryDeletion(now -> {
+                if (downloadsObsoleteAfter == Long.MAX_VALUE) { // No other download has begun since.
+                    downloadsObsoleteAfter = threshold;
+                    deleteAbandonedDownloads(appliedIndex);
+                }
+            }));
         }
     }
 
@@ -281,7 +294,6 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
     void startDownload(long from, SnapshotMeta snapshot) {
         fetching = snapshot;
         fetchingFrom = from;
-        unusedDownload = null;
         downloadsObsoleteAfter = core.get().lastIndex();
         retention.repeatDeletions();
         fetchingSince = host.clock().nanoTime();
@@ -314,10 +326,12 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
             core.get().onSnapshotReceived(snapshot, now);
             if (!installing) {
                 fetcher.finishFetch(snapshot.id());
-                if (fetching == null && snapshot.lastIncluded().index() > snapshots.latestIndex()) {
+                if (unusedDownload == null
+                        || snapshot.lastIncluded().index()
+                                > unusedDownload.lastIncluded().index()) {
                     unusedDownload = snapshot;
-                    downloadsObsoleteAfter = core.get().lastIndex();
                 }
+                adoptUnusedDownload(published.appliedIndex(), now);
             }
         });
     }

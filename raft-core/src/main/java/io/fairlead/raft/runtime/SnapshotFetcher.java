@@ -119,14 +119,11 @@ final class SnapshotFetcher {
         });
     }
 
-    /** Deletes partial downloads, and the contents of {@code unused}, a complete download that was not installed. */
-    void deleteLeftovers(@Nullable SnapshotMeta unused, Runnable onFailure) {
+    /** Deletes partial downloads. */
+    void deleteLeftovers(Runnable onFailure) {
         background.execute(() -> {
             try {
                 snapshots.deleteObsolete(null);
-                if (unused != null) {
-                    snapshots.deleteContents(unused);
-                }
             } catch (IOException e) {
                 failures.count(e);
                 log.warn("could not delete an abandoned snapshot download: group={}", groupId, e);

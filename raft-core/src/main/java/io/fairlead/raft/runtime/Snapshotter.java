@@ -292,7 +292,11 @@ final class Snapshotter {
         synchronized void deleteAllExcept(SnapshotMeta keep, boolean onlyMetadata) {
             try {
                 if (!isCanceled) {
-                    store.deleteObsolete(keep);
+                    // A download that was canceled may still have finished, and the loop may yet install it.
+                    if (store.latest().orElse(keep).lastIncluded().index()
+                            <= keep.lastIncluded().index()) {
+                        store.deleteObsolete(keep);
+                    }
                     if (onlyMetadata) {
                         store.deleteContents(keep);
                     }
