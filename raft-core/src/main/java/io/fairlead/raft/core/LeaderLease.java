@@ -51,6 +51,10 @@ final class LeaderLease {
         if (disabled || !configuration.leaderLease() || !leadership.hasCommittedInTerm()) {
             return 0;
         }
+        // A leader that removes itself may leave a sole voter, which elects itself at once after a restart.
+        if (!configuration.isVoter(server.settings.memberId())) {
+            return 0;
+        }
         long leasesEnabledIndex = server.configurations.leasesEnabledSinceIndex();
         long leaseStartNanos = Quorum.highestValueReachedByQuorum(configuration, id -> {
             if (id == server.settings.memberId()) {

@@ -492,6 +492,29 @@ class ReadScenariosTest {
     }
 
     @Test
+    void leader_that_leaves_a_sole_voter_behind_serves_no_lease_reads() {
+        ScriptedCluster cluster = clusterWithLeases();
+        Configuration sole = ClusterDiagram.parseMembers("2");
+        Configuration target = new Configuration(
+                sole.members(),
+                sole.voters(),
+                sole.outgoingVoters(),
+                sole.learners(),
+                sole.learnersNext(),
+                false,
+                true);
+        cluster.dropMessages(
+                m -> m.to() == 1 && !cluster.raftServer(1).configuration().isVoter(1));
+        cluster.changeMembership(1, 1, target).runUntilIdle();
+
+        cluster.isolate(1).restart(2).runFor(ScriptedCluster.HEARTBEAT);
+
+        assertThat(cluster.role(2)).isEqualTo("LEADER");
+        assertThat(cluster.role(1)).isEqualTo("LEADER");
+        assertThat(tryLeaseRead(cluster, 1)).isFalse();
+    }
+
+    @Test
     void lease_in_joint_consensus_needs_both_majorities() {
         ScriptedCluster cluster = clusterWithLeases().startNewMember(4).startNewMember(5);
         Configuration target = ClusterDiagram.parseMembers("1 4 5");
