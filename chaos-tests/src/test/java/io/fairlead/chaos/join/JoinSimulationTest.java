@@ -58,6 +58,12 @@ class JoinSimulationTest {
     }
 
     @Test
+    void leader_keeps_reading_an_uncommitted_entry_after_read_errors() {
+        assertThat(run(8909960890079501L, new StepCoverage()).failure().map(FailureReport::text))
+                .isEmpty();
+    }
+
+    @Test
     void second_run_of_a_seed_has_the_same_events() {
         for (long seed = 0; seed < 10; seed++) {
             assertThat(run(seed, new StepCoverage()).hash())

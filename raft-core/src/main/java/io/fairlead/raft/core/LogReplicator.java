@@ -64,7 +64,9 @@ final class LogReplicator {
         }
         progress.diskReadPending = false;
         if (entries.isEmpty()) {
-            if (progress.failedReadIndex == from) {
+            // No snapshot can replace an uncommitted entry, and its commit may need this peer. It is read again
+            // instead.
+            if (progress.failedReadIndex == from && from <= log.commitIndex()) {
                 progress.unreadableIndex = from;
             }
             progress.failedReadIndex = from;
