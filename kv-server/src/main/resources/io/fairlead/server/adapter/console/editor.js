@@ -71,7 +71,7 @@ export function openEditor(parent, { text, type, label, isReadOnly, showsSecrets
         keymap.of([...defaultKeymap, ...historyKeymap]),
         mode ? StreamLanguage.define(mode) : [],
         syntaxHighlighting(COLOURS), THEME, masks.of(showsSecrets ? [] : masking()), EditorState.readOnly.of(isReadOnly),
-        EditorView.contentAttributes.of({ 'aria-label': label }),
+        EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
         EditorView.updateListener.of((update) => update.docChanged && onChange(update.state.doc.toJSON().join(lineBreak))),
       ],
     }),
