@@ -1,6 +1,7 @@
 package io.fairlead.server.transport;
 
 import io.fairlead.server.api.http.BasicAuthenticator;
+import io.fairlead.server.api.http.ScopePrefix;
 import io.fairlead.server.limits.RetainedVersions;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Protocol;
@@ -58,7 +59,7 @@ final class HttpCaller implements Caller {
      */
     static @Nullable String authorization(HttpServerRequest request) {
         String header = request.getHeader("authorization");
-        boolean isConsul = String.valueOf(request.path()).startsWith("/v1/");
+        boolean isConsul = ScopePrefix.strip(String.valueOf(request.path())).startsWith("/v1/");
         if (header != null && (!isConsul || BasicAuthenticator.isBasic(header))) {
             return header;
         }

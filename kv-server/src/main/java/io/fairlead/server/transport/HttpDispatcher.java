@@ -3,6 +3,7 @@ package io.fairlead.server.transport;
 import static java.util.Objects.requireNonNull;
 
 import io.fairlead.server.api.http.BasicAuthenticator;
+import io.fairlead.server.api.http.ScopePrefix;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebResponse;
@@ -13,7 +14,6 @@ import io.fairlead.server.rpc.Tracer;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
-import java.util.Optional;
 
 /**
  * Dispatches HTTP requests to the handlers in {@link WebRoutes}. <b>Threads:</b> event loops.
@@ -37,17 +37,19 @@ public record HttpDispatcher(
 
     @Override
     public void handle(HttpServerRequest request) {
-        String path = requireNonNull(request.path());
+        String sentPath = requireNonNull(request.path());
+        String path = ScopePrefix.strip(sentPath);
         String method = request.method().name();
-        Optional<Match> match;
+        Match match;
         try {
-            match = routes.find(method, path);
+            Match found = routes.find(method, path).orElse(null);
+            match = found == null ? null : ScopePrefix.addTo(found, sentPath);
         } catch (WebException e) {
             RequestHeads.respond(request, WebErrors.of(e));
             return;
         }
-        if (match.isPresent()) {
-            new HttpExchange(this, request, match.get(), requireNonNull(Vertx.currentContext())).begin();
+        if (match != null) {
+            new HttpExchange(this, request, match, requireNonNull(Vertx.currentContext())).begin();
         } else {
             RequestHeads.respond(request, routes.missing(method, path).orElseGet(() -> noRoute(method, path)));
         }

@@ -9,6 +9,7 @@ import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.OutcomeHeaders;
 import io.fairlead.server.api.http.RequestFields;
 import io.fairlead.server.api.http.RoutePolicy;
+import io.fairlead.server.api.http.ScopePrefix;
 import io.fairlead.server.api.http.StaleParameter;
 import io.fairlead.server.api.http.Warnings;
 import io.fairlead.server.api.http.WebException;
@@ -174,7 +175,7 @@ final class HttpExchange {
     private void handle(byte[] body, int maxBytes) {
         WebRequest webRequest = new WebRequest(
                 request.method().name(),
-                requireNonNull(request.path()),
+                ScopePrefix.strip(requireNonNull(request.path())),
                 match.parameters(),
                 query,
                 new MultiMapFields(request.headers()),

@@ -1,5 +1,6 @@
 package io.fairlead.server.transport;
 
+import io.fairlead.server.api.http.ScopePrefix;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.HashMap;
@@ -36,7 +37,8 @@ public final class HttpRouter implements Handler<HttpServerRequest> {
     @Override
     public void handle(HttpServerRequest request) {
         String path = request.path();
-        handlerOf(path == null || path.isEmpty() ? "/" : path).handle(request);
+        handlerOf(path == null || path.isEmpty() ? "/" : ScopePrefix.strip(path))
+                .handle(request);
     }
 
     private Handler<HttpServerRequest> handlerOf(String path) {

@@ -1,5 +1,6 @@
 package io.fairlead.server.transport;
 
+import io.fairlead.server.api.http.ScopePrefix;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -42,7 +43,7 @@ final class QuerySemicolons {
         if (query.indexOf(';') < 0) {
             return query;
         }
-        Set<String> known = parametersOf(path);
+        Set<String> known = parametersOf(ScopePrefix.strip(path));
         boolean hasAmpersand = query.indexOf('&') >= 0;
         StringBuilder result = new StringBuilder(query);
         boolean isInText = true;

@@ -7,6 +7,7 @@ import io.fairlead.chaos.input.Decoder;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.RegisteredInstance;
+import io.fairlead.server.service.registry.RegistryScope;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,7 @@ public final class EurekaInput {
 
     private static byte @Nullable [] parseReplicationBatch(byte[] input) {
         for (JsonNode message : EurekaBodyParser.parse(input).path("replicationList")) {
-            var unused = ReplicationMessage.parse(message);
+            var unused = ReplicationMessage.parse(RegistryScope.DEFAULT, message);
         }
         return null;
     }

@@ -30,7 +30,7 @@ final class ConsulResponses {
     /** The empty response to a successful request. */
     static final WebResponse OK = WebResponse.empty(200);
 
-    static final RoutePolicy POLICY = RoutePolicy.DEFAULT.withErrors(ConsulResponses::error);
+    static final RoutePolicy POLICY = RoutePolicy.DEFAULT.withScopePrefix().withErrors(ConsulResponses::error);
 
     private ConsulResponses() {}
 

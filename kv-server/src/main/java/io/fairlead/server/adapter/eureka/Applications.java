@@ -3,12 +3,11 @@ package io.fairlead.server.adapter.eureka;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.api.http.BodySource;
 import io.fairlead.server.service.registry.Alias;
-import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.RegisteredInstance;
+import io.fairlead.server.service.registry.RegistryScope;
 import io.fairlead.server.service.registry.RegistrySnapshot;
 import io.fairlead.server.service.registry.Service;
-import io.fairlead.server.service.registry.ServiceKey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -53,17 +52,18 @@ record Applications(String version, String hash, List<Application> applications)
     }
 
     /** The full registry. */
-    static Applications all(RegistrySnapshot directory) {
-        return new Applications(version(directory), hash(visibleInstances(directory)), select(directory, any -> true));
+    static Applications all(RegistrySnapshot directory, RegistryScope scope) {
+        return new Applications(
+                version(directory), hash(visibleInstances(directory, scope)), select(directory, scope, any -> true));
     }
 
     /** A delta, with the hash of the full registry. */
-    static Applications delta(RegistrySnapshot directory, Collection<InstanceDelta> changes) {
+    static Applications delta(RegistrySnapshot directory, RegistryScope scope, Collection<InstanceDelta> changes) {
         List<Application> changed = new ArrayList<>();
         changes.stream()
                 .collect(Collectors.groupingBy(InstanceDelta::app, TreeMap::new, Collectors.toList()))
                 .forEach((name, instances) -> changed.add(new Application(name, instances)));
-        return new Applications(version(directory), hash(visibleInstances(directory)), changed);
+        return new Applications(version(directory), hash(visibleInstances(directory, scope)), changed);
     }
 
     /** Returns a copy with a hash that no client computes, which makes clients fetch the full registry. */
@@ -72,9 +72,10 @@ record Applications(String version, String hash, List<Application> applications)
     }
 
     /** The instances that match a filter. The result has no version. */
-    static Applications matching(RegistrySnapshot directory, Predicate<RegisteredInstance> filter) {
+    static Applications matching(
+            RegistrySnapshot directory, RegistryScope scope, Predicate<RegisteredInstance> filter) {
         return new Applications(
-                NO_VERSION, hash(visibleInstances(directory).filter(filter)), select(directory, filter));
+                NO_VERSION, hash(visibleInstances(directory, scope).filter(filter)), select(directory, scope, filter));
     }
 
     /** The instances of all applications. */
@@ -84,8 +85,9 @@ record Applications(String version, String hash, List<Application> applications)
         return all;
     }
 
-    private static List<Application> select(RegistrySnapshot directory, Predicate<RegisteredInstance> filter) {
-        return visibleServices(directory)
+    private static List<Application> select(
+            RegistrySnapshot directory, RegistryScope scope, Predicate<RegisteredInstance> filter) {
+        return visibleServices(directory, scope)
                 .filter(service -> service.instances().stream().anyMatch(filter))
                 .map(service -> Application.of(service, filter))
                 .sorted(Comparator.comparing(Application::name))
@@ -96,26 +98,21 @@ record Applications(String version, String hash, List<Application> applications)
         return Long.toString(Math.max(1, directory.revision()));
     }
 
-    /** All instances that are visible to Eureka clients, which support neither namespaces nor groups. */
-    static Stream<RegisteredInstance> visibleInstances(RegistrySnapshot directory) {
-        return visibleServices(directory).flatMap(service -> service.instances().stream());
+    /** All instances that are visible to the Eureka clients of a scope. */
+    static Stream<RegisteredInstance> visibleInstances(RegistrySnapshot directory, RegistryScope scope) {
+        return visibleServices(directory, scope).flatMap(service -> service.instances().stream());
     }
 
-    private static Stream<Service> visibleServices(RegistrySnapshot directory) {
+    private static Stream<Service> visibleServices(RegistrySnapshot directory, RegistryScope scope) {
         return directory.services().stream()
-                .filter(service ->
-                        isVisible(service.key().namespace(), service.key().group()))
-                .filter(service -> !isMistakenForAnother(service.key().service(), directory));
+                .filter(service -> scope.contains(service.key()))
+                .filter(service -> !isMistakenForAnother(service.key().service(), directory, scope));
     }
 
     /** Clients would add the instances of such a service to those of the other. */
-    private static boolean isMistakenForAnother(String name, RegistrySnapshot directory) {
+    private static boolean isMistakenForAnother(String name, RegistrySnapshot directory, RegistryScope scope) {
         String folded = Alias.folded(name);
-        return !folded.equals(name) && directory.find(ServiceKey.of(folded)) != null;
-    }
-
-    static boolean isVisible(String namespace, String group) {
-        return namespace.equals(InstanceKey.DEFAULT_NAMESPACE) && group.equals(InstanceKey.DEFAULT_GROUP);
+        return !folded.equals(name) && directory.find(scope.service(folded)) != null;
     }
 
     private static String hash(Stream<RegisteredInstance> instances) {

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Rights;
+import io.fairlead.server.adapter.shared.RequestScopes;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
@@ -16,6 +17,7 @@ import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
+import io.fairlead.server.service.registry.RegistryScope;
 import io.fairlead.server.service.registry.RegistrySnapshot;
 import io.fairlead.server.service.registry.Service;
 import io.fairlead.server.service.registry.ServiceKey;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> any.
  */
 final class EurekaQueryHandler {
-    private static final KeyRange ALL = InstanceKey.ofGroup(InstanceKey.DEFAULT_NAMESPACE, InstanceKey.DEFAULT_GROUP);
+
     private static final long MAP_ENTRY_BYTES = 48;
     private static final long USER_CACHE_BYTES = 256;
     private static final long SCAN_COST_BYTES = 64 << 10;
@@ -62,7 +65,8 @@ final class EurekaQueryHandler {
     private final BudgetedCache<Object, SharedResponseCache.Built> userResponses;
 
     /** What a cached response depends on, apart from the registry. The user is empty for those who may read all. */
-    private record CacheKey(boolean isDelta, ResponseFormat format, String user, long authRevision) {
+    private record CacheKey(
+            RegistryScope scope, boolean isDelta, ResponseFormat format, String user, long authRevision) {
         Duration maxAge() {
             return isDelta ? DELTA_MAX_AGE : FULL_MAX_AGE;
         }
@@ -85,9 +89,10 @@ final class EurekaQueryHandler {
     }
 
     /** Answers a request that visits all instances, which is too slow for an event loop. */
-    private <T> CompletionStage<T> scan(WebRequest request, Function<RegistrySnapshot, T> responder) {
-        return registry.list(request.caller(), ALL, Freshness.LOCAL)
-                .thenCompose(directory -> WorkerPools.costly(SCAN_COST_BYTES, () -> responder.apply(directory)));
+    private <T> CompletionStage<T> scan(WebRequest request, BiFunction<RegistrySnapshot, RegistryScope, T> responder) {
+        RegistryScope scope = RequestScopes.of(replica, request);
+        return registry.list(request.caller(), scope.range(), Freshness.LOCAL)
+                .thenCompose(directory -> WorkerPools.costly(SCAN_COST_BYTES, () -> responder.apply(directory, scope)));
     }
 
     /** Completes when the times of the instances' last heartbeats are as recent as this member can get them. */
@@ -114,20 +119,21 @@ final class EurekaQueryHandler {
     }
 
     /** No delta describes what a restore has undone, and the hash only counts instances, so it may not differ by itself. */
-    private Applications buildDelta(RegistrySnapshot directory) {
-        Applications delta = Applications.delta(directory, recent.delta(directory));
+    private Applications buildDelta(RegistrySnapshot directory, RegistryScope scope) {
+        Applications delta = Applications.delta(directory, scope, recent.delta(directory, scope));
         long sinceRestore = clock.millis() - directory.restoredMillis();
         boolean isRestored = directory.restoredMillis() != 0 && sinceRestore < FULL_FETCHES_AFTER_RESTORE.toMillis();
         return isRestored || !recent.isComplete() ? delta.withUnmatchedHash() : delta;
     }
 
     private CompletionStage<WebResponse> cachedResponse(
-            WebRequest request, boolean isDelta, Function<RegistrySnapshot, Applications> builder) {
+            WebRequest request, boolean isDelta, BiFunction<RegistrySnapshot, RegistryScope, Applications> builder) {
+        RegistryScope scope = RequestScopes.of(replica, request);
         ResponseFormat format = ResponseFormat.of(request);
-        return registry.list(request.caller(), ALL, Freshness.LOCAL)
-                .thenCompose(directory -> cacheFor(isDelta, format, directory.filteredBy())
+        return registry.list(request.caller(), scope.range(), Freshness.LOCAL)
+                .thenCompose(directory -> cacheFor(scope, isDelta, format, directory.filteredBy())
                         .get(directory.revision(), () -> {
-                            Applications applications = builder.apply(directory);
+                            Applications applications = builder.apply(directory, scope);
                             CompletionStage<?> refreshed = refreshRenewals(format, applications.instances());
                             // A delta carries changes to clients, so it does not wait for the leader.
                             return (isDelta ? completedFuture(true) : refreshed)
@@ -138,11 +144,16 @@ final class EurekaQueryHandler {
                         request.headers().find("accept-encoding").orElse("").contains("gzip"))));
     }
 
-    private SharedResponseCache cacheFor(boolean isDelta, ResponseFormat format, @Nullable Rights filter) {
-        return filter == null
-                ? sharedCaches.computeIfAbsent(
-                        new CacheKey(isDelta, format, "", 0), key -> new SharedResponseCache(key.maxAge(), memory))
-                : userCache(new CacheKey(isDelta, format, filter.user(), filter.revision()));
+    /** Clients can name any number of scopes, so only the default one has caches that are never dropped. */
+    private SharedResponseCache cacheFor(
+            RegistryScope scope, boolean isDelta, ResponseFormat format, @Nullable Rights filter) {
+        if (filter != null) {
+            return userCache(new CacheKey(scope, isDelta, format, filter.user(), filter.revision()));
+        }
+        CacheKey key = new CacheKey(scope, isDelta, format, "", -1);
+        return scope.isDefault()
+                ? sharedCaches.computeIfAbsent(key, same -> new SharedResponseCache(same.maxAge(), memory))
+                : userCache(key);
     }
 
     /** The clients of a team have the same user, so they share responses too. */
@@ -154,7 +165,14 @@ final class EurekaQueryHandler {
         SharedResponseCache cache = userCaches.get(key);
         if (cache == null) {
             cache = new SharedResponseCache(key.maxAge(), userResponses, key);
-            userCaches.put(key, cache, USER_CACHE_BYTES + 2L * key.user.length());
+            userCaches.put(
+                    key,
+                    cache,
+                    USER_CACHE_BYTES
+                            + 2L
+                                    * (key.user.length()
+                                            + key.scope.namespace().length()
+                                            + key.scope.group().length()));
         }
         return cache;
     }
@@ -162,20 +180,19 @@ final class EurekaQueryHandler {
     CompletionStage<WebResponse> application(WebRequest request) {
         String name = request.parameter("app");
         ResponseFormat format = ResponseFormat.of(request);
-        return directory(request, InstanceKey.ofService(InstanceKey.DEFAULT_NAMESPACE, InstanceKey.DEFAULT_GROUP, name))
-                .thenCompose(directory -> {
-                    Service service = directory.find(ServiceKey.of(name));
-                    if (service == null) {
-                        return completedFuture(WebErrors.of(404, "application not found: '" + name + "'"));
-                    }
-                    Applications.Application application = Applications.Application.of(service, any -> true);
-                    return refreshRenewals(format, service.instances())
-                            .thenApply(any -> format.response((out, same) -> application.write(out, toJson(format))));
-                });
+        ServiceKey key = RequestScopes.of(replica, request).service(name);
+        return directory(request, key.range()).thenCompose(directory -> {
+            Service service = directory.find(key);
+            if (service == null) {
+                return completedFuture(WebErrors.of(404, "application not found: '" + name + "'"));
+            }
+            Applications.Application application = Applications.Application.of(service, any -> true);
+            return refreshRenewals(format, service.instances())
+                    .thenApply(any -> format.response((out, same) -> application.write(out, toJson(format))));
+        });
     }
 
-    CompletionStage<WebResponse> instance(WebRequest request) {
-        InstanceKey key = EurekaRoutes.instanceKey(request);
+    CompletionStage<WebResponse> instance(WebRequest request, InstanceKey key) {
         return directory(request, key.range())
                 .thenCompose(directory -> instanceResponse(request, directory.find(key), key.id()));
     }
@@ -190,7 +207,7 @@ final class EurekaQueryHandler {
         String id = request.parameter("id");
         return scan(
                         request,
-                        directory -> Applications.visibleInstances(directory)
+                        (directory, scope) -> Applications.visibleInstances(directory, scope)
                                 .filter(one -> one.instance().id().equals(id))
                                 .min(ownThenOldest))
                 .thenCompose(found -> instanceResponse(request, found.orElse(null), id));
@@ -217,9 +234,9 @@ final class EurekaQueryHandler {
     CompletionStage<WebResponse> byVipAddress(WebRequest request, String field) {
         String vip = request.parameter("vip");
         ResponseFormat format = ResponseFormat.of(request);
-        return scan(request, directory -> {
+        return scan(request, (directory, scope) -> {
                     Applications found = Applications.matching(
-                            directory, one -> InstanceInfoJson.hasVipAddress(vip, one.instance(), field));
+                            directory, scope, one -> InstanceInfoJson.hasVipAddress(vip, one.instance(), field));
                     return refreshRenewals(format, found.instances()).thenApply(any -> format.response(writer(found)));
                 })
                 .thenCompose(response -> response);
@@ -227,9 +244,9 @@ final class EurekaQueryHandler {
 
     /** Lists the status overrides by instance ID. */
     CompletionStage<WebResponse> statusOverrides(WebRequest request) {
-        return scan(request, directory -> {
+        return scan(request, (directory, scope) -> {
             Map<String, String> byId = new LinkedHashMap<>();
-            Applications.visibleInstances(directory)
+            Applications.visibleInstances(directory, scope)
                     .map(RegisteredInstance::instance)
                     .forEach(instance -> {
                         if (instance.override() != null) {
@@ -255,8 +272,8 @@ final class EurekaQueryHandler {
     CompletionStage<WebResponse> serverStatus(WebRequest request) {
         List<String> alarms = registry.alarms();
         ResponseFormat format = ResponseFormat.of(request);
-        return scan(request, directory -> {
-            Applications all = Applications.all(directory);
+        return scan(request, (directory, scope) -> {
+            Applications all = Applications.all(directory, scope);
             WebResponse response = format.response((out, same) -> {
                 out.beginObject("status");
                 out.beginObject("instanceInfo");

@@ -4,13 +4,14 @@ import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.service.registry.InstanceKey;
+import io.fairlead.server.service.registry.RegistryScope;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.util.List;
 
 /**
  * Replicates to the Eureka servers that run alongside this cluster. Each member forwards the requests that it receives
- * from clients.
+ * from clients of the default scope. A Eureka server has one registry, in which it would mix all scopes.
  */
 final class EurekaReplicator {
     /** The header that marks replicated requests, which are not replicated again. */
@@ -36,7 +37,9 @@ final class EurekaReplicator {
     }
 
     void replicate(WebRequest request, InstanceKey instance, ReplicationAction action) {
-        if (!request.headers().isEnabled(REPLICATION_HEADER)) {
+        if (!peers.isEmpty()
+                && RegistryScope.of(instance).isDefault()
+                && !request.headers().isEnabled(REPLICATION_HEADER)) {
             peers.forEach(peer -> peer.enqueue(instance, action));
         }
     }

@@ -2,10 +2,12 @@ package io.fairlead.server.adapter.eureka;
 
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.server.adapter.shared.RequestScopes;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.RoutePolicy;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.api.http.WebHandler;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
@@ -20,11 +22,13 @@ import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.Registry;
+import io.fairlead.server.service.registry.RegistryScope;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** Serves the Eureka REST API under {@code /eureka}, {@code /eureka/v1} and {@code /eureka/v2}. */
@@ -58,28 +62,33 @@ public final class EurekaRoutes {
     }
 
     /** Adds the routes. */
-    public void addTo(WebRoutes routes) {
+    public void addTo(WebRoutes table) {
+        RoutePolicy policy = RoutePolicy.DEFAULT.withScopePrefix();
+        WebRoutes routes = table.with(policy);
         for (String root : BASES) {
             String app = root + "/apps/{app}";
             String instance = app + "/{id}";
-            routes.with(RoutePolicy.DEFAULT.withErrors(EurekaRoutes::errorWithoutBody))
-                    .add("PUT", instance, this::renew);
+            routes.with(policy.withErrors(EurekaRoutes::errorWithoutBody))
+                    .add("PUT", instance, onInstance(this::renew));
             routes.add("GET", root + "/apps", queries::allApplications)
                     .add("GET", root + "/apps/delta", queries::applicationsDelta)
                     .add("GET", app, queries::application)
                     .add("POST", app, this::register)
-                    .add("GET", instance, queries::instance)
-                    .add("DELETE", instance, this::cancel)
-                    .add("PUT", instance + "/status", this::overrideStatus)
-                    .add("DELETE", instance + "/status", this::deleteStatusOverride)
-                    .add("PUT", instance + "/metadata", this::addMetadata)
+                    .add("GET", instance, onInstance(queries::instance))
+                    .add("DELETE", instance, onInstance(this::cancel))
+                    .add("PUT", instance + "/status", onInstance(this::overrideStatus))
+                    .add("DELETE", instance + "/status", onInstance(this::deleteStatusOverride))
+                    .add("PUT", instance + "/metadata", onInstance(this::addMetadata))
                     .add("GET", root + "/instances/{id}", queries::instanceById)
                     .add("GET", root + "/vips/{vip}", request -> queries.byVipAddress(request, EurekaMetadata.VIP))
                     .add(
                             "GET",
                             root + "/svips/{vip}",
                             request -> queries.byVipAddress(request, EurekaMetadata.SECURE_VIP))
-                    .add("POST", root + "/peerreplication/batch", replicationHandler::respond)
+                    .add(
+                            "POST",
+                            root + "/peerreplication/batch",
+                            request -> replicationHandler.respond(request, RequestScopes.of(replica, request)))
                     .add("GET", root + "/status", queries::serverStatus)
                     .add("GET", root + "/serverinfo/statusoverrides", queries::statusOverrides)
                     .add("PUT", root + "/asg/{name}/status", request -> {
@@ -88,8 +97,12 @@ public final class EurekaRoutes {
         }
     }
 
-    static InstanceKey instanceKey(WebRequest request) {
-        return EurekaBodyParser.orBadRequest(() -> InstanceKey.of(request.parameter("app"), request.parameter("id")));
+    /** Resolves the instance once, because the token that selects its scope may be revoked during the request. */
+    private WebHandler onInstance(BiFunction<WebRequest, InstanceKey, CompletionStage<WebResponse>> handler) {
+        return request -> handler.apply(
+                request,
+                EurekaBodyParser.orBadRequest(() -> RequestScopes.of(replica, request)
+                        .instance(request.parameter("app"), request.parameter("id"))));
     }
 
     private static long dirtyTimestamp(WebRequest request) {
@@ -98,12 +111,12 @@ public final class EurekaRoutes {
 
     /** Waits for a change to complete, queues it for replication to the peers, and responds. */
     private CompletionStage<WebResponse> replicateAndRespond(
-            WebRequest request, ReplicationAction action, CompletionStage<Boolean> change) {
+            WebRequest request, InstanceKey key, ReplicationAction action, CompletionStage<Boolean> change) {
         return change.thenApply(existed -> {
             if (!existed) {
                 return EurekaQueryHandler.instanceNotFound(request.parameter("id"));
             }
-            replicator.replicate(request, instanceKey(request), action);
+            replicator.replicate(request, key, action);
             return WebResponse.empty(200);
         });
     }
@@ -124,13 +137,13 @@ public final class EurekaRoutes {
 
     /** A caller who may not write the whole application may have a permission on one instance, which the body names. */
     private CompletionStage<Instance> parseInstance(WebRequest request) {
-        KeyRange application = EurekaBodyParser.orBadRequest(() -> InstanceKey.ofService(
-                InstanceKey.DEFAULT_NAMESPACE, InstanceKey.DEFAULT_GROUP, request.parameter("app")));
+        RegistryScope scope = RequestScopes.of(replica, request);
+        KeyRange application = scope.service(request.parameter("app")).range();
         Need mayWriteAll = Need.writing(application);
         int size = request.body().plain().length;
         Supplier<CompletionStage<Instance>> parse = () -> EurekaBodyParser.run(size, () -> {
             EurekaLimits.REGISTRATION.check(size);
-            return EurekaBodyParser.parseInstance(request);
+            return scope.place(EurekaBodyParser.parseInstance(request));
         });
         if (replica.allows(request.caller(), mayWriteAll)) {
             return parse.get();
@@ -149,23 +162,22 @@ public final class EurekaRoutes {
         return new WebResponse(response.status(), response.headers(), "", HttpBody.NONE, null);
     }
 
-    private CompletionStage<WebResponse> renew(WebRequest request) {
+    private CompletionStage<WebResponse> renew(WebRequest request, InstanceKey key) {
         return registrations
-                .renew(request.caller(), instanceKey(request), dirtyTimestamp(request))
+                .renew(request.caller(), key, dirtyTimestamp(request))
                 .handle((isKnown, failure) -> {
                     if (failure != null) {
                         return errorWithoutBody(failure);
                     }
                     if (isKnown) {
-                        replicator.replicate(request, instanceKey(request), ReplicationAction.HEARTBEAT);
+                        replicator.replicate(request, key, ReplicationAction.HEARTBEAT);
                     }
                     return WebResponse.empty(isKnown ? 200 : 404);
                 });
     }
 
-    private CompletionStage<WebResponse> cancel(WebRequest request) {
-        return replicateAndRespond(
-                request, ReplicationAction.CANCEL, registrations.cancel(request.caller(), instanceKey(request)));
+    private CompletionStage<WebResponse> cancel(WebRequest request, InstanceKey key) {
+        return replicateAndRespond(request, key, ReplicationAction.CANCEL, registrations.cancel(request.caller(), key));
     }
 
     private static InstanceStatus requestedStatus(WebRequest request, String defaultStatus) {
@@ -173,31 +185,31 @@ public final class EurekaRoutes {
                 () -> InstanceStatus.of(request.query().find("value").orElse(defaultStatus)));
     }
 
-    private CompletionStage<WebResponse> overrideStatus(WebRequest request) {
+    private CompletionStage<WebResponse> overrideStatus(WebRequest request, InstanceKey key) {
         return replicateAndRespond(
                 request,
+                key,
                 ReplicationAction.STATUS_UPDATE,
                 registrations.overrideStatus(
-                        request.caller(), instanceKey(request), requestedStatus(request, ""), dirtyTimestamp(request)));
+                        request.caller(), key, requestedStatus(request, ""), dirtyTimestamp(request)));
     }
 
-    private CompletionStage<WebResponse> deleteStatusOverride(WebRequest request) {
+    private CompletionStage<WebResponse> deleteStatusOverride(WebRequest request, InstanceKey key) {
         return replicateAndRespond(
                 request,
+                key,
                 ReplicationAction.DELETE_STATUS_OVERRIDE,
                 registrations.deleteStatusOverride(
                         request.caller(),
-                        instanceKey(request),
+                        key,
                         requestedStatus(request, InstanceStatus.UNKNOWN.name()),
                         dirtyTimestamp(request)));
     }
 
-    private CompletionStage<WebResponse> addMetadata(WebRequest request) {
+    private CompletionStage<WebResponse> addMetadata(WebRequest request, InstanceKey key) {
         Map<String, String> entries = new TreeMap<>();
         request.query().all().forEach(entry -> entries.putIfAbsent(entry.getKey(), entry.getValue()));
         return replicateAndRespond(
-                request,
-                ReplicationAction.REGISTER,
-                registrations.addMetadata(request.caller(), instanceKey(request), entries));
+                request, key, ReplicationAction.REGISTER, registrations.addMetadata(request.caller(), key, entries));
     }
 }

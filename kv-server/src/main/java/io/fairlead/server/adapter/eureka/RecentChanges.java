@@ -6,6 +6,7 @@ import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistryEvent;
+import io.fairlead.server.service.registry.RegistryScope;
 import io.fairlead.server.service.registry.RegistrySnapshot;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -70,7 +71,7 @@ final class RecentChanges {
             RegisteredInstance removed = event.kind() == RegistryEvent.Kind.LEFT ? event.instance() : null;
             boolean isFoundByTimestamp =
                     removed == null && instance.change().atMillis() >= nowMillis - MAX_DELAY_MILLIS;
-            if (!isFoundByTimestamp && Applications.isVisible(instance.namespace(), instance.group())) {
+            if (!isFoundByTimestamp && !instance.key().isNode()) {
                 InstanceKey key = instance.key();
                 add(
                         key,
@@ -163,8 +164,8 @@ final class RecentChanges {
         return nanoTime.getAsLong() - permissionsChangedNanos <= TimeUnit.MILLISECONDS.toNanos(RETENTION_MILLIS);
     }
 
-    /** Returns each changed instance in its current state, and each removed instance in its last state. */
-    Collection<InstanceDelta> delta(RegistrySnapshot directory) {
+    /** Returns each changed instance of a scope in its current state, and each removed instance in its last state. */
+    Collection<InstanceDelta> delta(RegistrySnapshot directory, RegistryScope scope) {
         Rights rights = directory.filteredBy();
         // The hash only counts instances, so it misses a permission that was exchanged for another. A client that gets
         // all that it may read now has too many if it has lost any, and then fetches the full list.
@@ -172,13 +173,14 @@ final class RecentChanges {
         long now = clock.millis();
         Map<InstanceKey, Change> recorded = copy();
         List<InstanceDelta> changes = new ArrayList<>();
-        Applications.visibleInstances(directory)
+        Applications.visibleInstances(directory, scope)
                 .filter(one -> includesAll
                         || one.instance().change().atMillis() >= now - RETENTION_MILLIS
                         || recorded.containsKey(one.instance().key()))
                 .forEach(one -> changes.add(InstanceDelta.of(one)));
         recorded.forEach((key, last) -> {
             if (last.removed != null
+                    && scope.contains(last.removed.instance())
                     && directory.find(key) == null
                     && (rights == null || rights.mayRead(key.range()))) {
                 changes.add(new InstanceDelta(last.removed, ActionType.DELETED));

@@ -11,6 +11,7 @@ import io.fairlead.server.replica.Caller;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
+import io.fairlead.server.service.registry.RegistryScope;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -49,7 +50,7 @@ final class ReplicationBatchHandler {
         this.memory = memory;
     }
 
-    CompletionStage<WebResponse> respond(WebRequest request) {
+    CompletionStage<WebResponse> respond(WebRequest request, RegistryScope scope) {
         byte[] body = request.body().plain();
         MemoryBudget.Account account = memory.open(MemoryBudget.Use.RESPONSES);
         if (body.length * HEAP_FACTOR > MemoryBudget.SMALL_BYTES) {
@@ -57,7 +58,7 @@ final class ReplicationBatchHandler {
         }
         return EurekaBodyParser.run(
                         body.length, () -> EurekaBodyParser.parse(body).path("replicationList"))
-                .thenCompose(messages -> applyAll(request.caller(), messages))
+                .thenCompose(messages -> applyAll(request.caller(), scope, messages))
                 .whenComplete((results, failure) -> account.close())
                 .thenApply(results -> ResponseFormat.JSON.response((out, format) -> {
                     out.beginList("responseList");
@@ -74,7 +75,7 @@ final class ReplicationBatchHandler {
                 }));
     }
 
-    private CompletionStage<List<Result>> applyAll(Caller peer, JsonNode messages) {
+    private CompletionStage<List<Result>> applyAll(Caller peer, RegistryScope scope, JsonNode messages) {
         EurekaLimits.BATCH_MESSAGES.check(messages.size());
         Map<String, CompletableFuture<Result>> lastByInstance = new HashMap<>();
         List<CompletableFuture<Result>> results = new ArrayList<>();
@@ -83,7 +84,7 @@ final class ReplicationBatchHandler {
                     message.path("appName").asText() + "/" + message.path("id").asText();
             CompletableFuture<Result> result = lastByInstance
                     .getOrDefault(instance, CompletableFuture.completedFuture(new Result(200, null)))
-                    .thenCompose(before -> apply(peer, ReplicationMessage.parse(message)))
+                    .thenCompose(before -> apply(peer, ReplicationMessage.parse(scope, message)))
                     .exceptionally(failure -> new Result(WebErrors.of(failure).status(), null));
             lastByInstance.put(instance, result);
             results.add(result);

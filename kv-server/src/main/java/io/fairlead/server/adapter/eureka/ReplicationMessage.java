@@ -5,6 +5,7 @@ import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.InstanceStatus;
+import io.fairlead.server.service.registry.RegistryScope;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +27,10 @@ record ReplicationMessage(
      *
      * @throws WebException if it is invalid
      */
-    static ReplicationMessage parse(JsonNode json) {
+    static ReplicationMessage parse(RegistryScope scope, JsonNode json) {
         String app = json.path("appName").asText();
         InstanceKey key = EurekaBodyParser.orBadRequest(
-                () -> InstanceKey.of(app, json.path("id").asText()));
+                () -> scope.instance(app, json.path("id").asText()));
         ReplicationAction action = ReplicationAction.of(json.path("action").asText())
                 .orElseThrow(() -> new WebException(400, "unknown replication action '" + json.path("action") + "'"));
         boolean hasStatus =
@@ -37,7 +38,9 @@ record ReplicationMessage(
         return new ReplicationMessage(
                 key,
                 action,
-                action == ReplicationAction.REGISTER ? InstanceInfoParser.parse(app, json.path("instanceInfo")) : null,
+                action == ReplicationAction.REGISTER
+                        ? scope.place(InstanceInfoParser.parse(app, json.path("instanceInfo")))
+                        : null,
                 hasStatus ? status(json) : InstanceStatus.UNKNOWN,
                 json.path("lastDirtyTimestamp").asLong(EurekaRegistrar.NO_TIMESTAMP));
     }

@@ -7,7 +7,7 @@ import java.util.Map;
  * A fully read HTTP request.
  *
  * @param method for example {@code GET}
- * @param path the raw path, without the query
+ * @param path the raw path, without the query and the {@link ScopePrefix}
  * @param parameters the route's path parameters, each decoded once
  * @param query the query parameters
  * @param headers the headers

@@ -86,6 +86,21 @@ class EurekaReplicatorTest {
     }
 
     @Test
+    void instance_of_another_scope_is_not_replicated_and_does_not_cancel_its_namesake() {
+        registerInstance(local, "NAMESAKE", "");
+        awaitStatus(remote, "NAMESAKE", "UP UNKNOWN");
+        String app = "/ns/prod/eureka/apps/NAMESAKE";
+        assertThat(local.send("POST", app, "{\"instance\":" + instanceJson("NAMESAKE", "") + "}")
+                        .status())
+                .isEqualTo(204);
+        assertThat(local.send("DELETE", app + "/a").status()).isEqualTo(200);
+
+        registerInstance(local, "LATER", "");
+        awaitStatus(remote, "LATER", "UP UNKNOWN");
+        assertThat(fetchInstanceStatus(remote, "NAMESAKE")).isEqualTo("UP UNKNOWN");
+    }
+
+    @Test
     void peer_that_does_not_know_an_instance_gets_it_at_the_next_heartbeat() {
         registerInstance(remote, "LOST", "");
         awaitStatus(local, "LOST", "UP UNKNOWN");

@@ -7,6 +7,7 @@ import io.fairlead.server.service.registry.ChangeInfo;
 import io.fairlead.server.service.registry.InstanceBuilder;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistryEvent;
+import io.fairlead.server.service.registry.RegistryScope;
 import io.fairlead.server.service.registry.RegistrySnapshots;
 import java.time.Clock;
 import java.time.Duration;
@@ -70,7 +71,8 @@ class RecentChangesTest {
         changes.add(List.of(
                 newRemovalEvent("a"), new RegistryEvent(2, NOW_MILLIS, RegistryEvent.Kind.REGISTERED, returned, null)));
 
-        assertThat(changes.delta(RegistrySnapshots.of(returned))).containsExactly(InstanceDelta.of(returned));
+        assertThat(changes.delta(RegistrySnapshots.of(returned), RegistryScope.DEFAULT))
+                .containsExactly(InstanceDelta.of(returned));
     }
 
     @Test
@@ -86,7 +88,7 @@ class RecentChangesTest {
     }
 
     private List<String> idsInDelta(RegisteredInstance... registered) {
-        return changes.delta(RegistrySnapshots.of(registered)).stream()
+        return changes.delta(RegistrySnapshots.of(registered), RegistryScope.DEFAULT).stream()
                 .map(delta -> delta.registered().instance().id())
                 .toList();
     }
