@@ -34,11 +34,7 @@ final class ServiceCatalog {
         List<Instance> current = client.instances(service);
         Converted known = converted.get(service);
         if (known == null || known.source != current) {
-            known = new Converted(
-                    current,
-                    current.stream()
-                            .<ServiceInstance>map(one -> FairleadServiceInstance.of(service, one))
-                            .toList());
+            known = new Converted(current, FairleadServiceInstance.of(service, current));
             converted.put(service, known);
         }
         return known.instances;

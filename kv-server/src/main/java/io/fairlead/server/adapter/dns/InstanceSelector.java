@@ -4,6 +4,7 @@ import io.fairlead.server.service.registry.Catalog;
 import io.fairlead.server.service.registry.CheckStatus;
 import io.fairlead.server.service.registry.ConsulAttributes;
 import io.fairlead.server.service.registry.Instance;
+import io.fairlead.server.service.registry.InstanceMapping;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.ServiceKey;
 import java.util.ArrayList;
@@ -66,11 +67,13 @@ final class InstanceSelector {
     private double weightOf(RegisteredInstance registered) {
         Instance instance = registered.instance();
         if (!instance.extras().containsKey(ConsulAttributes.WARNING_WEIGHT) || !isWarning(registered)) {
-            return instance.weight();
+            return InstanceMapping.weight(instance);
         }
         // A warning must not bring more traffic to an instance than an operator has allowed.
         int warning = ConsulAttributes.warningWeight(instance);
-        return instance.overridesOrNone().weight() == null ? warning : Math.min(warning, instance.weight());
+        return InstanceMapping.hasOperatorWeight(instance)
+                ? Math.min(warning, InstanceMapping.weight(instance))
+                : warning;
     }
 
     private boolean isWarning(RegisteredInstance registered) {

@@ -1,5 +1,7 @@
 package io.fairlead.server.adapter.nacos;
 
+import static io.fairlead.server.service.registry.InstanceMapping.NACOS;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.common.Json;
@@ -7,10 +9,13 @@ import io.fairlead.server.service.registry.CheckStatus;
 import io.fairlead.server.service.registry.HeartbeatTimeout;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceBuilder;
+import io.fairlead.server.service.registry.InstanceMapping;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.RegisteredInstance;
+import io.fairlead.server.service.registry.ServiceWeights;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Converts instances to and from Nacos's JSON format. */
 final class NacosInstanceMapper {
@@ -58,11 +63,22 @@ final class NacosInstanceMapper {
 
     /** The host, port and cluster, which is how Nacos' API names an instance. Several instances can share them. */
     static String idOf(Instance instance) {
-        return id(instance.host(), instance.primaryPort(), cluster(instance));
+        return id(host(instance), InstanceMapping.port(instance), cluster(instance));
+    }
+
+    /** Whether an ID has the address that Nacos clients see, or the one that the instance has registered. */
+    static boolean hasId(Instance instance, Predicate<String> isWanted) {
+        return isWanted.test(idOf(instance))
+                || (instance.securePort() != 0
+                        && isWanted.test(id(instance.host(), instance.primaryPort(), cluster(instance))));
+    }
+
+    private static String host(Instance instance) {
+        return InstanceMapping.host(instance, InstanceMapping.isSecure(instance));
     }
 
     static String address(Instance instance) {
-        return instance.host() + ":" + instance.primaryPort();
+        return host(instance) + ":" + InstanceMapping.port(instance);
     }
 
     /** Returns an ephemeral copy whose heartbeat timeouts come from its metadata. */
@@ -116,17 +132,28 @@ final class NacosInstanceMapper {
                         && instance.withoutOverrides().status() != InstanceStatus.DOWN;
     }
 
+    /** For administration. Consoles send back the metadata that they have read, so a Nacos instance gets no more entries. */
     static ObjectNode toJson(RegisteredInstance registered, NacosServiceName service) {
+        ObjectNode json = toJson(registered, service, ServiceWeights.UNSCALED);
+        if (registered.instance().protocol().equals(NACOS)) {
+            registered.instance().metadata().forEach(json.putObject("metadata")::put);
+        }
+        return json;
+    }
+
+    /** For callers of the service. */
+    static ObjectNode toJson(RegisteredInstance registered, NacosServiceName service, ServiceWeights weights) {
         Instance instance = registered.instance();
         ObjectNode host = Json.MAPPER.createObjectNode();
         host.put(
                 "instanceId",
                 instance.extras().getOrDefault(INSTANCE_ID, idOf(instance) + "#" + service.groupedName()));
-        host.put("ip", instance.host()).put("port", instance.primaryPort()).put("weight", instance.weight());
+        host.put("ip", host(instance)).put("port", InstanceMapping.port(instance));
+        host.put("weight", InstanceMapping.weight(instance, NACOS, weights));
         host.put("healthy", isAlive(instance)).put("enabled", isEnabled(instance));
         host.put("ephemeral", registered.lease() != 0);
         host.put("clusterName", cluster(instance)).put("serviceName", service.groupedName());
-        instance.metadata().forEach(host.putObject("metadata")::put);
+        InstanceMapping.metadata(instance, NACOS, weights).forEach(host.putObject("metadata")::put);
         host.put("instanceHeartBeatInterval", heartbeatIntervalMillis(instance));
         host.put("instanceHeartBeatTimeOut", heartbeatTimeoutMillis(instance));
         return host.put("ipDeleteTimeout", deleteTimeoutMillis(instance));

@@ -145,8 +145,7 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
                     return NacosCatalog.scan(
                             all.size(),
                             () -> all.stream()
-                                    .filter(one -> NacosInstanceMapper.idOf(one.instance())
-                                            .equals(wanted.id()))
+                                    .filter(one -> NacosInstanceMapper.hasId(one.instance(), wanted.id()::equals))
                                     .filter(one ->
                                             exact == null || one.instance().id().startsWith(wanted.id()))
                                     .limit(exact == null ? 1 : all.size())

@@ -84,7 +84,7 @@ record NacosMetadataRoutes(NacosCatalog catalog, NacosAccess access) {
                 NamingParams.metadata(request),
                 one -> listed.isEmpty()
                         ? type.isEmpty() || type.equals(typeOf(one))
-                        : listed.contains(NacosInstanceMapper.idOf(one.instance())));
+                        : NacosInstanceMapper.hasId(one.instance(), listed::contains));
     }
 
     /** Nacos takes an invalid list to mean all instances, which the caller hardly wants. */

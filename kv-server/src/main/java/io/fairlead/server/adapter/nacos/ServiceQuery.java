@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistrySnapshot;
+import io.fairlead.server.service.registry.ServiceKey;
+import io.fairlead.server.service.registry.ServiceWeights;
 import java.util.List;
 import java.util.Set;
 
@@ -40,7 +42,9 @@ record ServiceQuery(NacosServiceName service, String clusters, boolean onlyHealt
      */
     ObjectNode evaluate(RegistrySnapshot snapshot, double threshold) {
         Set<String> wanted = Set.copyOf(List.of(clusters.split(",", -1)));
-        List<RegisteredInstance> found = snapshot.instances(service.key()).stream()
+        ServiceKey key = service.key();
+        ServiceWeights weights = ServiceWeights.of(snapshot, key);
+        List<RegisteredInstance> found = snapshot.instances(key).stream()
                 .filter(one -> NacosInstanceMapper.isEnabled(one.instance()))
                 .filter(one -> clusters.isEmpty() || wanted.contains(NacosInstanceMapper.cluster(one.instance())))
                 .toList();
@@ -62,7 +66,7 @@ record ServiceQuery(NacosServiceName service, String clusters, boolean onlyHealt
                 "hosts",
                 JsonRenderer.lazy(
                         hosts,
-                        one -> NacosInstanceMapper.toJson(one, service)
+                        one -> NacosInstanceMapper.toJson(one, service, weights)
                                 .put("healthy", isProtected || NacosInstanceMapper.isHealthy(one.instance()))));
         info.put("lastRefTime", FIRST_REF_TIME + snapshot.revision());
         return info.put("checksum", "")

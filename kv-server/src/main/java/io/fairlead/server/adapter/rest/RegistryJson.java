@@ -13,6 +13,7 @@ import io.fairlead.server.service.registry.ConsulAttributes;
 import io.fairlead.server.service.registry.HealthCheck;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceJson;
+import io.fairlead.server.service.registry.InstanceMapping;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistryEvent;
 import io.fairlead.server.service.registry.RegistrySnapshot;
@@ -66,6 +67,15 @@ final class RegistryJson {
         HealthCheck summary = instance.check() == null ? HealthCheck.summarizing(instance.checks()) : null;
         if (summary != null) {
             json.set("check", Json.MAPPER.valueToTree(summary));
+        }
+        int securePort = InstanceMapping.securePort(instance);
+        json.put("service", InstanceMapping.serviceName(instance))
+                .put("host", InstanceMapping.host(instance, securePort != 0))
+                .put("securePort", securePort)
+                .put("weight", InstanceMapping.weight(instance));
+        String zone = InstanceMapping.zone(instance);
+        if (!zone.equals(instance.zone())) {
+            json.put("zone", zone);
         }
         json.put("effectiveStatus", instance.effectiveStatus().name());
         json.put("protocol", instance.protocol());

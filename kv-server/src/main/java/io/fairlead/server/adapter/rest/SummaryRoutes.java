@@ -13,6 +13,7 @@ import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
+import io.fairlead.server.service.registry.InstanceMapping;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.RegistrySnapshot;
@@ -138,7 +139,7 @@ record SummaryRoutes(Registry registry, MemoryBudget memory) {
                 .put("available", health.available())
                 .put("outOfService", health.outOfService())
                 .put("warningChecks", health.warningChecks());
-        count(json.putObject("zones"), service, Instance::zone);
+        count(json.putObject("zones"), service, InstanceMapping::zone);
         count(json.putObject("versions"), service, one -> one.metadata().getOrDefault("version", ""));
         count(json.putObject("protocols"), service, Instance::protocol);
         return json;

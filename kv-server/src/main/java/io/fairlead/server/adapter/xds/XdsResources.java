@@ -13,6 +13,7 @@ import io.fairlead.server.limits.BudgetedCache;
 import io.fairlead.server.service.registry.DomainNameIndex;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
+import io.fairlead.server.service.registry.InstanceMapping;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistrySnapshot;
@@ -70,8 +71,11 @@ final class XdsResources {
         /** Depends on no other instance, because a client reconnects to an endpoint whose locality changes. */
         private Locality of(Instance instance) {
             return Locality.newBuilder()
-                    .setZone(instance.zone())
-                    .setSubZone(this == BY_ZONE || instance.weight() == 1 ? "" : "weight-" + instance.weight())
+                    .setZone(InstanceMapping.zone(instance))
+                    .setSubZone(
+                            this == BY_ZONE || InstanceMapping.weight(instance) == 1
+                                    ? ""
+                                    : "weight-" + InstanceMapping.weight(instance))
                     .build();
         }
     }
@@ -271,7 +275,7 @@ final class XdsResources {
 
     private static HealthStatus health(Instance instance) {
         return switch (instance.effectiveStatus()) {
-            case UP -> instance.weight() > 0 ? HealthStatus.HEALTHY : HealthStatus.DRAINING;
+            case UP -> InstanceMapping.weight(instance) > 0 ? HealthStatus.HEALTHY : HealthStatus.DRAINING;
             case DRAINING, OUT_OF_SERVICE -> HealthStatus.DRAINING;
             case DOWN, STARTING, UNKNOWN -> HealthStatus.UNHEALTHY;
         };

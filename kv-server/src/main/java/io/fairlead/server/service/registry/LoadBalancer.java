@@ -50,7 +50,8 @@ final class LoadBalancer {
         }
         List<RegisteredInstance> order = ordered(service.key(), available, policy, source);
         if (!zone.isEmpty()) {
-            order.sort(Comparator.comparing(one -> !one.instance().zone().equals(zone))); // keeps the order otherwise
+            order.sort(Comparator.comparing(
+                    one -> !InstanceMapping.zone(one.instance()).equals(zone))); // keeps the order otherwise
         }
         return order.subList(0, Math.min(count, order.size()));
     }
@@ -70,7 +71,7 @@ final class LoadBalancer {
                 sortByCost(
                         available,
                         one -> (connections.applyAsLong(one.instance().key()) + 1.0)
-                                / one.instance().weight());
+                                / InstanceMapping.weight(one.instance()));
             case RANDOM -> {
                 Collections.shuffle(available, ThreadLocalRandom.current());
                 yield available;
@@ -106,7 +107,7 @@ final class LoadBalancer {
 
     /** Maps a uniform random number to a score. Each instance has the lowest score in proportion to its weight. */
     private static double weightedScore(double uniform, RegisteredInstance instance) {
-        return -Math.log(1 - uniform) / instance.instance().weight();
+        return -Math.log(1 - uniform) / InstanceMapping.weight(instance.instance());
     }
 
     /**
@@ -149,10 +150,10 @@ final class LoadBalancer {
             double total = 0;
             for (RegisteredInstance one : instances) {
                 long id = Fingerprints.of(one.instance().id());
-                double credit = credits.getOrDefault(id, 0.0) + one.instance().weight();
+                double credit = credits.getOrDefault(id, 0.0) + InstanceMapping.weight(one.instance());
                 after.put(id, credit);
                 costs.put(one, -credit);
-                total += one.instance().weight();
+                total += InstanceMapping.weight(one.instance());
             }
             instances.sort(Comparator.comparing(costs::get));
             after.merge(Fingerprints.of(instances.get(0).instance().id()), -total, Double::sum);

@@ -106,6 +106,19 @@ final class PackedMap extends AbstractMap<String, String> {
                 .substring(index < 2 ? 0 : layout.ends[index - 2], layout.ends[index]);
     }
 
+    /** Compares in place, so that a search allocates nothing. */
+    private int compareName(int entry, String other) {
+        int start = entry == 0 ? 0 : layout.ends[2 * entry - 2];
+        int length = layout.ends[2 * entry] - start;
+        for (int i = 0; i < Math.min(length, other.length()); i++) {
+            int order = layout.names.charAt(start + i) - other.charAt(i);
+            if (order != 0) {
+                return order;
+            }
+        }
+        return length - other.length();
+    }
+
     @Override
     public int size() {
         return layout.ends.length / 2;
@@ -122,7 +135,7 @@ final class PackedMap extends AbstractMap<String, String> {
         int high = size() - 1;
         while (low <= high && name instanceof String wanted) {
             int middle = (low + high) >>> 1;
-            int order = part(2 * middle).compareTo(wanted);
+            int order = compareName(middle, wanted);
             if (order == 0) {
                 return part(2 * middle + 1);
             }

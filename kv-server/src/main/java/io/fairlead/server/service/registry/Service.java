@@ -30,6 +30,9 @@ public final class Service {
     /** Remembers {@link #health}, because every scrape of the metrics asks for it. */
     private volatile @Nullable ServiceHealth health;
 
+    /** Remembers {@link #weights}, because every lookup needs it. */
+    private volatile @Nullable ServiceWeights weights;
+
     private record NodeChange(long nodesRevision, long revision) {}
 
     Service(ServiceKey key, Collection<RegisteredInstance> sortedById) {
@@ -44,7 +47,7 @@ public final class Service {
 
     /** The service name, in the case that its first instance uses. */
     public String name() {
-        return instances[0].instance().service();
+        return InstanceMapping.serviceName(instances[0].instance());
     }
 
     /** The instances, by id. */
@@ -56,6 +59,16 @@ public final class Service {
     public @Nullable RegisteredInstance find(String id) {
         int index = indexOf(id);
         return index < 0 ? null : instances[index];
+    }
+
+    /** How its weights are translated. */
+    public ServiceWeights weights() {
+        ServiceWeights known = weights;
+        if (known == null) {
+            known = ServiceWeights.of(instances());
+            weights = known;
+        }
+        return known;
     }
 
     /** Counts its instances by their state. */

@@ -1,12 +1,14 @@
 package io.fairlead.server.service.registry;
 
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.function.DoubleToIntFunction;
 import java.util.function.ToIntFunction;
 
 /** Scales weights for protocols that support only integers. */
 public final class WeightScaler {
+    /** Spring's load balancer allocates an array as long as the sum of the weights. */
+    private static final int MAX_FACTOR = 10_000;
+
     private WeightScaler() {}
 
     /**
@@ -14,16 +16,33 @@ public final class WeightScaler {
      * they are unchanged.
      */
     public static ToIntFunction<Instance> toIntegers(Collection<Instance> instances, int max) {
-        DoubleToIntFunction scale =
-                toIntegers(instances.stream().mapToDouble(Instance::weight).toArray(), max);
-        return instance -> scale.applyAsInt(instance.weight());
+        DoubleToIntFunction scale = toIntegers(
+                instances.stream().mapToDouble(InstanceMapping::weight).toArray(), max);
+        return instance -> scale.applyAsInt(InstanceMapping.weight(instance));
     }
 
     /** As above, for plain weights. */
     public static DoubleToIntFunction toIntegers(double[] weights, int max) {
-        boolean areIntegers = Arrays.stream(weights).allMatch(weight -> weight == Math.rint(weight));
-        double scale = Math.min(
-                areIntegers ? 1 : 100, max / Arrays.stream(weights).max().orElse(1));
-        return weight -> (int) Math.max(1, Math.round(weight * scale));
+        double factor = factor(weights, max);
+        return weight -> toInteger(weight, factor);
+    }
+
+    /** Fractions are multiplied by 100, or by the higher power of ten that keeps two digits of the smallest. */
+    static double factor(double[] weights, int max) {
+        double factor = 1;
+        double limit = MAX_FACTOR;
+        for (double weight : weights) {
+            if (weight != Math.rint(weight)) {
+                factor = Math.max(factor, Math.max(100, Math.pow(10, Math.ceil(1 - Math.log10(weight)))));
+            }
+            if (weight > 0) {
+                limit = Math.min(limit, max / weight);
+            }
+        }
+        return Math.min(factor, limit);
+    }
+
+    static int toInteger(double weight, double factor) {
+        return (int) Math.max(1, Math.round(weight * factor));
     }
 }
