@@ -8,6 +8,7 @@ import io.fairlead.kv.proto.TreeRequest;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.tree.TreeEdit;
 import io.fairlead.kv.tree.TreeException;
+import io.fairlead.server.service.registry.ServiceWeights;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -74,7 +75,8 @@ public final class ZooKeeperInput {
         var unused = format.toInstance(
                         path,
                         Znode.newBuilder().setData(ByteString.copyFrom(data)).build())
-                .flatMap(format::toNode);
+                .flatMap(instance ->
+                        format.toNode(instance, new ServiceNodeCodec.NodeFormat(ServiceWeights.UNSCALED, true)));
         return null;
     }
 }

@@ -39,7 +39,7 @@ record Applications(String version, String hash, List<Application> applications)
                     service.name().toUpperCase(Locale.ROOT),
                     () -> service.instances().stream()
                             .filter(filter)
-                            .map(InstanceDelta::of)
+                            .map(one -> InstanceDelta.of(one, service.weights()))
                             .iterator());
         }
 
@@ -103,7 +103,7 @@ record Applications(String version, String hash, List<Application> applications)
         return visibleServices(directory, scope).flatMap(service -> service.instances().stream());
     }
 
-    private static Stream<Service> visibleServices(RegistrySnapshot directory, RegistryScope scope) {
+    static Stream<Service> visibleServices(RegistrySnapshot directory, RegistryScope scope) {
         return directory.services().stream()
                 .filter(service -> scope.contains(service.key()))
                 .filter(service -> !isMistakenForAnother(service.key().service(), directory, scope));

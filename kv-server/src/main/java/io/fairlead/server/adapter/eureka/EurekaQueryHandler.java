@@ -21,6 +21,7 @@ import io.fairlead.server.service.registry.RegistryScope;
 import io.fairlead.server.service.registry.RegistrySnapshot;
 import io.fairlead.server.service.registry.Service;
 import io.fairlead.server.service.registry.ServiceKey;
+import io.fairlead.server.service.registry.ServiceWeights;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Collection;
@@ -221,7 +222,7 @@ final class EurekaQueryHandler {
         ResponseFormat format = ResponseFormat.of(request);
         return refreshRenewals(format, List.of(instance))
                 .thenApply(any -> format.response((out, same) -> {
-                    out.write("instance", toJson(format).apply(InstanceDelta.of(instance)));
+                    out.write("instance", toJson(format).apply(InstanceDelta.of(instance, ServiceWeights.UNSCALED)));
                     return () -> false;
                 }));
     }

@@ -5,6 +5,7 @@ import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
+import io.fairlead.server.service.registry.InstanceMapping;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
@@ -164,7 +165,7 @@ final class EurekaRegistrar {
     }
 
     CompletionStage<Boolean> addMetadata(Caller caller, InstanceKey key, Map<String, String> entries) {
-        String zone = entries.get(InstanceInfoParser.ZONE);
+        String zone = entries.get(InstanceMapping.ZONE);
         return change(
                 caller,
                 key,

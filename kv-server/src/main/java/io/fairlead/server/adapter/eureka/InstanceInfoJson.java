@@ -1,11 +1,16 @@
 package io.fairlead.server.adapter.eureka;
 
+import static io.fairlead.server.service.registry.InstanceMapping.EUREKA;
+import static io.fairlead.server.service.registry.InstanceMapping.ZONE;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.service.registry.Alias;
 import io.fairlead.server.service.registry.Instance;
+import io.fairlead.server.service.registry.InstanceMapping;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.RegisteredInstance;
+import io.fairlead.server.service.registry.ServiceWeights;
 import java.util.List;
 import java.util.Locale;
 
@@ -41,13 +46,13 @@ final class InstanceInfoJson {
     }
 
     /**
-     * The status reported to Eureka clients. They support neither weights nor draining, so an instance that is
+     * The status reported to Eureka clients. They support neither weight 0 nor draining, so an instance that is
      * draining, or up with weight 0, is out of service.
      */
     static InstanceStatus status(Instance instance) {
         InstanceStatus status = instance.effectiveStatus();
-        boolean isOutOfService =
-                status == InstanceStatus.DRAINING || (status == InstanceStatus.UP && instance.weight() == 0);
+        boolean isOutOfService = status == InstanceStatus.DRAINING
+                || (status == InstanceStatus.UP && InstanceMapping.hasZeroWeight(instance, EUREKA));
         return isOutOfService ? InstanceStatus.OUT_OF_SERVICE : status;
     }
 
@@ -57,9 +62,16 @@ final class InstanceInfoJson {
                 instance, EurekaMetadata.VIP, instance.service().replace(",", "%2C"));
     }
 
+    /** Netflix's client finds TLS instances by this address, which other protocols do not have. */
+    private static String secureVip(Instance instance) {
+        boolean isImplied = InstanceMapping.securePort(instance) != 0
+                && !instance.protocol().equals(EUREKA);
+        return EurekaMetadata.get(instance, EurekaMetadata.SECURE_VIP, isImplied ? vip(instance) : "");
+    }
+
     /** Whether the given field, the VIP or the secure VIP address, contains the name. */
     static boolean hasVipAddress(String name, Instance instance, String field) {
-        String names = field.equals(EurekaMetadata.VIP) ? vip(instance) : EurekaMetadata.get(instance, field, "");
+        String names = field.equals(EurekaMetadata.VIP) ? vip(instance) : secureVip(instance);
         return Alias.namesIn(names).anyMatch(name.toLowerCase(Locale.ROOT)::equals);
     }
 
@@ -83,10 +95,15 @@ final class InstanceInfoJson {
 
     /** For Eureka servers, which keep their own time of the last heartbeat. */
     static ObjectNode full(RegisteredInstance registered, ActionType action) {
-        return full(registered, action, registered.instance().change().atMillis());
+        return full(
+                registered,
+                action,
+                ServiceWeights.UNSCALED,
+                registered.instance().change().atMillis());
     }
 
-    static ObjectNode full(RegisteredInstance registered, ActionType action, long renewedMillis) {
+    static ObjectNode full(
+            RegisteredInstance registered, ActionType action, ServiceWeights weights, long renewedMillis) {
         Instance instance = registered.instance();
         ObjectNode json = object();
         json.put("instanceId", instance.id())
@@ -99,16 +116,26 @@ final class InstanceInfoJson {
                 .put(
                         "overriddenStatus",
                         (override == InstanceStatus.DRAINING ? InstanceStatus.OUT_OF_SERVICE : override).name());
-        writePort(json, instance, "port", instance.port(), 7001);
-        writePort(json, instance, "securePort", instance.securePort(), 7002);
+        int securePort = InstanceMapping.securePort(instance);
+        if (securePort != 0
+                && securePort == instance.port()
+                && !instance.protocol().equals(EUREKA)) {
+            writePort(json, instance, "port", 0, securePort);
+        } else {
+            writePort(json, instance, "port", instance.port(), 7001);
+        }
+        writePort(json, instance, "securePort", securePort, 7002);
         json.put("countryId", EurekaMetadata.getInt(instance, EurekaMetadata.COUNTRY, 1, Integer.MAX_VALUE));
         writeDataCenter(json.putObject("dataCenterInfo"), instance);
         writeLease(json.putObject("leaseInfo"), instance, renewedMillis);
-        writeMetadata(json.putObject("metadata"), instance);
+        writeMetadata(json.putObject("metadata"), instance, weights);
         EurekaMetadata.STRING_FIELDS.forEach(url -> copyExtra(instance, url, json));
         String changed = Long.toString(instance.change().atMillis());
         json.put(EurekaMetadata.VIP, vip(instance));
-        copyExtra(instance, EurekaMetadata.SECURE_VIP, json);
+        String secureVip = secureVip(instance);
+        if (!secureVip.isEmpty()) {
+            json.put(EurekaMetadata.SECURE_VIP, secureVip);
+        }
         json.put(
                         "isCoordinatingDiscoveryServer",
                         Boolean.toString(EurekaMetadata.get(instance, EurekaMetadata.COORDINATING, "")
@@ -171,15 +198,17 @@ final class InstanceInfoJson {
                 .put("serviceUpTimestamp", instance.upMillis());
     }
 
-    /** Eureka clients read the zone from the metadata. */
-    private static void writeMetadata(ObjectNode json, Instance instance) {
-        instance.metadata().forEach((key, value) -> {
+    private static void writeMetadata(ObjectNode json, Instance instance, ServiceWeights weights) {
+        InstanceMapping.metadata(instance, EUREKA, weights).forEach((key, value) -> {
             if (isWritable(key)) {
                 json.put(key, value);
             }
         });
-        if (!instance.zone().isEmpty() && !isAmazon(instance)) {
-            json.put(InstanceInfoParser.ZONE, instance.zone());
+        if (json.has(ZONE)
+                && !instance.metadata().containsKey(ZONE)
+                && instance.overridesOrNone().zone() == null
+                && isAmazon(instance)) {
+            json.remove(ZONE); // The client has sent it in dataCenterInfo.
         }
         if (json.isEmpty()) {
             json.put(CLASS_FIELD, EMPTY_MAP_CLASS);

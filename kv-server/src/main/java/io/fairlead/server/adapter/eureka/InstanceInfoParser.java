@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceBuilder;
+import io.fairlead.server.service.registry.InstanceMapping;
 import io.fairlead.server.service.registry.InstanceStatus;
 import java.util.List;
 import java.util.Locale;
@@ -20,9 +21,6 @@ import java.util.stream.Stream;
 final class InstanceInfoParser {
     static final String AMAZON = "Amazon";
     static final String MY_OWN = "MyOwn";
-
-    /** The metadata key of an instance's zone. */
-    static final String ZONE = "zone";
 
     static final List<String> DATA_CENTERS = List.of(MY_OWN, AMAZON, "Netflix");
 
@@ -91,7 +89,7 @@ final class InstanceInfoParser {
                         .or(() -> status("overriddenstatus"))
                         .filter(status -> status != InstanceStatus.UNKNOWN)
                         .orElse(null))
-                .zone(metadata.getOrDefault(ZONE, zone))
+                .zone(metadata.getOrDefault(InstanceMapping.ZONE, zone))
                 .metadata(metadata)
                 .ttlSeconds(ttlSeconds <= 0 ? DEFAULT_TTL_SECONDS : ttlSeconds)
                 .extras(extras)

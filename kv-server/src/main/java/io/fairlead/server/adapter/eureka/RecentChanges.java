@@ -8,6 +8,8 @@ import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistryEvent;
 import io.fairlead.server.service.registry.RegistryScope;
 import io.fairlead.server.service.registry.RegistrySnapshot;
+import io.fairlead.server.service.registry.ServiceKey;
+import io.fairlead.server.service.registry.ServiceWeights;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,8 +17,10 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,8 +49,9 @@ final class RecentChanges {
     private long authRevision = -1;
     private long permissionsChangedNanos;
 
-    /** {@code removed} is the last state of a removed instance; null after any other change. */
-    private record Change(long atNanos, @Nullable RegisteredInstance removed, long bytes) {}
+    /** {@code removed} is the last state of a removed instance; null after any other change.
+     * {@code rescales} is whether it may have changed the integer weights of the whole service. */
+    private record Change(long atNanos, @Nullable RegisteredInstance removed, boolean rescales, long bytes) {}
 
     RecentChanges(Clock clock, MemoryBudget memory) {
         this(clock, System::nanoTime, memory);
@@ -71,13 +76,16 @@ final class RecentChanges {
             RegisteredInstance removed = event.kind() == RegistryEvent.Kind.LEFT ? event.instance() : null;
             boolean isFoundByTimestamp =
                     removed == null && instance.change().atMillis() >= nowMillis - MAX_DELAY_MILLIS;
-            if (!isFoundByTimestamp && !instance.key().isNode()) {
+            boolean rescales = ServiceWeights.mayBeRescaledBy(event);
+            if ((rescales || !isFoundByTimestamp) && !instance.key().isNode()) {
                 InstanceKey key = instance.key();
+                Change earlier = byKey.get(key);
                 add(
                         key,
                         new Change(
                                 now,
                                 removed,
+                                rescales || (earlier != null && earlier.rescales),
                                 EurekaLimits.heapBytes(key) + (removed == null ? 0 : heapBytes(removed.instance()))));
             }
         }
@@ -173,17 +181,23 @@ final class RecentChanges {
         long now = clock.millis();
         Map<InstanceKey, Change> recorded = copy();
         List<InstanceDelta> changes = new ArrayList<>();
-        Applications.visibleInstances(directory, scope)
-                .filter(one -> includesAll
-                        || one.instance().change().atMillis() >= now - RETENTION_MILLIS
-                        || recorded.containsKey(one.instance().key()))
-                .forEach(one -> changes.add(InstanceDelta.of(one)));
+        Set<ServiceKey> rescaled = recorded.entrySet().stream()
+                .filter(one -> one.getValue().rescales)
+                .map(one -> ServiceKey.of(one.getKey()))
+                .collect(Collectors.toSet());
+        Applications.visibleServices(directory, scope)
+                .forEach(service -> service.instances().stream()
+                        .filter(one -> includesAll
+                                || rescaled.contains(service.key())
+                                || one.instance().change().atMillis() >= now - RETENTION_MILLIS
+                                || recorded.containsKey(one.instance().key()))
+                        .forEach(one -> changes.add(InstanceDelta.of(one, service.weights()))));
         recorded.forEach((key, last) -> {
             if (last.removed != null
                     && scope.contains(last.removed.instance())
                     && directory.find(key) == null
                     && (rights == null || rights.mayRead(key.range()))) {
-                changes.add(new InstanceDelta(last.removed, ActionType.DELETED));
+                changes.add(new InstanceDelta(last.removed, ActionType.DELETED, ServiceWeights.UNSCALED));
             }
         });
         return changes;

@@ -42,7 +42,10 @@ record ResponseFormat(boolean isJson, boolean isCompact) {
         return isCompact
                 ? InstanceInfoJson.compact(delta.registered(), delta.action())
                 : InstanceInfoJson.full(
-                        delta.registered(), delta.action(), renewedMillis.applyAsLong(delta.registered()));
+                        delta.registered(),
+                        delta.action(),
+                        delta.weights(),
+                        renewedMillis.applyAsLong(delta.registered()));
     }
 
     BodySource source(BodyWriter body) {

@@ -7,7 +7,9 @@ import io.fairlead.kv.proto.TreeOp;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.tree.Acls;
 import io.fairlead.kv.tree.TreePaths;
+import io.fairlead.server.adapter.zookeeper.ServiceNodeCodec.NodeFormat;
 import io.fairlead.server.adapter.zookeeper.ServiceNodeCodec.ServiceNode;
+import io.fairlead.server.adapter.zookeeper.SpringPayload.Framework;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.IndexAllowance;
 import io.fairlead.server.limits.LimitExceededException;
@@ -22,7 +24,10 @@ import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
+import io.fairlead.server.service.registry.RegistryScope;
 import io.fairlead.server.service.registry.RegistrySnapshot;
+import io.fairlead.server.service.registry.ServiceKey;
+import io.fairlead.server.service.registry.ServiceWeights;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,6 +43,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +77,7 @@ final class RegistryBridge {
     private final TreeCache treeCache;
     private final Registry registry;
     private final ServiceNodeCodec codec;
+    private final SpringPayload springPayload;
     private final Executor loop;
     private final ExecutorService thread = WorkerPools.single("zookeeper-registry-sync");
     private IdentityHashMap<Znode, NodeState> states = new IdentityHashMap<>();
@@ -91,6 +98,12 @@ final class RegistryBridge {
         /** For a znode that was made from the registry: the instance that it was last found to match. */
         @Nullable Instance source;
 
+        /** The format in which it matched {@link #source}. */
+        @Nullable NodeFormat format;
+
+        /** For the znode of a Curator client; null until it is known. */
+        @Nullable Framework framework;
+
         /** Null if the znode describes no instance. */
         @Nullable InstanceKey key;
 
@@ -106,7 +119,14 @@ final class RegistryBridge {
         }
     }
 
-    RegistryBridge(Replica replica, TreeCache treeCache, Registry registry, ServiceNodeCodec codec, Executor loop) {
+    RegistryBridge(
+            Replica replica,
+            TreeCache treeCache,
+            Registry registry,
+            ServiceNodeCodec codec,
+            SpringPayload springPayload,
+            Executor loop) {
+        this.springPayload = springPayload;
         this.replica = replica;
         this.treeCache = treeCache;
         this.registry = registry;
@@ -323,15 +343,43 @@ final class RegistryBridge {
         return List.of(instance.host(), instance.port(), instance.securePort(), instance.status(), instance.metadata());
     }
 
+    /** Chooses the format of each service's znodes, so that they fit those that clients have registered. */
+    private Function<Instance, NodeFormat> formats(RegistrySnapshot snapshot, List<NodeState> nodes) {
+        Map<RegistryScope, Set<Framework>> frameworks = new HashMap<>();
+        Set<ServiceKey> withClientNodes = new HashSet<>();
+        for (NodeState state : nodes) {
+            InstanceKey key = state.key;
+            if (key != null && !ServiceNodeCodec.isDubboService(key.service())) {
+                Framework framework = state.framework == null ? Framework.of(state.node.getData()) : state.framework;
+                state.framework = framework;
+                frameworks
+                        .computeIfAbsent(RegistryScope.of(key), any -> new HashSet<>())
+                        .add(framework);
+                withClientNodes.add(ServiceKey.of(key));
+            }
+        }
+
+        Map<ServiceKey, NodeFormat> formats = new HashMap<>();
+        return instance -> formats.computeIfAbsent(
+                ServiceKey.of(instance.key()),
+                service -> new NodeFormat(
+                        // The weights in the znodes of clients cannot be scaled along with the others.
+                        withClientNodes.contains(service)
+                                ? ServiceWeights.UNSCALED
+                                : ServiceWeights.of(snapshot, service),
+                        springPayload.isUsedAmong(frameworks.getOrDefault(RegistryScope.of(service), Set.of()))));
+    }
+
     /** Keeps no copy of the nodes' data: a node that matches its instance only refers to it. */
     private List<TreeOp> treeUpdates(RegistrySnapshot snapshot, DataTree tree, List<NodeState> nodes) {
         Map<String, NodeState> unclaimed = new HashMap<>();
+        Function<Instance, NodeFormat> formats = formats(snapshot, nodes);
         IdentityHashMap<Instance, String> matching = new IdentityHashMap<>();
         for (NodeState state : nodes) {
             if (state.node.getOfRegistry()) {
                 unclaimed.put(state.path, state);
             }
-            if (state.source != null) {
+            if (state.source != null && formats.apply(state.source).equals(state.format)) {
                 matching.put(state.source, state.path);
             }
         }
@@ -342,7 +390,8 @@ final class RegistryBridge {
             if (isFromTree(instance) || unclaimed.remove(matching.get(instance)) != null) {
                 continue;
             }
-            ServiceNode wanted = codec.toNode(instance).orElse(null);
+            NodeFormat format = formats.apply(instance);
+            ServiceNode wanted = codec.toNode(instance, format).orElse(null);
             NodeState existing = wanted == null ? null : unclaimed.remove(wanted.path());
             if (wanted == null || ops.size() >= MAX_TREE_UPDATES || bytes >= MAX_TREE_UPDATE_BYTES) {
                 continue;
@@ -351,6 +400,7 @@ final class RegistryBridge {
             if (existing != null) {
                 ByteString data = wanted.data().get();
                 existing.source = data.equals(existing.node.getData()) ? instance : null;
+                existing.format = format;
                 if (existing.source == null) {
                     ops.put(
                             path,

@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.zookeeper;
 
+import static io.fairlead.server.service.registry.InstanceMapping.ZOOKEEPER;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
@@ -16,7 +17,9 @@ import io.fairlead.server.limits.RequestJson;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceBuilder;
 import io.fairlead.server.service.registry.InstanceKey;
+import io.fairlead.server.service.registry.InstanceMapping;
 import io.fairlead.server.service.registry.InstanceStatus;
+import io.fairlead.server.service.registry.ServiceWeights;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLDecoder;
@@ -47,6 +50,9 @@ record ServiceNodeCodec(String servicesPath) {
 
     /** The znode that represents an instance. Its data is built on demand. */
     record ServiceNode(String path, Supplier<ByteString> data) {}
+
+    /** What the znode of an instance depends on, apart from the instance. */
+    record NodeFormat(ServiceWeights weights, boolean hasSpringPayload) {}
 
     boolean mayBeServicePath(String path) {
         return path.startsWith(servicesPath) || path.startsWith(DUBBO);
@@ -179,6 +185,10 @@ record ServiceNodeCodec(String servicesPath) {
                 ":", PROVIDERS, type, parameters.getOrDefault("version", ""), parameters.getOrDefault("group", ""));
     }
 
+    static boolean isDubboService(String name) {
+        return name.startsWith(PROVIDERS + ":");
+    }
+
     /** Old Dubbo clients leave an empty version or group out of the name. */
     private static String withoutEmptyParts(String dubboService) {
         return (dubboService + ":").replaceAll(":+", ":");
@@ -188,15 +198,14 @@ record ServiceNodeCodec(String servicesPath) {
      * Converts an instance to a node. The result is empty if the instance is unavailable or outside the default
      * namespace and group, because the tree cannot express health, namespaces or groups.
      */
-    Optional<ServiceNode> toNode(Instance instance) {
+    Optional<ServiceNode> toNode(Instance instance, NodeFormat format) {
         if (!instance.isAvailable()
                 || !instance.namespace().equals(InstanceKey.DEFAULT_NAMESPACE)
                 || !instance.group().equals(InstanceKey.DEFAULT_GROUP)) {
             return Optional.empty();
         }
-        boolean isDubbo = instance.service().startsWith(PROVIDERS + ":")
-                && instance.metadata().containsKey("protocol");
-        return Optional.of(isDubbo ? forDubbo(instance) : forCurator(instance))
+        boolean isDubbo = InstanceMapping.isDubboInterface(instance);
+        return Optional.of(isDubbo ? forDubbo(instance) : forCurator(instance, format))
                 .filter(serviceNode ->
                         TreePaths.isValid(serviceNode.path) && ZooKeeperLimits.allowsPath(serviceNode.path))
                 // Otherwise metadata could claim the version or group of a service that belongs to another user.
@@ -207,7 +216,8 @@ record ServiceNodeCodec(String servicesPath) {
 
     private static ServiceNode forDubbo(Instance instance) {
         String type = instance.service().split(":", -1)[1];
-        Map<String, String> parameters = new TreeMap<>(instance.metadata());
+        Map<String, String> parameters =
+                new TreeMap<>(InstanceMapping.metadata(instance, ZOOKEEPER, ServiceWeights.UNSCALED));
         String url = parameters.remove("protocol") + "://" + instance.host() + ":" + instance.primaryPort() + "/"
                 + requireNonNullElse(parameters.remove("path"), type);
         String query = parameters.entrySet().stream()
@@ -223,7 +233,7 @@ record ServiceNodeCodec(String servicesPath) {
                 () -> ByteString.EMPTY);
     }
 
-    private ServiceNode forCurator(Instance instance) {
+    private ServiceNode forCurator(Instance instance, NodeFormat format) {
         // Eureka upper-cases service names, but clients do not look them up that way.
         String written = instance.service();
         String name = (written.equals(written.toUpperCase(Locale.ROOT))
@@ -232,41 +242,43 @@ record ServiceNodeCodec(String servicesPath) {
                 .replace("/", "%2F");
         String id = instance.id().replace("/", "%2F");
         return new ServiceNode(
-                TreePaths.childPath(servicesPath, name) + "/" + id, () -> curatorData(instance, name, id));
+                TreePaths.childPath(servicesPath, name) + "/" + id, () -> curatorData(instance, name, id, format));
     }
 
     /** The template from which Spring Cloud builds an instance's URI. Curator's scheme is https if there is a secure port. */
-    private static ObjectNode uriSpec(Instance instance) {
+    private static ObjectNode uriSpec(String host, int securePort) {
         ObjectNode spec = Json.MAPPER.createObjectNode();
         ArrayNode parts = spec.putArray("parts");
-        boolean needsBrackets =
-                instance.host().contains(":") && !instance.host().startsWith("[");
+        boolean needsBrackets = host.contains(":") && !host.startsWith("[");
         List<String> values = List.of(
                 "scheme",
                 needsBrackets ? "://[" : "://",
                 "address",
                 needsBrackets ? "]:" : ":",
-                instance.securePort() == 0 ? "port" : "ssl-port");
+                securePort == 0 ? "port" : "ssl-port");
         values.forEach(value -> parts.addObject().put("value", value).put("variable", !value.contains(":")));
         return spec;
     }
 
-    private static ByteString curatorData(Instance instance, String name, String id) {
+    private static ByteString curatorData(Instance instance, String name, String id, NodeFormat format) {
+        int securePort = InstanceMapping.securePort(instance);
+        String host = InstanceMapping.host(instance, securePort != 0);
         ObjectNode json =
-                Json.MAPPER.createObjectNode().put("name", name).put("id", id).put("address", instance.host());
+                Json.MAPPER.createObjectNode().put("name", name).put("id", id).put("address", host);
         json.put("port", instance.port() == 0 ? null : instance.port())
-                .put("sslPort", instance.securePort() == 0 ? null : instance.securePort());
+                .put("sslPort", securePort == 0 ? null : securePort);
         json.putNull("payload")
                 .put("registrationTimeUTC", instance.registeredMillis())
                 .put("serviceType", "DYNAMIC")
-                .set("uriSpec", uriSpec(instance));
-        // A payload names a class that the client must have, which is known only for Dubbo clients.
-        if (instance.metadata().containsKey("dubbo.endpoints")) {
+                .set("uriSpec", uriSpec(host, securePort));
+        Map<String, String> metadata = new TreeMap<>(InstanceMapping.metadata(instance, ZOOKEEPER, format.weights));
+        boolean isDubbo = InstanceMapping.isDubboApplication(instance);
+        if (isDubbo || (format.hasSpringPayload && !metadata.isEmpty())) {
             json.putObject("payload")
-                    .put("@class", "org.apache.dubbo.registry.zookeeper.ZookeeperInstance")
+                    .put("@class", isDubbo ? SpringPayload.DUBBO_CLASS : SpringPayload.SPRING_CLASS)
                     .put("id", id)
                     .put("name", name)
-                    .putPOJO("metadata", new TreeMap<>(instance.metadata()));
+                    .putPOJO("metadata", metadata);
         }
         return ByteString.copyFromUtf8(json.toString());
     }

@@ -94,7 +94,7 @@ public final class ZooKeeperAdapter {
                 connections,
                 rules.port(),
                 new Ensemble(replica, context.config().electionTimeout()));
-        bridge = new RegistryBridge(replica, treeCache, registry, services, loop);
+        bridge = new RegistryBridge(replica, treeCache, registry, services, options.springPayload(), loop);
         context.host().beforeShutdown(bridge::close);
         registry.addListener(any -> haveServicesChanged = true);
         var unused =

@@ -6,11 +6,13 @@ import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.common.option.ValueType;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What a member accepts from its own ZooKeeper clients. The store knows none of it, so members may differ. */
-record ZooKeeperOptions(int minSessionMillis, int maxSessionMillis, int maxBufferBytes, boolean hasSasl) {
+record ZooKeeperOptions(
+        int minSessionMillis, int maxSessionMillis, int maxBufferBytes, boolean hasSasl, SpringPayload springPayload) {
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperOptions.class);
     private static final int DEFAULT_BUFFER_BYTES = 0xF_FFFF;
     private static final int MIN_BUFFER_BYTES = 1024;
@@ -42,7 +44,15 @@ record ZooKeeperOptions(int minSessionMillis, int maxSessionMillis, int maxBuffe
             "Accept SASL DIGEST-MD5 on the ZooKeeper port. If that port is open, each password that is set is also"
                     + " stored as an MD5 hash, which is weaker than bcrypt.");
 
-    static final List<Option> ALL = List.of(MIN_SESSION, MAX_SESSION, MAX_BUFFER, SASL);
+    private static final Option SPRING_PAYLOAD = Option.of(
+            "zookeeper-spring-payload",
+            ValueType.TEXT,
+            "auto",
+            "When instances of other protocols get the payload from which Spring Cloud ZooKeeper reads metadata, and"
+                    + " which other Curator clients cannot read: always, never, or auto (while Spring Cloud applications"
+                    + " and no other Curator clients are registered). Use the same value on all members.");
+
+    static final List<Option> ALL = List.of(MIN_SESSION, MAX_SESSION, MAX_BUFFER, SASL, SPRING_PAYLOAD);
 
     static void validate(OptionValues values, List<String> problems) {
         Duration min = values.duration(MIN_SESSION);
@@ -53,6 +63,10 @@ record ZooKeeperOptions(int minSessionMillis, int maxSessionMillis, int maxBuffe
             problems.add("--" + MIN_SESSION.label() + " is " + values.text(MIN_SESSION) + " and --"
                     + MAX_SESSION.label() + " is " + values.text(MAX_SESSION)
                     + ", must be 1s to 480h with the minimum not above the maximum");
+        }
+        if (!values.text(SPRING_PAYLOAD).matches("(?i)auto|always|never")) {
+            problems.add("--" + SPRING_PAYLOAD.label() + " is '" + values.text(SPRING_PAYLOAD)
+                    + "', must be auto, always or never");
         }
         if (values.number(MAX_BUFFER) != 0) {
             values.number(MAX_BUFFER, MIN_BUFFER_BYTES, MAX_BUFFER_BYTES, problems);
@@ -71,7 +85,8 @@ record ZooKeeperOptions(int minSessionMillis, int maxSessionMillis, int maxBuffe
                 (int) values.duration(MIN_SESSION).toMillis(),
                 (int) values.duration(MAX_SESSION).toMillis(),
                 bytes == 0 ? juteMaxBuffer(most) : bytes,
-                values.isOn(SASL));
+                values.isOn(SASL),
+                SpringPayload.valueOf(values.text(SPRING_PAYLOAD).toUpperCase(Locale.ROOT)));
     }
 
     /** An application that embeds the server may have set the property for its own clients, so any value starts. */

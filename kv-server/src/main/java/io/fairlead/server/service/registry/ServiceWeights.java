@@ -34,8 +34,22 @@ public record ServiceWeights(double factor, boolean hasSeveralSources) {
                                 || !one.protocol().equals(protocol)));
     }
 
+    /** Whether an event can change the factor, and so the integer weights of the service's other instances. */
+    public static boolean mayBeRescaledBy(RegistryEvent event) {
+        RegisteredInstance old = event.before();
+        double before = old == null ? 1 : InstanceMapping.weight(old.instance());
+        double after = event.kind() == RegistryEvent.Kind.LEFT
+                ? 1
+                : InstanceMapping.weight(event.instance().instance());
+        return before != after && (affectsFactor(before) || affectsFactor(after));
+    }
+
+    private static boolean affectsFactor(double weight) {
+        return weight != Math.rint(weight) || weight * WeightScaler.MAX_FACTOR > RegistryLimits.WEIGHT.max();
+    }
+
     /** Whether the integer weight of an instance depends on the other instances. */
-    public boolean isScaled() {
+    boolean isScaled() {
         return factor != 1;
     }
 

@@ -7,7 +7,7 @@ import java.util.function.ToIntFunction;
 /** Scales weights for protocols that support only integers. */
 public final class WeightScaler {
     /** Spring's load balancer allocates an array as long as the sum of the weights. */
-    private static final int MAX_FACTOR = 10_000;
+    static final int MAX_FACTOR = 10_000;
 
     private WeightScaler() {}
 

@@ -13,6 +13,7 @@ import io.fairlead.server.service.registry.InstanceBuilder;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistryEvent;
+import io.fairlead.server.service.registry.ServiceWeights;
 import java.io.ByteArrayInputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -62,7 +63,8 @@ class EurekaLimitsTest {
                         "-1",
                         "eureka.isCoordinatingDiscoveryServer",
                         "?"));
-        Applications.Application application = new Applications.Application("A", List.of(InstanceDelta.of(invalid)));
+        Applications.Application application =
+                new Applications.Application("A", List.of(InstanceDelta.of(invalid, ServiceWeights.UNSCALED)));
         ResponseFormat.BodyWriter body =
                 (out, format) -> application.write(out, delta -> format.instanceJson(delta, any -> 0));
 

@@ -9,6 +9,7 @@ import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistryEvent;
 import io.fairlead.server.service.registry.RegistryScope;
 import io.fairlead.server.service.registry.RegistrySnapshots;
+import io.fairlead.server.service.registry.ServiceWeights;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,7 +73,7 @@ class RecentChangesTest {
                 newRemovalEvent("a"), new RegistryEvent(2, NOW_MILLIS, RegistryEvent.Kind.REGISTERED, returned, null)));
 
         assertThat(changes.delta(RegistrySnapshots.of(returned), RegistryScope.DEFAULT))
-                .containsExactly(InstanceDelta.of(returned));
+                .containsExactly(InstanceDelta.of(returned, ServiceWeights.UNSCALED));
     }
 
     @Test
@@ -85,6 +86,25 @@ class RecentChangesTest {
         assertThat(changes.isComplete()).isFalse();
         nanos++;
         assertThat(changes.isComplete()).isTrue();
+    }
+
+    @Test
+    void arrival_and_removal_of_a_fractional_weight_put_the_whole_service_in_the_delta() {
+        RegisteredInstance old = newInstance("old", 1);
+        RegisteredInstance canary = new RegisteredInstance(
+                newInstance("canary", NOW_MILLIS).instance().toBuilder()
+                        .weight(0.1)
+                        .build(),
+                0,
+                1);
+        changes.add(List.of(new RegistryEvent(1, NOW_MILLIS, RegistryEvent.Kind.REGISTERED, canary, null)));
+        assertThat(idsInDelta(old, canary)).contains("old");
+
+        nanos += RETENTION.toNanos() + 1;
+        assertThat(idsInDelta(old, canary)).doesNotContain("old");
+
+        changes.add(List.of(new RegistryEvent(2, NOW_MILLIS, RegistryEvent.Kind.LEFT, canary, canary)));
+        assertThat(idsInDelta(old)).contains("old");
     }
 
     private List<String> idsInDelta(RegisteredInstance... registered) {
