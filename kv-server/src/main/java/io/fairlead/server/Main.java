@@ -4,9 +4,12 @@ import io.fairlead.server.bootstrap.HeapSizer;
 import io.fairlead.server.bootstrap.SystemdNotifier;
 import io.fairlead.server.logging.MemberLog;
 import io.fairlead.server.logging.Secrets;
+import io.fairlead.server.settings.GatewayOptions;
 import io.fairlead.server.settings.Program;
 import io.fairlead.server.settings.UsageException;
+import io.fairlead.server.transport.TcpGateway;
 import java.security.Security;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.LoggerFactory;
 
@@ -31,10 +34,14 @@ public final class Main {
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
     }
 
-    /** Runs a server as the given program. */
+    /** Runs a member or a gateway as the given program. */
     static void run(Program program, String[] arguments) throws InterruptedException {
         shortenDnsCache();
         MemberLog.enable();
+        if (arguments.length > 0 && arguments[0].equals("gateway")) {
+            runGateway(program, List.of(arguments).subList(1, arguments.length));
+            return;
+        }
         ServerConfig config;
         try {
             config = Settings.read(program, arguments, System.getenv());
@@ -55,6 +62,29 @@ public final class Main {
         if (program == Program.ETCD) {
             LoggerFactory.getLogger(Main.class)
                     .info("enabled capabilities for version {}", Version.ETCD.replaceFirst("\\.\\d+$", ""));
+        }
+        SystemdNotifier.notifyReady(System.getenv().getOrDefault("NOTIFY_SOCKET", ""));
+        new CountDownLatch(1).await();
+    }
+
+    private static void runGateway(Program program, List<String> arguments) throws InterruptedException {
+        if (arguments.isEmpty() || arguments.contains("--help") || arguments.contains("-h")) {
+            System.out.print(GatewayOptions.help(program));
+            return;
+        }
+
+        try {
+            TcpGateway gateway = TcpGateway.open(GatewayOptions.parse(arguments));
+            Runtime.getRuntime()
+                    .addShutdownHook(new Thread(
+                            () -> {
+                                gateway.close();
+                                Runtime.getRuntime().halt(0); // SIGTERM is not a failure.
+                            },
+                            "shutdown"));
+        } catch (StartException e) {
+            System.err.println(program.label() + ": gateway: " + e.getMessage());
+            System.exit(program == Program.KV_SERVER ? 2 : 1);
         }
         SystemdNotifier.notifyReady(System.getenv().getOrDefault("NOTIFY_SOCKET", ""));
         new CountDownLatch(1).await();

@@ -27,7 +27,8 @@ final class HelpText {
                 help,
                 "",
                 "Runs one member of a Fairlead cluster: a service registry, config center and replicated key-value"
-                        + " store for etcd, Consul, Nacos, Eureka and ZooKeeper clients.");
+                        + " store for etcd, Consul, Nacos, Eureka and ZooKeeper clients. The command"
+                        + " 'gateway start' runs a proxy for clients that have only one address.");
         help.append('\n');
         appendWrapped(
                 help,

@@ -23,6 +23,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +82,20 @@ public final class TlsPort {
                 ? SelfSignedCertificates.loadOrCreate(selfSignedDirectory, hosts, encryption.selfSignedYears())
                 : rules.own();
         return new TlsPort(rules, encryption, isSelfSigned, files);
+    }
+
+    /** {@return a key manager that reloads its files when they change} */
+    @Internal
+    public static X509ExtendedKeyManager keyManagerOf(KeyFiles files) {
+        return new ReloadingKeyManager(identity(files));
+    }
+
+    /** {@return a trust manager for outbound connections that reloads its file when it changes} */
+    @Internal
+    public static TrustManager trustManagerOf(OptionFile authorities) {
+        TlsRules none = TlsRules.NONE;
+        return new ReloadingTrustManager(new TlsRules(
+                none.own(), none.calling(), authorities, none.revoked(), false, List.of(), List.of(), false, false));
     }
 
     private static FileReloader<CertifiedKey> identity(KeyFiles files) {
