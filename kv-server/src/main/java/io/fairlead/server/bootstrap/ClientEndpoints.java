@@ -106,7 +106,12 @@ public record ClientEndpoints(
         CallMetrics.register(registry, rpcs);
         LimitMetrics.register(registry, AllLimits.GROUPS, replica.memory());
         LimitMetrics.register(registry, replica.indexes());
-        Gateway gateway = new Gateway(rpcs, memory, admission, config.maxMessageBytes());
+        Gateway gateway = new Gateway(
+                rpcs,
+                memory,
+                admission,
+                config.maxMessageBytes(),
+                end -> replica.staleReads().quorum().register(() -> false, cause -> end.run()));
         RejectionMetrics.register(
                 registry,
                 replica.refusals(),

@@ -5,6 +5,7 @@ import io.fairlead.kv.rocks.StorageException;
 import io.fairlead.raft.Consistency;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.spi.Worker;
+import io.fairlead.server.replica.QuorumMonitor;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.StaleReads;
 import java.io.IOException;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
 final class DataAgeTracker {
     private static final Logger LOG = LoggerFactory.getLogger(DataAgeTracker.class);
     private static final String FILE = "last-confirmed";
-    private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long TICK_NANOS = QuorumMonitor.TICK.toNanos();
     private static final long FLUSH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final RaftGroup<?> group;
@@ -56,6 +57,7 @@ final class DataAgeTracker {
         this.file = consensus.config().dataDirectory().resolve(FILE);
         this.clusterId = consensus.config().clusterId();
         this.nextFlushNanos = replica.nanoTime();
+        staleReads.quorum().setElectionTimeout(consensus.config().electionTimeout());
         load();
         this.worker = consensus.workers().start("data-age");
         worker.execute(this::tick);
@@ -88,6 +90,7 @@ final class DataAgeTracker {
 
     private void tick() {
         worker.schedule(TICK_NANOS, this::tick);
+        staleReads.quorum().tick();
         long nanos = replica.nanoTime();
         long millis = System.currentTimeMillis();
         var unused = group.readBarrier(Consistency.LINEARIZABLE).whenComplete((index, failure) -> {

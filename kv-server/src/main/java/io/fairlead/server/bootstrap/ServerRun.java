@@ -153,11 +153,15 @@ public final class ServerRun implements AutoCloseable {
         closeStore(false);
     }
 
-    /** Stops gracefully: transfers leadership, lets calls in progress finish, and stops all components. */
+    /** Stops gracefully: lets calls in progress finish, transfers leadership, and stops all components. */
     @Override
     public void close() {
         LOG.info("stopping: name={}", config.name());
         endpoints.health().stop();
+        // Clients leave while this member still works. An error would be passed on by a proxy, and make some give up a
+        // lock.
+        adapterPorts.close();
+        endpoints.frontEnd().close(replica().staleReads().quorum()::stop);
         stopBackgroundTasks();
         replica()
                 .prepareToLeave()
@@ -178,7 +182,6 @@ public final class ServerRun implements AutoCloseable {
         if (isClean) {
             RecoveryMarkers.markCleanStop(config.dataDirectory(), appliedIndex);
         }
-        endpoints.frontEnd().close();
         replica().close();
         endpoints.tracer().close();
         consensus.node().close();

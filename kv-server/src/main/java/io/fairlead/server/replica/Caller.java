@@ -2,6 +2,7 @@ package io.fairlead.server.replica;
 
 import io.fairlead.server.common.Internal;
 import io.fairlead.server.limits.RetainedVersions;
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -92,6 +93,12 @@ public interface Caller {
      */
     default void behind(Barriers barriers, Consumer<@Nullable Throwable> then) {
         barriers.begin().whenComplete((any, failure) -> then.accept(failure));
+    }
+
+    /** {@return the age of the data that this caller accepts when no quorum is reachable; zero for none} */
+    @Internal
+    default Duration maxStaleness() {
+        return Duration.ZERO;
     }
 
     /** Called, before its stage completes, when a write of this caller has changed the store or may still do so. */

@@ -1,6 +1,7 @@
 package io.fairlead.server.replica;
 
 import io.fairlead.server.limits.RetainedVersions;
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +62,11 @@ public abstract class ForwardingCaller implements Caller {
     @Override
     public void behind(Barriers barriers, Consumer<@Nullable Throwable> then) {
         delegate.behind(barriers, then);
+    }
+
+    @Override
+    public Duration maxStaleness() {
+        return delegate.maxStaleness();
     }
 
     @Override

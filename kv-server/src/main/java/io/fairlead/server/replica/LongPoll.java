@@ -9,19 +9,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * Suspends one request, without a thread, until something changes, its timeout expires or its caller cancels. The first
- * of these ends a wait, and the subscription and the timer are then released exactly once.
+ * of these ends a wait, and the subscription and the timer are then released exactly once. A wait fails
+ * when the {@link QuorumMonitor} ends it, except that a stopping member ends a wait with a timeout as if that had expired.
  *
  * <p><b>Threads:</b> any; nothing blocks. A caller has one wait at a time, because it has one cancellation action.
  */
 public final class LongPoll {
     private static final long NO_TIMEOUT = Long.MAX_VALUE;
 
+    private final QuorumMonitor quorum;
+    private final BooleanSupplier acceptsStale;
     private final Caller caller;
     private final long timeoutNanos;
     private final Executor executor;
@@ -60,25 +64,33 @@ public final class LongPoll {
         }
     }
 
-    private LongPoll(Caller caller, long timeoutNanos, Executor executor) {
+    private LongPoll(
+            QuorumMonitor quorum, Caller caller, long timeoutNanos, Executor executor, BooleanSupplier acceptsStale) {
+        this.quorum = quorum;
+        this.acceptsStale = acceptsStale;
         this.caller = caller;
         this.timeoutNanos = timeoutNanos;
         this.executor = executor;
     }
 
     /** Starts the timeout, which covers all waits. The request continues on the thread that ends a wait. */
-    public static LongPoll start(Caller caller, Duration timeout) {
-        return start(caller, timeout, Runnable::run);
+    public static LongPoll start(QuorumMonitor quorum, Caller caller, Duration timeout) {
+        return start(quorum, caller, timeout, Runnable::run, () -> quorum.acceptsStale(caller));
     }
 
-    /** Starts the timeout, which covers all waits. The request continues on {@code executor}. */
-    public static LongPoll start(Caller caller, Duration timeout, Executor executor) {
-        return new LongPoll(caller, TimeUnit.NANOSECONDS.convert(timeout), executor);
+    /**
+     * Starts the timeout, which covers all waits. The request continues on {@code executor}.
+     *
+     * @param acceptsStale whether the request may go on waiting without a quorum
+     */
+    public static LongPoll start(
+            QuorumMonitor quorum, Caller caller, Duration timeout, Executor executor, BooleanSupplier acceptsStale) {
+        return new LongPoll(quorum, caller, TimeUnit.NANOSECONDS.convert(timeout), executor, acceptsStale);
     }
 
-    /** Starts a poll that only a change or the caller can end. */
-    public static LongPoll withoutTimeout(Caller caller) {
-        return new LongPoll(caller, NO_TIMEOUT, Runnable::run);
+    /** Starts a poll that has no timeout. */
+    public static LongPoll withoutTimeout(QuorumMonitor quorum, Caller caller) {
+        return new LongPoll(quorum, caller, NO_TIMEOUT, Runnable::run, () -> false);
     }
 
     /** Waits for one change. The result is empty on timeout or cancellation. */
@@ -92,10 +104,22 @@ public final class LongPoll {
         Runnable unsubscribe = source.subscribe(waiter);
         // After subscribing, because a source may set a cancellation action of its own, which this one must replace.
         caller.whenGivenUp(waiter::cancel);
+        Runnable unregister = quorum.register(acceptsStale, cause -> {
+            if (quorum.isStopping() && timeoutNanos != NO_TIMEOUT) {
+                waiter.cancel(); // Every client repeats a poll that timed out, but some give up after an error.
+            } else {
+                waiter.fail(cause);
+            }
+        });
         CompletableFuture<Optional<T>> outcome = timeoutNanos == NO_TIMEOUT
                 ? waiter.outcome
                 : waiter.outcome.completeOnTimeout(Optional.empty(), remainingNanos(), TimeUnit.NANOSECONDS);
-        return outcome.whenCompleteAsync((change, failure) -> unsubscribe.run(), executor);
+        return outcome.whenCompleteAsync(
+                (change, failure) -> {
+                    unregister.run();
+                    unsubscribe.run();
+                },
+                executor);
     }
 
     /**

@@ -27,6 +27,7 @@ public final class StaleReads {
     private final LongSupplier nanoTime;
     private final BooleanSupplier hasLeader;
     private final LongAdder served = new LongAdder();
+    private final QuorumMonitor quorum = new QuorumMonitor(this);
     private volatile Duration defaultMaxAge = Duration.ZERO;
     private volatile @Nullable Long confirmedNanos;
     private volatile boolean hasBarrierFailed;
@@ -35,6 +36,11 @@ public final class StaleReads {
     StaleReads(LongSupplier nanoTime, BooleanSupplier hasLeader) {
         this.nanoTime = nanoTime;
         this.hasLeader = hasLeader;
+    }
+
+    /** {@return the monitor that ends waiting requests when the confirmations stop} */
+    public QuorumMonitor quorum() {
+        return quorum;
     }
 
     /** Sets the age that is accepted for clients that cannot choose one. To be called before clients are served. */
@@ -53,6 +59,7 @@ public final class StaleReads {
         if (before == null || nanos - before > 0) {
             confirmedNanos = nanos;
         }
+        quorum.confirm();
         hasBarrierFailed = false;
         hasWarned = false;
     }
@@ -96,6 +103,11 @@ public final class StaleReads {
         /** {@return the age of what this caller read last, in seconds and rounded up; empty if it was consistent} */
         public Optional<Long> staleSeconds() {
             return Optional.ofNullable(ageRead).map(age -> age.toSeconds() + 1);
+        }
+
+        @Override
+        public Duration maxStaleness() {
+            return maxAge;
         }
 
         @Override

@@ -198,6 +198,11 @@ public final class TransportServer implements AutoCloseable {
      */
     @Override
     public void close() {
+        close(() -> {});
+    }
+
+    /** Like {@link #close()}. Runs {@code endWaits} once the ports are closing, so that those clients do not return here. */
+    public void close(Runnable endWaits) {
         if (isClosed.getAndSet(true)) {
             return;
         }
@@ -209,6 +214,7 @@ public final class TransportServer implements AutoCloseable {
                     vertx.cancelTimer(timer);
                     return vertx.close();
                 });
+        endWaits.run();
         await(stopped);
     }
 

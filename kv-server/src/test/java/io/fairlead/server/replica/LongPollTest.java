@@ -15,14 +15,70 @@ import org.junit.jupiter.api.Test;
 class LongPollTest {
     private static final Duration LONG = Duration.ofHours(1);
 
+    private long nanos;
+    private final StaleReads staleReads = new StaleReads(() -> nanos, () -> false);
+    private final QuorumMonitor quorum = staleReads.quorum();
     private final CancellableCaller caller = new CancellableCaller();
     private final List<LongPoll.Waiter<String>> waiters = new ArrayList<>();
     private final AtomicInteger releases = new AtomicInteger();
     private final AtomicInteger state = new AtomicInteger();
 
+    private void tick(int count) {
+        for (int i = 0; i < count; i++) {
+            nanos += QuorumMonitor.TICK.toNanos();
+            quorum.tick();
+        }
+    }
+
+    @Test
+    void wait_outlasts_elections_and_pauses_but_fails_without_a_quorum() {
+        quorum.setElectionTimeout(Duration.ofSeconds(1));
+        var result = startWaitingForChange(LongPoll.start(quorum, caller, LONG));
+        tick(5);
+        staleReads.confirm(nanos);
+        nanos += LONG.toNanos();
+        tick(5);
+        assertThat(result).isNotDone();
+
+        tick(1);
+
+        assertThat(result).isCompletedExceptionally();
+        assertThat(releases).hasValue(1);
+    }
+
+    @Test
+    void stale_wait_fails_only_when_the_data_is_too_old_for_it() {
+        staleReads.confirm(nanos);
+        var result =
+                startWaitingForChange(LongPoll.start(quorum, staleReads.reader(caller, Duration.ofSeconds(20)), LONG));
+        tick(20);
+        assertThat(result).isNotDone();
+        tick(1);
+        assertThat(result).isCompletedExceptionally();
+    }
+
+    @Test
+    void wait_that_begins_as_the_quorum_returns_goes_on() {
+        tick(10);
+        var result = startWaitingForChange(LongPoll.start(quorum, caller, LONG));
+        tick(1);
+        staleReads.confirm(nanos);
+        tick(1);
+        assertThat(result).isNotDone();
+    }
+
+    @Test
+    void stopping_member_ends_a_wait_like_its_timeout_and_fails_one_that_has_none() {
+        var result = startWaitingForChange(LongPoll.start(quorum, caller, LONG));
+        quorum.stop();
+        assertThat(result).isCompletedWithValue(Optional.empty());
+        assertThat(startWaitingForChange(LongPoll.withoutTimeout(quorum, caller)))
+                .isCompletedExceptionally();
+    }
+
     @Test
     void only_the_first_outcome_takes_effect_and_releases_the_subscription() {
-        CompletableFuture<Optional<String>> result = startWaitingForChange(LongPoll.start(caller, LONG));
+        CompletableFuture<Optional<String>> result = startWaitingForChange(LongPoll.start(quorum, caller, LONG));
         assertThat(result).isNotDone();
         assertThat(releases).hasValue(0);
 
@@ -37,7 +93,7 @@ class LongPollTest {
 
     @Test
     void change_during_the_subscription_is_not_missed() {
-        assertThat(LongPoll.start(caller, LONG).<String>awaitChange(waiter -> {
+        assertThat(LongPoll.start(quorum, caller, LONG).<String>awaitChange(waiter -> {
                     waiter.wake("early");
                     return subscribe(waiter);
                 }))
@@ -47,7 +103,7 @@ class LongPollTest {
 
     @Test
     void timeout_ends_the_wait_without_a_change() {
-        assertThat(startWaitingForChange(LongPoll.start(caller, Duration.ofMillis(1)))
+        assertThat(startWaitingForChange(LongPoll.start(quorum, caller, Duration.ofMillis(1)))
                         .join())
                 .isEmpty();
         assertThat(releases).hasValue(1);
@@ -55,7 +111,7 @@ class LongPollTest {
 
     @Test
     void cancellation_ends_the_wait_even_if_the_source_registers_a_cancel_callback() {
-        var result = LongPoll.withoutTimeout(caller).<String>awaitChange(waiter -> {
+        var result = LongPoll.withoutTimeout(quorum, caller).<String>awaitChange(waiter -> {
             caller.whenGivenUp(() -> {});
             return subscribe(waiter);
         });
@@ -69,13 +125,13 @@ class LongPollTest {
     void caller_that_has_already_cancelled_does_not_wait() {
         caller.cancel();
 
-        assertThat(startWaitingForChange(LongPoll.start(caller, LONG))).isCompletedWithValue(Optional.empty());
+        assertThat(startWaitingForChange(LongPoll.start(quorum, caller, LONG))).isCompletedWithValue(Optional.empty());
         assertThat(releases).hasValue(1);
     }
 
     @Test
     void failure_of_the_source_fails_the_wait() {
-        CompletableFuture<Optional<String>> result = startWaitingForChange(LongPoll.start(caller, LONG));
+        CompletableFuture<Optional<String>> result = startWaitingForChange(LongPoll.start(quorum, caller, LONG));
         RuntimeException cause = new IllegalStateException();
         waiters.get(0).fail(cause);
 
@@ -86,7 +142,8 @@ class LongPollTest {
     @Test
     void request_continues_on_the_executor() {
         List<Runnable> tasks = new ArrayList<>();
-        CompletableFuture<Optional<String>> result = startWaitingForChange(LongPoll.start(caller, LONG, tasks::add));
+        CompletableFuture<Optional<String>> result =
+                startWaitingForChange(LongPoll.start(quorum, caller, LONG, tasks::add, () -> false));
         caller.cancel();
         assertThat(result).isNotDone();
 
@@ -129,7 +186,7 @@ class LongPollTest {
     }
 
     private CompletableFuture<Integer> readUntil(Duration timeout, int expected) {
-        return LongPoll.start(caller, timeout)
+        return LongPoll.start(quorum, caller, timeout)
                 .<Integer, String>readUntil(
                         () -> completedFuture(state.get()), now -> now == expected, now -> this::subscribe)
                 .toCompletableFuture();

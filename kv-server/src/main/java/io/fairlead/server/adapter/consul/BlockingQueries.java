@@ -209,13 +209,18 @@ final class BlockingQueries {
 
     private LongPoll startPoll(Caller caller, BlockingQueryOptions options) {
         // The queries that one change wakes continue within one task, without being queued again.
-        return LongPoll.start(caller, options.timeout(), task -> {
-            if (worker.isCurrent()) {
-                task.run();
-            } else {
-                worker.execute(task);
-            }
-        });
+        return LongPoll.start(
+                replica.staleReads().quorum(),
+                caller,
+                options.timeout(),
+                task -> {
+                    if (worker.isCurrent()) {
+                        task.run();
+                    } else {
+                        worker.execute(task);
+                    }
+                },
+                () -> options.freshness(replica) == Freshness.LOCAL);
     }
 
     /** A timeout does not prove this: a change can come between the timeout and the read, or the watch can lag. */

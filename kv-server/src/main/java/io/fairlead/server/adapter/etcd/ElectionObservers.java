@@ -42,6 +42,7 @@ final class ElectionObservers {
         private final Caller caller;
         private final Responses responses;
         private final MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.SUBSCRIPTIONS);
+        private final Runnable unregister;
         private boolean hasStarted;
         private @Nullable KeyWatch keyWatch;
         private boolean closed;
@@ -49,6 +50,8 @@ final class ElectionObservers {
         Observer(Caller caller, Responses responses) {
             this.caller = caller;
             this.responses = responses;
+            this.unregister =
+                    replica.staleReads().quorum().register(() -> false, cause -> responses.fail(EtcdErrors.of(cause)));
         }
 
         @Override
@@ -137,6 +140,7 @@ final class ElectionObservers {
         @Override
         public synchronized void closed() {
             closed = true;
+            unregister.run();
             account.close();
             stopWatching();
         }

@@ -96,7 +96,7 @@ final class ElectionService {
                                             .build())
                                     .whenComplete((response, failure) -> {
                                         if (failure != null) {
-                                            queue.remove(entry);
+                                            queue.abandon(entry, failure);
                                         }
                                     });
                         }));

@@ -11,10 +11,13 @@ import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.ResponseHeader;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
+import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.LongPoll;
 import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.ReplicaException;
+import io.fairlead.server.replica.ReplicaException.Reason;
 import io.fairlead.server.rpc.RpcError;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -118,8 +121,16 @@ final class LockQueue {
                 });
     }
 
-    /** Removes an entry, but not a later one that the same lease created under the same key. */
-    void remove(QueueEntry entry) {
+    /**
+     * Removes the entry of a failed call, but not a later one that the same lease created under the same key. The entry stays
+     * if this member is cut off or stopping: the client resumes with it on another member, and a late removal would take
+     * away the lock that it gets there.
+     */
+    void abandon(QueueEntry entry, Throwable failure) {
+        if (Failures.unwrap(failure) instanceof ReplicaException known
+                && (known.reason() == Reason.NO_LEADER || known.reason() == Reason.STOPPED)) {
+            return;
+        }
         var unused = kv.txn(
                 Caller.SERVER,
                 TxnRequest.newBuilder()
@@ -129,7 +140,7 @@ final class LockQueue {
     }
 
     private CompletionStage<Boolean> awaitDeletion(Caller caller, RangeResponse found) {
-        return LongPoll.withoutTimeout(caller)
+        return LongPoll.withoutTimeout(replica.staleReads().quorum(), caller)
                 .<Boolean>awaitChange(waiter -> {
                     KeyWatch predecessor = new KeyWatch(
                             replica,

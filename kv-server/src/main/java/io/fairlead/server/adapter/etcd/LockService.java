@@ -55,7 +55,7 @@ final class LockService {
                                         .build())
                                 .whenComplete((response, failure) -> {
                                     if (failure != null) {
-                                        queue.remove(entry);
+                                        queue.abandon(entry, failure);
                                     }
                                 })));
     }

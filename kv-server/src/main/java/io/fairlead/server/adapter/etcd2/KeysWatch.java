@@ -91,7 +91,7 @@ final class KeysWatch implements ChangeListener {
                 waiter -> new KeysWatch(request, tree.viewer(), waiter).open(replica, revision)::close;
         // Within a stage, because a limit of watches throws.
         var unused = completedFuture(guard.guard(caller, tree.viewer(), scope, changes))
-                .thenCompose(LongPoll.withoutTimeout(caller)::awaitChange)
+                .thenCompose(LongPoll.withoutTimeout(replica.staleReads().quorum(), caller)::awaitChange)
                 .thenCompose(change -> {
                     Kind.INTERNAL.throwIf(caller.hasGivenUp(), "the client disconnected");
                     return replica.read(caller, NodeTree.readPermission(path), Freshness.LOCAL, Length.LONG, any -> {

@@ -51,7 +51,7 @@ record LongPollHandler(Replica replica, ConfigListenerRegistry listeners) {
                             .mapToLong(DataId::listenerBytes)
                             .sum());
         }
-        return LongPoll.start(reader.caller(), Duration.ofMillis(waitMillis))
+        return LongPoll.start(replica.staleReads().quorum(), reader.caller(), Duration.ofMillis(waitMillis))
                 .readUntil(
                         () -> listeners.compare(reader, digests),
                         comparison -> !comparison.changed().isEmpty(),

@@ -47,8 +47,7 @@ public final class NacosAdapter {
                 access,
                 replica.memory(),
                 new NamingRpcHandler(access, catalog, subscribers, connections),
-                new ConfigRpcHandler(replica, documents, listeners),
-                () -> replica.standing().hasLeader());
+                new ConfigRpcHandler(replica, documents, listeners));
         worker.schedule(TICK_NANOS, this::tick);
     }
 

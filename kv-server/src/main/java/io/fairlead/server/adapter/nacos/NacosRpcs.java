@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,12 +48,9 @@ final class NacosRpcs {
     private final MemoryBudget memory;
     private final NamingRpcHandler naming;
     private final ConfigRpcHandler configs;
-    private final BooleanSupplier hasLeader;
+
     private final Map<String, NacosConnection> connections = new ConcurrentHashMap<>();
     private volatile boolean isShuttingDown;
-
-    /** The number of consecutive ticks without a leader. */
-    private volatile int leaderlessTicks;
 
     private long lastTickNanos = System.nanoTime();
 
@@ -62,17 +58,11 @@ final class NacosRpcs {
         CompletionStage<NacosMessage> handle(NacosConnection connection, NacosGrpcRequest request);
     }
 
-    NacosRpcs(
-            NacosAccess access,
-            MemoryBudget memory,
-            NamingRpcHandler naming,
-            ConfigRpcHandler configs,
-            BooleanSupplier hasLeader) {
+    NacosRpcs(NacosAccess access, MemoryBudget memory, NamingRpcHandler naming, ConfigRpcHandler configs) {
         this.access = access;
         this.memory = memory;
         this.naming = naming;
         this.configs = configs;
-        this.hasLeader = hasLeader;
     }
 
     /** From now on, keeps the instances of closed connections, because their clients move to another member. */
@@ -320,15 +310,14 @@ final class NacosRpcs {
      */
     private boolean mustMove(@Nullable NacosConnection connection) {
         StaleReads staleReads = access.replica().staleReads();
-        return leaderlessTicks > 1
-                && !hasLeader.getAsBoolean()
+        return staleReads.quorum().isLost()
+                && !access.replica().standing().hasLeader()
                 && ((connection != null && connection.isForNaming) || !staleReads.isWithin(staleReads.defaultMaxAge()));
     }
 
     /** Must be called every few seconds, by one thread. */
     void tick() {
-        int before = leaderlessTicks;
-        leaderlessTicks = hasLeader.getAsBoolean() ? 0 : before + 1;
+
         long now = System.nanoTime();
         long sinceTickNanos = now - lastTickNanos;
         lastTickNanos = now;

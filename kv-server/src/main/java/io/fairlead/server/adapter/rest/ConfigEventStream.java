@@ -4,6 +4,7 @@ import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.api.http.BodySource;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.QuorumMonitor;
 import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.configcenter.ConfigListener;
 import io.fairlead.server.service.configcenter.DocumentScope;
@@ -26,10 +27,11 @@ final class ConfigEventStream implements ConfigListener {
 
     /** Returns a response that streams all changes after a revision. */
     static CompletionStage<WebResponse> streamAfter(
-            long revision, ConfigCenter center, Caller caller, DocumentScope scope) {
-        PendingEventStream sink = new PendingEventStream(caller);
-        WatchStream watch = center.watch(caller, scope, revision, new ConfigEventStream(sink));
-        return sink.response(watch::resume, watch::close);
+            long revision, ConfigCenter center, QuorumMonitor quorum, Caller caller, DocumentScope scope) {
+        PendingEventStream sink = new PendingEventStream(quorum, caller);
+        ConfigEventStream events = new ConfigEventStream(sink);
+        WatchStream watch = center.watch(caller, scope, revision, events);
+        return sink.response(watch::resume, watch::close, events::onEnd);
     }
 
     @Override

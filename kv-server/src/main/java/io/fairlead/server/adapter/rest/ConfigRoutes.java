@@ -10,6 +10,8 @@ import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.QuorumMonitor;
+import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.configcenter.ChangeResult;
 import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.configcenter.ConfigClient;
@@ -36,6 +38,7 @@ public final class ConfigRoutes {
 
     private final ConfigCenter center;
     private final MemoryBudget memory;
+    private final QuorumMonitor quorum;
 
     /** Thousands of clients request the same content after a change, so it is encoded and compressed once. */
     private volatile @Nullable EncodedContent lastEncoded;
@@ -43,8 +46,9 @@ public final class ConfigRoutes {
     private record EncodedContent(DocumentVersion version, HttpBody content) {}
 
     /** Creates the routes for {@code center}. */
-    public ConfigRoutes(ConfigCenter center, MemoryBudget memory) {
-        this.memory = memory;
+    public ConfigRoutes(ConfigCenter center, Replica replica) {
+        this.memory = replica.memory();
+        this.quorum = replica.staleReads().quorum();
         this.center = center;
     }
 
@@ -247,6 +251,6 @@ public final class ConfigRoutes {
         long lastEventId = request.headers().number("last-event-id", after, 0, Long.MAX_VALUE);
         return center.revision(caller, scope)
                 .thenCompose(now -> ConfigEventStream.streamAfter(
-                        lastEventId < 0 ? now : lastEventId > now ? 0 : lastEventId, center, caller, scope));
+                        lastEventId < 0 ? now : lastEventId > now ? 0 : lastEventId, center, quorum, caller, scope));
     }
 }

@@ -11,6 +11,7 @@ import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
+import io.fairlead.server.replica.QuorumMonitor;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
@@ -39,8 +40,10 @@ final class EventRoutes {
     private final Registry registry;
     private final PointInTimeParser pointInTime;
     private final MemoryBudget memory;
+    private final QuorumMonitor quorum;
 
-    EventRoutes(Registry registry, PointInTimeParser pointInTime, MemoryBudget memory) {
+    EventRoutes(Registry registry, PointInTimeParser pointInTime, MemoryBudget memory, QuorumMonitor quorum) {
+        this.quorum = quorum;
         this.memory = memory;
         this.registry = registry;
         this.pointInTime = pointInTime;
@@ -127,11 +130,12 @@ final class EventRoutes {
     }
 
     private CompletionStage<WebResponse> stream(WebRequest request, KeyRange range, long from) {
-        PendingEventStream sink = new PendingEventStream(request.caller());
+        PendingEventStream sink = new PendingEventStream(quorum, request.caller());
+        SseWriter writer = new SseWriter(sink);
         RegistryEventStream events = namesService(request)
-                ? registry.watch(request.caller(), range, from, new SseWriter(sink))
-                : registry.watchReadable(request.caller(), range, from, new SseWriter(sink));
-        return sink.response(events::resume, events::close);
+                ? registry.watch(request.caller(), range, from, writer)
+                : registry.watchReadable(request.caller(), range, from, writer);
+        return sink.response(events::resume, events::close, writer::onError);
     }
 
     /** Writes server-sent events. A client that reconnects sends the last id it received, and misses no event. */

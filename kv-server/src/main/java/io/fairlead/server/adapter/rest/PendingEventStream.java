@@ -3,6 +3,7 @@ package io.fairlead.server.adapter.rest;
 import io.fairlead.server.api.http.EventSink;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.QuorumMonitor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,22 +17,39 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> any.
  */
 final class PendingEventStream {
+    private final QuorumMonitor quorum;
     private final Caller caller;
     private final CompletableFuture<WebResponse> response = new CompletableFuture<>();
     private final List<Consumer<EventSink>> deferred = new ArrayList<>();
     private volatile @Nullable EventSink sink;
 
-    PendingEventStream(Caller caller) {
+    PendingEventStream(QuorumMonitor quorum, Caller caller) {
+        this.quorum = quorum;
         this.caller = caller;
     }
 
-    /** Returns the response, given the actions that resume and close the watch. */
-    CompletionStage<WebResponse> response(Runnable resume, Runnable close) {
+    /**
+     * Returns the response, given the actions that resume and close the watch.
+     *
+     * @param end reports an error to the client, when this member loses its quorum or stops
+     */
+    CompletionStage<WebResponse> response(Runnable resume, Runnable close, Consumer<RuntimeException> end) {
         withSink(started -> {
             started.whenReady(resume);
             resume.run();
         });
+        Runnable unregister = quorum.register(() -> quorum.acceptsStale(caller), cause -> {
+            close.run();
+            end.accept(cause);
+        });
+        // A request that is refused is never canceled.
+        var unused = response.whenComplete((any, refusal) -> {
+            if (refusal != null) {
+                unregister.run();
+            }
+        });
         caller.whenGivenUp(() -> {
+            unregister.run();
             close.run();
             start(); // A closed watch reports nothing, but the request must complete.
         });

@@ -9,6 +9,7 @@ import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
+import io.fairlead.server.replica.QuorumMonitor;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.registry.CheckStatus;
 import io.fairlead.server.service.registry.Instance;
@@ -42,12 +43,14 @@ public final class RegistryRoutes {
     private final Registry registry;
     private final PointInTimeParser pointInTime;
     private final MemoryBudget memory;
+    private final QuorumMonitor quorum;
     private final ResponseCache responseCache;
     private final RequestBodies bodies;
 
     /** Routes to {@code registry}. */
     public RegistryRoutes(Registry registry, Replica replica) {
         this.memory = replica.memory();
+        this.quorum = replica.staleReads().quorum();
         this.responseCache = new ResponseCache(memory);
         this.bodies = new RequestBodies(replica);
         this.registry = registry;
@@ -56,7 +59,7 @@ public final class RegistryRoutes {
 
     /** Adds the routes. */
     public void addTo(WebRoutes routes) {
-        new EventRoutes(registry, pointInTime, memory).addTo(routes);
+        new EventRoutes(registry, pointInTime, memory, quorum).addTo(routes);
         new SummaryRoutes(registry, memory).addTo(routes);
         routes.add("GET", SERVICES, this::list)
                 .add("GET", SERVICE, this::service)

@@ -69,16 +69,19 @@ final class SubscriptionStream implements WatchListener {
             throw e;
         }
         this.owner = context.replica().ownerOf(caller);
-        this.sink = new PendingEventStream(caller);
+        this.sink = new PendingEventStream(context.replica().staleReads().quorum(), caller);
         this.watches = context.replica().watch(owner, this);
     }
 
     /** Starts the response. {@code onClosed} runs when the client is gone, possibly more than once. */
     CompletionStage<WebResponse> start(Runnable onClosed) {
-        CompletionStage<WebResponse> response = sink.response(this::resume, () -> {
-            release();
-            onClosed.run();
-        });
+        CompletionStage<WebResponse> response = sink.response(
+                this::resume,
+                () -> {
+                    release();
+                    onClosed.run();
+                },
+                this::end);
         sink.start();
         return response;
     }
@@ -127,7 +130,7 @@ final class SubscriptionStream implements WatchListener {
         }
     }
 
-    void end(RuntimeException cause) {
+    private void end(RuntimeException cause) {
         release();
         sink.fail(cause, SubscriptionEvents.error(cause));
     }

@@ -42,9 +42,6 @@ public final class XdsAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(XdsAdapter.class);
     private static final long TICK_NANOS = 100_000_000;
 
-    /** After this many ticks without a leader, the member may be stale and fails its streams so that clients move. */
-    private static final int MAX_LEADERLESS_TICKS = 50;
-
     /** How often the permissions of idle streams are checked. They are also checked before every response. */
     private static final int PERMISSION_CHECK_TICKS = 5;
 
@@ -66,7 +63,7 @@ public final class XdsAdapter {
     private @Nullable XdsResources resources;
     private long generation;
     private boolean isTicking;
-    private int leaderlessTicks;
+
     private long ticks;
 
     /** Creates the adapter for a registry. {@code worker} is only its timer. */
@@ -117,8 +114,7 @@ public final class XdsAdapter {
             return;
         }
         worker.schedule(TICK_NANOS, () -> execute(this::tick));
-        leaderlessTicks = replica.standing().hasLeader() ? 0 : leaderlessTicks + 1;
-        if (leaderlessTicks > MAX_LEADERLESS_TICKS) {
+        if (replica.staleReads().quorum().isLost()) {
             clients.forEach(
                     client -> client.responses.fail(new RpcError(Code.UNAVAILABLE, "this member has no leader")));
             return;

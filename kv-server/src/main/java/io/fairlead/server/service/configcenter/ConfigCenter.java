@@ -267,7 +267,7 @@ public final class ConfigCenter {
             }
             caller.reserveForWait(WATCH_BYTES + conditionBytes);
             Caller owner = replica.ownerOf(caller); // The login token may expire during the wait.
-            return LongPoll.start(caller, timeout)
+            return LongPoll.start(replica.staleReads().quorum(), caller, timeout)
                     .awaitChange(matchesAfter(owner, id, now.revision(), condition))
                     .thenCompose(match -> match.map(CompletableFuture::completedStage)
                             .orElseGet(() -> read(caller.hasGivenUp() ? caller : owner, id)));

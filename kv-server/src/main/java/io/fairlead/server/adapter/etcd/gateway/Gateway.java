@@ -32,13 +32,21 @@ public final class Gateway implements Handler<HttpServerRequest> {
 
     private static final RpcError NO_SUCH_PATH = new RpcError(Code.NOT_FOUND, "Not Found");
     private static final RpcError METHOD_NOT_ALLOWED = new RpcError(Code.UNIMPLEMENTED, "Method Not Allowed");
+    private static final RpcError NO_LEADER = new RpcError(Code.UNAVAILABLE, "etcdserver: no leader");
     private static final int CONVERSION_THREADS = 2;
 
     private final Rpcs rpcs;
     private final int maxBytes;
     private final ClientMemory memory;
     private final Admission admission;
+    private final QuorumWatch quorum;
     private @Nullable WorkerExecutor workers;
+
+    /** Ends the streams that require a leader. */
+    public interface QuorumWatch {
+        /** Runs {@code end}, on any thread, if the member loses its quorum or stops. Returns the action that cancels this. */
+        Runnable register(Runnable end);
+    }
 
     /**
      * Creates a gateway. Methods are looked up in {@code rpcs} at call time.
@@ -46,7 +54,8 @@ public final class Gateway implements Handler<HttpServerRequest> {
      * @param admission checks the caller of a large unary request before it is converted
      * @param maxMessageBytes the maximum serialized request size; JSON may be larger, because bytes are base64-encoded
      */
-    public Gateway(Rpcs rpcs, ClientMemory memory, Admission admission, int maxMessageBytes) {
+    public Gateway(Rpcs rpcs, ClientMemory memory, Admission admission, int maxMessageBytes, QuorumWatch quorum) {
+        this.quorum = quorum;
         this.rpcs = rpcs;
         this.maxBytes = maxMessageBytes / 5 * 7;
         this.memory = memory;
@@ -96,7 +105,11 @@ public final class Gateway implements Handler<HttpServerRequest> {
         if (rpc instanceof UnaryRpc<?> unary) {
             start(new UnaryJsonCall(unary, client, rules, context, conversions), client, context);
         } else if (rpc instanceof StreamingRpc<?> streaming) {
-            new StreamingJsonCall(streaming, client, rules, context, conversions).start();
+            StreamingJsonCall call = new StreamingJsonCall(streaming, client, rules, context, conversions);
+            if (client.requiresLeader()) {
+                client.whenFinished(quorum.register(() -> call.fail(NO_LEADER)));
+            }
+            call.start();
         }
     }
 

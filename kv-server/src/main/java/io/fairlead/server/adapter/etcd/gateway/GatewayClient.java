@@ -29,6 +29,7 @@ abstract class GatewayClient implements Caller {
     private final String token;
     private final String commonName;
     private final String traceParent;
+    private final boolean requiresLeader;
     private volatile boolean isCancelled;
     private boolean isCompleted;
     private @Nullable Runnable onCancel;
@@ -51,6 +52,7 @@ abstract class GatewayClient implements Caller {
         String parent = request.getHeader("traceparent");
         this.traceParent = parent == null ? "" : parent;
         this.token = tokenOf(request);
+        this.requiresLeader = "true".equals(request.getHeader("grpc-metadata-hasleader"));
         this.commonName = ClientCertificate.commonName(channel);
     }
 
@@ -107,6 +109,10 @@ abstract class GatewayClient implements Caller {
     /** Returns the client's {@code grpc-timeout} header, or null if there is none. */
     @Nullable String timeout() {
         return null;
+    }
+
+    final boolean requiresLeader() {
+        return requiresLeader;
     }
 
     /** Identifies the connection. */

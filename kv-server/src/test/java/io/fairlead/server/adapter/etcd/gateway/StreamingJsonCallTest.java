@@ -98,8 +98,8 @@ class StreamingJsonCallTest {
                     return stream;
                 });
         server = awaitResult(vertx.createHttpServer()
-                .requestHandler(
-                        new Gateway(rpcs, ClientMemory.of(MemoryBudget.forHeap()), Admission.EVERYBODY, 1 << 20))
+                .requestHandler(new Gateway(
+                        rpcs, ClientMemory.of(MemoryBudget.forHeap()), Admission.EVERYBODY, 1 << 20, end -> () -> {}))
                 .listen(0, "127.0.0.1"));
     }
 
