@@ -53,11 +53,11 @@ final class AgentQueryRoutes {
     }
 
     private static Stream<RegisteredInstance> instances(View view) {
-        return view.host().instances(view.catalog()).sorted(NodeScope.precedence(view.rights()));
+        return view.host().instances(view.catalog()).sorted(view.precedence());
     }
 
     private static Optional<RegisteredInstance> withId(View view, String id) {
-        return view.host().withServiceId(view.catalog(), id).min(NodeScope.precedence(view.rights()));
+        return view.host().withServiceId(view.catalog(), id).min(view.precedence());
     }
 
     /** The servers keep {@code serfHealth}, so an agent does not list it. */

@@ -20,6 +20,7 @@ import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
+import io.fairlead.server.service.registry.RegistryScope;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -39,12 +40,14 @@ final class AgentRoutes {
     private final Registry registry;
     private final CatalogWriter writer;
     private final CallingHosts hosts;
+    private final ConsulNamespaces namespaces;
 
-    AgentRoutes(Replica replica, CatalogWriter writer, CallingHosts hosts) {
+    AgentRoutes(Replica replica, CatalogWriter writer, CallingHosts hosts, ConsulNamespaces namespaces) {
         this.replica = replica;
         this.registry = writer.registry();
         this.writer = writer;
         this.hosts = hosts;
+        this.namespaces = namespaces;
     }
 
     void addTo(ConsulRouter routes) {
@@ -63,8 +66,14 @@ final class AgentRoutes {
     /** Changes what the calling host has under a service ID, or its node if the ID is empty. */
     private CompletionStage<WebResponse> write(
             WebRequest request, String id, BiConsumer<CatalogChanges, NodeScope> change) {
+        return write(request, namespaces.of(request), id, change);
+    }
+
+    private CompletionStage<WebResponse> write(
+            WebRequest request, RegistryScope scope, String id, BiConsumer<CatalogChanges, NodeScope> change) {
         return writer.write(
                         request.caller(),
+                        scope,
                         id,
                         Length.SHORT,
                         changes -> change.accept(changes, hosts.of(request, changes.catalog())))
@@ -82,9 +91,11 @@ final class AgentRoutes {
         List<Check> checks = service.checks(body, localHost(request));
         String replaces = request.query().get("replace-existing-checks");
         boolean keepsChecks = replaces == null || !(replaces.isEmpty() || replaces.equals("true"));
-        return registry.authorizeWrite(request.caller(), InstanceKey.of(service.name(), service.id()))
+        RegistryScope scope = namespaces.of(request, body);
+        return registry.authorizeWrite(request.caller(), scope.instance(service.name(), service.id()))
                 .thenCompose(allowed -> write(
                         request,
+                        scope,
                         service.id(),
                         (changes, host) -> changes.putService(host, service, checks, keepsChecks)));
     }
@@ -177,7 +188,7 @@ final class AgentRoutes {
             throw new WebException(400, "Missing check name");
         }
         IntFunction<Check> check = port -> CheckDefinition.parse(body, name, name, localHost(request), port);
-        return write(request, service, (changes, host) -> {
+        return write(request, namespaces.of(request, body), service, (changes, host) -> {
             if (service.isEmpty()) {
                 changes.putCheck(host, recordOf(changes, host), CheckDefinition.forNode(check.apply(0)), "");
                 return;
@@ -200,7 +211,11 @@ final class AgentRoutes {
     }
 
     private CompletionStage<WebResponse> report(WebRequest request, CheckStatus status) {
-        return report(request, status, request.query().find("note").orElse(""));
+        return report(
+                request,
+                namespaces.of(request),
+                status,
+                request.query().find("note").orElse(""));
     }
 
     private CompletionStage<WebResponse> updateCheck(WebRequest request, JsonBody body) {
@@ -209,15 +224,24 @@ final class AgentRoutes {
         if (!status.matches("passing|warning|critical")) {
             throw new WebException(400, "Invalid check status: '" + status + "'");
         }
-        return report(request, CheckStatus.of(status), body.get("Output").text());
+        return report(
+                request,
+                namespaces.of(request, body),
+                CheckStatus.of(status),
+                body.get("Output").text());
     }
 
-    private CompletionStage<WebResponse> report(WebRequest request, CheckStatus status, String output) {
+    private CompletionStage<WebResponse> report(
+            WebRequest request, RegistryScope scope, CheckStatus status, String output) {
         String id = request.parameter("id");
         Caller caller = request.caller();
-        return registry.currentSnapshot(caller, Catalog.INSTANCES, Freshness.LINEARIZABLE)
-                .thenCompose(
-                        now -> report(caller, holderOf(request, registry.catalog(now.snapshot())), id, status, output))
+        return registry.currentSnapshot(caller, scope.range(), Freshness.LINEARIZABLE)
+                .thenCompose(now -> report(
+                        caller,
+                        holderOf(request, registry.catalog(now.snapshot()).in(scope)),
+                        id,
+                        status,
+                        output))
                 .thenApply(exists -> {
                     if (!exists) {
                         throw unknownCheck(id);
@@ -233,8 +257,8 @@ final class AgentRoutes {
                         request.caller(), rights, hosts.of(request, catalog).withCheckId(catalog, id))
                 .orElseThrow(() -> unknownCheck(id));
         // A client whose own instance has expired registers again only if its check is unknown.
-        if (!holder.key().isNode()
-                && NodeScope.mayWriteOnlySome(rights)
+        if (catalog.scope().contains(holder)
+                && NodeScope.mayWriteOnlySome(rights, catalog.scope())
                 && !rights.mayWrite(holder.key().range())) {
             var unused = registry.authorizeWrite(request.caller(), holder.key());
             throw unknownCheck(id);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.fairlead.kv.KvError;
+import io.fairlead.server.api.http.Warnings;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.service.registry.Catalog;
@@ -20,6 +21,7 @@ import io.fairlead.server.service.registry.NodeLink;
 import io.fairlead.server.service.registry.Overrides;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistryEdit;
+import io.fairlead.server.service.registry.RegistryScope;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,6 +40,7 @@ final class CatalogChanges {
     private static final int MAX_READABLE_KEY = 512;
 
     private final RegistryEdit edit;
+    private final RegistryScope registryScope;
     private final boolean hasNodes;
 
     /**
@@ -45,7 +48,8 @@ final class CatalogChanges {
      *
      * @param hasNodes false below feature level 2
      */
-    CatalogChanges(RegistryEdit edit, boolean hasNodes) {
+    CatalogChanges(RegistryEdit edit, RegistryScope registryScope, boolean hasNodes) {
+        this.registryScope = registryScope;
         this.edit = edit;
         this.hasNodes = hasNodes;
     }
@@ -55,7 +59,7 @@ final class CatalogChanges {
     }
 
     Catalog catalog() {
-        return edit.catalog();
+        return edit.catalog().in(registryScope);
     }
 
     boolean hasNodes() {
@@ -94,7 +98,7 @@ final class CatalogChanges {
             requireNameIsFree(wanted, old);
             Node renamed = catalog().nodeWithId(wanted.id());
             if (renamed != null && !renamed.isNamed(wanted.name())) {
-                edit.removeNode(renamed.name(), "its node was renamed");
+                removeNode(renamed.name(), false, "its node was renamed");
             }
         }
         Node base = old == null ? new Node(wanted.name(), wanted.address(), false, null, 0) : old;
@@ -103,6 +107,36 @@ final class CatalogChanges {
                         wanted.name(), wanted.address(), wanted.id(), wanted.taggedAddresses(), wanted.metadata()),
                 "node updated");
         return requireNonNull(catalog().node(wanted.name()));
+    }
+
+    /**
+     * Removes a node's instances in this scope, and then the node, unless instances of other scopes have registered on it.
+     * Without its checks and maintenance mode, those could become available.
+     */
+    void deregisterNode(String name, Warnings warnings) {
+        boolean isShared = catalog().isShared(name);
+        removeNode(name, isShared, "its node was " + CatalogWriteRoutes.REMOVAL_REASON);
+        if (isShared && edit.mayWrite(InstanceKey.ofNode(name))) {
+            warnings.add("the node was kept, because it has services in other namespaces or groups");
+        }
+    }
+
+    /** Permission on a node names no namespace, so it covers only the instances of the default scope. */
+    private void removeNode(String name, boolean keepsRecord, String reason) {
+        InstanceKey node = InstanceKey.ofNode(name);
+        List<InstanceKey> instances =
+                catalog().storedOn(name).map(one -> one.instance().key()).toList();
+        if (registryScope.isDefault() && catalog().hasAllOn(name)) {
+            edit.removeNode(name, reason);
+            return;
+        }
+        // A caller without permission on the node is refused whether or not other scopes use it.
+        if ((edit.get(node) != null || instances.isEmpty()) && !(keepsRecord && edit.mayWrite(node))) {
+            edit.remove(node, reason);
+        }
+        for (InstanceKey key : instances) {
+            edit.remove(key, reason);
+        }
     }
 
     /** A live node keeps its name. The ID that a host has until it gets a record reserves nothing. */
@@ -135,7 +169,7 @@ final class CatalogChanges {
                 .map(RegisteredInstance::instance)
                 .filter(old -> isReplaced(old, scope, service))
                 .toList();
-        InstanceKey plain = InstanceKey.of(service.name(), service.id());
+        InstanceKey plain = registryScope.instance(service.name(), service.id());
         Instance same = replaced.stream()
                 .filter(old -> old.key().service().equals(plain.service()))
                 .findFirst()
@@ -161,6 +195,8 @@ final class CatalogChanges {
         boolean inherits = service.address().isEmpty()
                 && (scope.isAgent() || scope.address().equals(scope.node().address()));
         Instance instance = new InstanceBuilder()
+                .namespace(key.namespace())
+                .group(key.group())
                 .service(service.name())
                 .id(key.id())
                 .host(service.address().isEmpty() ? scope.address() : service.address())
@@ -226,7 +262,7 @@ final class CatalogChanges {
         InstanceKey key = plain;
         for (int attempt = 1; scope.linksInstances() && edit.get(key) != null; attempt++) {
             String id = plain.id() + "@" + scope.node().name() + (attempt == 1 ? "" : "-" + attempt);
-            key = InstanceKey.of(
+            key = registryScope.instance(
                     plain.service(),
                     id.length() <= MAX_READABLE_KEY
                             ? id

@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.consul;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fairlead.kv.KeyRange;
@@ -14,11 +15,12 @@ import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.service.registry.Catalog;
-import io.fairlead.server.service.registry.CatalogRevisions;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.Node;
+import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
-import io.fairlead.server.service.registry.ServiceKey;
+import io.fairlead.server.service.registry.RegistryScope;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -40,6 +42,7 @@ final class CatalogQueries {
     private final Registry registry;
     private final BlockingQueries blockingQueries;
     private final CallingHosts hosts;
+    private final ConsulNamespaces namespaces;
     private final CatalogResponseCache cache;
 
     /**
@@ -49,6 +52,13 @@ final class CatalogQueries {
      * @param host the calling host; a renderer may use it only as its {@link Audience} says
      */
     record View(WebRequest request, Catalog catalog, Rights rights, NodeScope host) {
+        /** The {@link NodeScope#precedence}, without permission checks where they cannot change the order. */
+        Comparator<RegisteredInstance> precedence() {
+            return NodeScope.mayWriteOnlySome(rights, catalog.scope())
+                    ? NodeScope.precedence(rights)
+                    : NodeScope.LINKED_FIRST;
+        }
+
         /** A node by its name or ID. The caller's own always exists, as the node of its agent would. */
         @Nullable Node node(String nameOrId) {
             Node node = catalog.node(nameOrId);
@@ -60,6 +70,9 @@ final class CatalogQueries {
         }
     }
 
+    /** The instances that a query reads: those of a service, or all of the scope if that is null. */
+    private record Selection(RegistryScope scope, @Nullable String service, KeyRange range) {}
+
     /** Which callers with the same permissions can share a response. */
     enum Audience {
         /** All, unless they ask for the nodes near their own. */
@@ -70,11 +83,17 @@ final class CatalogQueries {
         HOST
     }
 
-    CatalogQueries(Replica replica, Registry registry, BlockingQueries blockingQueries, CallingHosts hosts) {
+    CatalogQueries(
+            Replica replica,
+            Registry registry,
+            BlockingQueries blockingQueries,
+            CallingHosts hosts,
+            ConsulNamespaces namespaces) {
         this.replica = replica;
         this.registry = registry;
         this.blockingQueries = blockingQueries;
         this.hosts = hosts;
+        this.namespaces = namespaces;
         this.cache = new CatalogResponseCache(replica.memory());
     }
 
@@ -89,13 +108,12 @@ final class CatalogQueries {
 
     /** A query that can depend on the whole catalog. */
     WebHandler ofCatalog(Audience audience, Function<View, Document> renderer) {
-        return ofCatalog(audience, CatalogRevisions::any, renderer);
+        return ofCatalog(audience, Catalog::lastChange, renderer);
     }
 
     /** A query that depends only on a part of the catalog. */
-    WebHandler ofCatalog(Audience audience, ToLongFunction<CatalogRevisions> part, Function<View, Document> renderer) {
-        return request -> respond(
-                request, audience, all -> part.applyAsLong(all.snapshot().catalogRevisions()), renderer);
+    WebHandler ofCatalog(Audience audience, ToLongFunction<Catalog> part, Function<View, Document> renderer) {
+        return request -> respond(request, audience, part, renderer);
     }
 
     /** A query that depends on the node in the path parameter {@code name}. */
@@ -109,7 +127,7 @@ final class CatalogQueries {
                         // The caller's own node exists without a record, until another node gets its address.
                         boolean isImplied = !all.hasNode(name)
                                 && hosts.of(request, all).address().equalsIgnoreCase(name);
-                        return isImplied ? lastChange(all) : all.lastChangeOf(name);
+                        return isImplied ? all.lastChange() : all.lastChangeOf(name);
                     },
                     renderer);
         };
@@ -117,19 +135,24 @@ final class CatalogQueries {
 
     private CompletionStage<WebResponse> respond(
             WebRequest request, Audience audience, ToLongFunction<Catalog> part, Function<View, Document> renderer) {
+        Selection selection = select(request, null);
         return blockingQueries.respond(
-                request, scopeOf(Catalog.INSTANCES), Length.LONG, reader(request, null, audience, part, renderer));
+                request, scopeOf(selection.range), Length.LONG, reader(request, selection, audience, part, renderer));
     }
 
-    private static long lastChange(Catalog catalog) {
-        return catalog.snapshot().catalogRevisions().any();
+    private Selection select(WebRequest request, @Nullable String service) {
+        RegistryScope scope = namespaces.of(request);
+        return new Selection(
+                scope,
+                service,
+                service == null ? scope.range() : scope.service(service).range());
     }
 
     /** A query that depends on the service in the path parameter {@code name}, and on its nodes. */
     WebHandler ofService(Function<View, Document> renderer) {
         return request -> {
-            String name = requireName(request, "service name");
-            KeyRange range = ServiceKey.of(name).range();
+            Selection selection = select(request, requireName(request, "service name"));
+            KeyRange range = selection.range;
             // As in Consul, a forbidden service looks empty. This check only records the refusal in the audit log.
             var unused = replica.require(
                     request.caller(), new Need.OnRange(range, (rights, attached) -> rights.mayReadAny(range)));
@@ -137,17 +160,18 @@ final class CatalogQueries {
                     request,
                     scopeOf(range),
                     Length.LONG,
-                    reader(request, name, Audience.ALL, CatalogQueries::lastChange, renderer));
+                    reader(request, selection, Audience.ALL, Catalog::lastChange, renderer));
         };
     }
 
     /** Responds when the response for the calling host meets a condition, or on timeout. */
     CompletionStage<WebResponse> respondWhen(
             WebRequest request, Function<View, Document> renderer, Predicate<WebResponse> condition) {
+        Selection selection = select(request, null);
         return blockingQueries.respondWhen(
                 request,
-                scopeOf(Catalog.INSTANCES),
-                reader(request, null, Audience.HOST, CatalogQueries::lastChange, renderer),
+                scopeOf(selection.range),
+                reader(request, selection, Audience.HOST, Catalog::lastChange, renderer),
                 condition);
     }
 
@@ -162,25 +186,25 @@ final class CatalogQueries {
 
     private BlockingQueries.Reader reader(
             WebRequest request,
-            @Nullable String service,
+            Selection selection,
             Audience audience,
             ToLongFunction<Catalog> part,
             Function<View, Document> renderer) {
-        KeyRange range =
-                service == null ? Catalog.INSTANCES : ServiceKey.of(service).range();
+        String service = selection.service;
+        KeyRange range = selection.range;
         return (caller, freshness) -> registry.currentSnapshot(caller, range, freshness)
                 .thenCompose(now -> {
                     Rights rights = replica.rights(caller);
-                    Catalog all = registry.catalog(now.snapshot());
+                    Catalog all = registry.catalog(now.snapshot()).in(selection.scope);
                     // The members have the service "consul" without instances in the store.
                     CompletionStage<Long> index =
                             !rights.mayRead(range) || Catalog.MEMBER_SERVICE.equalsIgnoreCase(service)
-                                    ? completedFuture(lastChange(all))
+                                    ? completedFuture(all.lastChange())
                                     : service == null
                                             ? completedFuture(part.applyAsLong(all))
-                                            : registry.lastChange(now, ServiceKey.of(service));
+                                            : registry.lastChange(now, selection.scope.service(service));
                     return index.thenApply(since -> new BlockingQueries.Result(
-                            () -> render(request, all, rights, since, service, audience, renderer),
+                            () -> render(request, all, rights, since, selection, audience, renderer),
                             // A restore counts as a change of everything, so that indexes keep rising.
                             Math.max(since, now.restoredRevision()),
                             now.storeRevision(),
@@ -194,16 +218,16 @@ final class CatalogQueries {
             Catalog all,
             Rights rights,
             long index,
-            @Nullable String service,
+            Selection selection,
             Audience audience,
             Function<View, Document> renderer) {
-        KeyRange range =
-                service == null ? Catalog.INSTANCES : ServiceKey.of(service).range();
+        String service = selection.service;
+        KeyRange range = selection.range;
         boolean isFiltered = !rights.mayRead(range);
         NodeScope host = hosts.of(request, all);
-        View view =
-                new View(request, new Catalog(all.snapshot().readableBy(rights, range), all.members()), rights, host);
-        boolean isPersonal = isFiltered || (audience != Audience.ALL && NodeScope.mayWriteOnlySome(rights));
+        View view = new View(request, all.readableBy(rights, range), rights, host);
+        boolean isPersonal =
+                isFiltered || (audience != Audience.ALL && NodeScope.mayWriteOnlySome(rights, selection.scope));
         boolean dependsOnHost = audience == Audience.HOST
                 || "_agent".equals(request.query().get("near"))
                 || (audience == Audience.KNOWN_HOSTS
@@ -211,7 +235,8 @@ final class CatalogQueries {
         // Members come and go without a new revision.
         String variant = (isPersonal ? rights.revision() + " " + rights.user() : "") + "\n"
                 + (dependsOnHost ? host.node().name() + " " + host.address() + " " + host.linksInstances() : "") + "\n"
-                + all.members().hashCode();
+                + all.members().hashCode() + "\n"
+                + (selection.scope.isDefault() ? "" : new String(range.from(), UTF_8));
         return cache.get(
                         request,
                         index,

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica.Length;
@@ -17,6 +18,7 @@ import io.fairlead.server.service.registry.Node;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistryEdit;
 import io.fairlead.server.service.registry.RegistryEditor.Prepared;
+import io.fairlead.server.service.registry.RegistryScope;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -44,11 +46,23 @@ final class CatalogTxn {
 
     private final CatalogWriter writer;
     private final ConsulCatalogJson format;
+    private final ConsulNamespaces namespaces;
+    private final WebRequest request;
     private final Caller caller;
     private final SortedMap<Integer, Operation> operations = new TreeMap<>();
 
     /** The {@code item} is the node, service or check. */
-    private record Operation(String type, String verb, String node, JsonBody item) {}
+    private record Operation(String type, String verb, RegistryScope scope, String node, JsonBody item) {
+        /** Whether the item is a node or one of its own checks, which all scopes share. */
+        boolean isOfNode(@Nullable ObjectNode found) {
+            return type.equals("Node")
+                    || (type.equals("Check")
+                            && (found == null ? item : item.child(found))
+                                    .get("ServiceID")
+                                    .text()
+                                    .isEmpty());
+        }
+    }
 
     /** The results and the failures, by the position of their operation in the transaction. */
     record Outcome(SortedMap<Integer, ObjectNode> results, SortedMap<Integer, String> failures) {
@@ -69,10 +83,12 @@ final class CatalogTxn {
         }
     }
 
-    CatalogTxn(CatalogWriter writer, ConsulCatalogJson format, Caller caller) {
+    CatalogTxn(CatalogWriter writer, ConsulCatalogJson format, ConsulNamespaces namespaces, WebRequest request) {
         this.writer = writer;
         this.format = format;
-        this.caller = caller;
+        this.namespaces = namespaces;
+        this.request = request;
+        this.caller = request.caller();
     }
 
     /** Takes an operation of the request if it is about the catalog. */
@@ -88,7 +104,7 @@ final class CatalogTxn {
                 UnsupportedInput.check(item);
                 String node =
                         (type.equals("Service") ? operation : item).get("Node").text();
-                operations.put(position, new Operation(type, verb, node, item));
+                operations.put(position, new Operation(type, verb, namespaces.of(request, body), node, item));
                 return true;
             }
         }
@@ -136,18 +152,21 @@ final class CatalogTxn {
 
     private final class Evaluation {
         private final RegistryEdit edit;
-        private final CatalogChanges changes;
+
         private final Rights rights;
         private final Catalog original;
 
         /** The nodes, services and checks that earlier operations have written. */
-        private final Set<String> written = new HashSet<>();
+        private final Set<Map.Entry<RegistryScope, String>> written = new HashSet<>();
+
+        /** In the scope of the current operation. */
+        private CatalogChanges changes;
 
         Evaluation(RegistryEdit edit) {
             this.edit = edit;
-            changes = writer.changesOf(edit);
+            changes = writer.changesOf(edit, RegistryScope.DEFAULT);
             rights = edit.rights();
-            original = readable();
+            original = changes.catalog();
             changes.requireNodes();
         }
 
@@ -159,6 +178,7 @@ final class CatalogTxn {
             Outcome outcome = new Outcome(new TreeMap<>(), new TreeMap<>());
             for (Map.Entry<Integer, Operation> entry : operations.entrySet()) {
                 Operation operation = entry.getValue();
+                changes = writer.changesOf(edit, operation.scope);
                 try {
                     ObjectNode item = switch (operation.type) {
                         case "Node" -> node(operation);
@@ -201,8 +221,11 @@ final class CatalogTxn {
             }
             boolean deletes = operation.verb.startsWith("delete");
             // A record has one index for a service and its checks, which an earlier operation may have moved.
-            boolean isFirstWrite = written.add(Node.folded(what));
-            ObjectNode compared = now != null && isFirstWrite ? find.apply(original) : now;
+            boolean isFirstWrite = written.add(
+                    Map.entry(operation.isOfNode(now) ? RegistryScope.DEFAULT : operation.scope, Node.folded(what)));
+            ObjectNode compared = now != null && isFirstWrite
+                    ? find.apply(original.in(operation.scope).readableBy(rights))
+                    : now;
             long index = compared == null ? 0 : compared.path("ModifyIndex").asLong();
             boolean isStale = index != operation.item.get("ModifyIndex").json().asLong() || (deletes && now == null);
             if (operation.verb.endsWith("cas") && isStale) {
@@ -234,7 +257,7 @@ final class CatalogTxn {
                         NodeDefinition wanted = NodeDefinition.parse(operation.item, "Meta");
                         changes.putNode(wanted.address().isEmpty() ? wanted.withAddress(name) : wanted);
                     },
-                    () -> edit.removeNode(name, "its node was " + CatalogWriteRoutes.REMOVAL_REASON));
+                    () -> changes.deregisterNode(name, request.warnings()));
         }
 
         private static void requireName(String node) {
@@ -311,8 +334,7 @@ final class CatalogTxn {
                 return null;
             }
             RegisteredInstance holder = first(scope.withCheckId(catalog, id));
-            RegisteredInstance instance =
-                    holder == null || holder.instance().key().isNode() ? null : holder;
+            RegisteredInstance instance = holder != null && catalog.scope().contains(holder.instance()) ? holder : null;
             List<Check> checks = instance == null ? CatalogChecks.of(node) : CatalogChecks.of(instance.instance());
             return checks.stream()
                     .filter(check -> check.id().equals(id))

@@ -11,6 +11,7 @@ import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.Node;
 import io.fairlead.server.service.registry.RegisteredInstance;
+import io.fairlead.server.service.registry.RegistryScope;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,9 +31,11 @@ final class CatalogWriteRoutes {
 
     private final CatalogWriter writer;
     private final SessionInvalidator sessions;
+    private final ConsulNamespaces namespaces;
 
-    CatalogWriteRoutes(CatalogWriter writer, SessionInvalidator sessions) {
+    CatalogWriteRoutes(CatalogWriter writer, SessionInvalidator sessions, ConsulNamespaces namespaces) {
         this.sessions = sessions;
+        this.namespaces = namespaces;
         this.writer = writer;
     }
 
@@ -65,7 +68,7 @@ final class CatalogWriteRoutes {
         List<CatalogCheck> checks =
                 definitions.stream().map(CatalogCheck::parse).toList();
         Length length = node.id().isEmpty() && checks.size() <= 2 ? Length.SHORT : Length.LONG;
-        return writer.write(request.caller(), node.name(), length, changes -> {
+        return writer.write(request.caller(), namespaces.of(request, body), node.name(), length, changes -> {
                     NodeScope scope = place(
                             changes,
                             service == null ? node : storable(changes, node, request),
@@ -181,16 +184,21 @@ final class CatalogWriteRoutes {
         String node = NodeDefinition.nameIn(body);
         String checkId = body.get("CheckID").text();
         Caller caller = request.caller();
-        return writer.write(caller, node, Length.LONG, changes -> {
+        RegistryScope registryScope = namespaces.of(request, body);
+        return writer.write(caller, registryScope, node, Length.LONG, changes -> {
                     NodeScope scope = NodeScope.ofName(node, changes.hasNodes());
                     if (!checkId.isEmpty()) {
                         writer.choose(caller, changes.edit().rights(), scope.withCheckId(changes.catalog(), checkId))
                                 .ifPresent(found -> changes.removeCheck(found, checkId));
                     } else {
-                        changes.edit().removeNode(node, "its node was " + REMOVAL_REASON);
+                        changes.deregisterNode(node, request.warnings());
                     }
                 })
                 .thenCompose(any -> checkId.isEmpty()
+                                && !writer.registry()
+                                        .localCatalog()
+                                        .in(registryScope)
+                                        .isShared(node)
                         ? sessions.endSessionsOf(caller, node)
                         : CompletableFuture.completedFuture(false))
                 .thenApply(any -> ConsulResponses.ofBoolean(true));
@@ -201,6 +209,7 @@ final class CatalogWriteRoutes {
         String node = body.get("Node").text();
         return writer.write(
                         request.caller(),
+                        namespaces.of(request, body),
                         node,
                         Length.LONG,
                         changes -> writer.choose(

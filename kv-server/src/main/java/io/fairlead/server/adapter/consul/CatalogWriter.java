@@ -7,6 +7,7 @@ import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.RegistryEdit;
+import io.fairlead.server.service.registry.RegistryScope;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -20,15 +21,16 @@ import java.util.stream.Stream;
  */
 record CatalogWriter(Registry registry) {
     /** Makes all changes or none. Requests with the same subject take turns if they collide. */
-    CompletionStage<?> write(Caller caller, String subject, Length length, Consumer<CatalogChanges> changes) {
+    CompletionStage<?> write(
+            Caller caller, RegistryScope scope, String subject, Length length, Consumer<CatalogChanges> changes) {
         return registry.editor().run(caller, subject, length, edit -> {
-            changes.accept(changesOf(edit));
+            changes.accept(changesOf(edit, scope));
             return true;
         });
     }
 
-    CatalogChanges changesOf(RegistryEdit edit) {
-        return new CatalogChanges(edit, registry.hasNodes());
+    CatalogChanges changesOf(RegistryEdit edit, RegistryScope scope) {
+        return new CatalogChanges(edit, scope, registry.hasNodes());
     }
 
     /**

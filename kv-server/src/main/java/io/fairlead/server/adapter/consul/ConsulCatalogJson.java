@@ -12,6 +12,7 @@ import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.Node;
 import io.fairlead.server.service.registry.NodeLink;
 import io.fairlead.server.service.registry.RegisteredInstance;
+import io.fairlead.server.service.registry.RegistryScope;
 import io.netty.util.NetUtil;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,7 @@ record ConsulCatalogJson(String datacenter) {
         ObjectNode json = object();
         json.put("ID", node.id());
         json.put("Node", node.name());
-        json.put("Address", node.address());
+        json.put("Address", node.listedAddress());
         json.put("Datacenter", datacenter);
         json.set("TaggedAddresses", orNull(node.taggedAddresses()));
         json.set(metadataField, orNull(node.metadata()));
@@ -71,7 +72,9 @@ record ConsulCatalogJson(String datacenter) {
         service(registered).properties().forEach(field -> {
             String name = field.getKey();
             json.set(
-                    name.endsWith("Index") ? name : name.equals("Service") ? "ServiceName" : "Service" + name,
+                    name.endsWith("Index") || name.equals(ConsulNamespaces.FIELD)
+                            ? name
+                            : name.equals("Service") ? "ServiceName" : "Service" + name,
                     field.getValue());
         });
         return json;
@@ -96,6 +99,7 @@ record ConsulCatalogJson(String datacenter) {
         ObjectNode json = object();
         json.put("ID", instance.serviceId());
         json.put("Service", instance.service());
+        putNamespace(json, instance);
         json.set("Tags", tags(registered));
         json.put("Address", address);
         ObjectNode tagged = ConsulMetadata.taggedAddresses(registered);
@@ -117,6 +121,13 @@ record ConsulCatalogJson(String datacenter) {
                 .put("Passing", Math.round(instance.weight()))
                 .put("Warning", ConsulAttributes.warningWeight(instance));
         return json.put("EnableTagOverride", instance.extras().containsKey(ConsulMetadata.TAG_OVERRIDE));
+    }
+
+    /** Only Consul Enterprise has this field, and strict clients reject it, so the default scope goes without. */
+    private static void putNamespace(ObjectNode json, Instance instance) {
+        if (!RegistryScope.DEFAULT.contains(instance)) {
+            json.put(ConsulNamespaces.FIELD, ConsulNamespaces.nameOf(RegistryScope.of(instance)));
+        }
     }
 
     private static JsonNode tags(RegisteredInstance registered) {
@@ -148,6 +159,9 @@ record ConsulCatalogJson(String datacenter) {
         json.put("ServiceID", registered == null ? "" : registered.instance().serviceId());
         json.put("ServiceName", registered == null ? "" : registered.instance().service());
         json.set("ServiceTags", tags);
+        if (registered != null) {
+            putNamespace(json, registered.instance());
+        }
         json.put(
                 "Type",
                 CatalogChecks.isMaintenance(check)

@@ -11,7 +11,6 @@ import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.service.registry.Catalog;
 import io.fairlead.server.service.registry.CatalogChecks;
-import io.fairlead.server.service.registry.CatalogRevisions;
 import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.CheckStatus;
 import io.fairlead.server.service.registry.ConsulAttributes;
@@ -63,7 +62,7 @@ final class ConsulCatalogRoutes {
                         "/catalog/services",
                         request -> queries.ofCatalog(
                                         Audience.ALL,
-                                        hasCondition(request) ? CatalogRevisions::any : CatalogRevisions::names,
+                                        hasCondition(request) ? Catalog::lastChange : Catalog::lastChangeOfNames,
                                         this::serviceNames)
                                 .handle(request),
                         FILTER,
@@ -72,7 +71,7 @@ final class ConsulCatalogRoutes {
                 .add(
                         "GET",
                         "/catalog/nodes",
-                        queries.ofCatalog(Audience.KNOWN_HOSTS, CatalogRevisions::nodes, this::nodes),
+                        queries.ofCatalog(Audience.KNOWN_HOSTS, Catalog::lastChangeOfNodes, this::nodes),
                         FILTER,
                         NODE_META)
                 .add("GET", "/catalog/node/{name}", queries.ofNode(view -> node(view, true)), FILTER)
@@ -259,7 +258,7 @@ final class ConsulCatalogRoutes {
                 .instancesOn(node.name())
                 .sorted(Comparator.<RegisteredInstance, String>comparing(
                                 one -> one.instance().serviceId())
-                        .thenComparing(NodeScope.precedence(view.rights())));
+                        .thenComparing(view.precedence()));
         Set<String> seen = new HashSet<>();
         Stream<Part> services = isById
                 ? JsonStream.object(instances, (json, registered) -> {

@@ -61,10 +61,14 @@ final class ConsulRouter {
         // A report that a check passes or warns ends nothing, and must not wait for the failures of others.
         Supplier<CompletionStage<?>> awaited =
                 method.equals("GET") || path.matches("/agent/check/(pass|warn)/.*") ? null : consequences;
+        boolean refusesNamespace = hasNoNamespaces(path);
         routes.add(method, ConsulRoutes.ROOT + path, request -> {
             CompletionStage<WebResponse> response;
             try {
                 UnsupportedInput.check(request, refused);
+                if (refusesNamespace) {
+                    ConsulNamespaces.refuse(request);
+                }
                 requireLocal(request, path, request.query().find("dc").orElse(""));
                 requireLocal(request, path, request.query().find("datacenter").orElse(""));
                 response = handler.handle(request);
@@ -81,9 +85,13 @@ final class ConsulRouter {
 
     /** Like {@link #add}, for a route with a JSON body. A large body is parsed off the event loop. */
     ConsulRouter addJson(String method, String path, JsonHandler handler, String... implemented) {
+        boolean refusesNamespace = hasNoNamespaces(path);
         WebHandler parsing = request -> {
             JsonBody body = JsonBody.parse(request.body(), request.warnings());
             UnsupportedInput.check(body);
+            if (refusesNamespace) {
+                ConsulNamespaces.refuse(body);
+            }
             requireLocal(
                     request,
                     path,
@@ -101,6 +109,10 @@ final class ConsulRouter {
                                     .thenCompose(response -> response);
                 },
                 implemented);
+    }
+
+    private static boolean hasNoNamespaces(String path) {
+        return path.matches("/(kv/|session/|import).*");
     }
 
     /** Consul's agents answer some routes themselves, whichever datacenter a client is configured for. */

@@ -48,19 +48,21 @@ public final class ConsulRoutes {
     void addTo(ConsulRouter routes) {
         BlockingQueries blockingQueries = new BlockingQueries(replica, worker);
         CallingHosts hosts = new CallingHosts(registry);
+        ConsulNamespaces namespaces = new ConsulNamespaces(replica);
         CatalogWriter catalog = new CatalogWriter(registry);
-        CatalogQueries queries = new CatalogQueries(replica, registry, blockingQueries, hosts);
+        CatalogQueries queries = new CatalogQueries(replica, registry, blockingQueries, hosts, namespaces);
         ConsulCatalogJson format = new ConsulCatalogJson(routes.datacenter());
         ConsulRouter registryWrites = routes.awaiting(invalidator::settled);
-        new AgentRoutes(replica, catalog, hosts).addTo(registryWrites);
+        new AgentRoutes(replica, catalog, hosts, namespaces).addTo(registryWrites);
         new AgentQueryRoutes(queries, routes.datacenter()).addTo(routes);
-        new CatalogWriteRoutes(catalog, invalidator).addTo(registryWrites);
+        new CatalogWriteRoutes(catalog, invalidator, namespaces).addTo(registryWrites);
         new ConsulCatalogRoutes(queries, format).addTo(routes);
         KvTxnExecutor keys = new KvTxnExecutor(replica, layout);
         new KvImportRoutes(replica, keys).addTo(routes);
         BlockingReads reads = new BlockingReads(replica, layout, blockingQueries);
-        new KvRoutes(keys, layout, reads, caller -> new CatalogTxn(catalog, format, caller)).addTo(routes);
-        new SessionRoutes(sessions, new SessionAccess(layout), reads, registry, hosts).addTo(routes);
+        new KvRoutes(keys, layout, reads, request -> new CatalogTxn(catalog, format, namespaces, request))
+                .addTo(routes);
+        new SessionRoutes(sessions, new SessionAccess(layout), reads, registry, hosts, namespaces).addTo(routes);
         new ConsulStatusRoutes(replica, hosts, routes.datacenter()).addTo(routes);
     }
 }

@@ -130,7 +130,8 @@ record ConsulSession(
         } else {
             ArrayNode serviceChecks = json.putArray("ServiceChecks");
             terms.serviceChecks()
-                    .forEach(check -> serviceChecks.addObject().put("ID", check).put("Namespace", ""));
+                    .forEach(check ->
+                            serviceChecks.addObject().put("ID", check).put("Namespace", terms.namespaceOf(check)));
         }
         json.put("CreateIndex", revision).put("ModifyIndex", revision);
         return json;

@@ -12,7 +12,6 @@ import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.common.Json;
-import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import java.io.IOException;
@@ -42,9 +41,9 @@ final class KvRoutes {
     private final KvTxnExecutor keys;
     private final KvLayout names;
     private final BlockingReads reads;
-    private final Function<Caller, CatalogTxn> catalogTxns;
+    private final Function<WebRequest, CatalogTxn> catalogTxns;
 
-    KvRoutes(KvTxnExecutor keys, KvLayout names, BlockingReads reads, Function<Caller, CatalogTxn> catalogTxns) {
+    KvRoutes(KvTxnExecutor keys, KvLayout names, BlockingReads reads, Function<WebRequest, CatalogTxn> catalogTxns) {
         this.catalogTxns = catalogTxns;
         this.keys = keys;
         this.names = names;
@@ -270,7 +269,7 @@ final class KvRoutes {
         }
         List<KvOperation> operations = new ArrayList<>();
         List<KvTxnResult.Failure> invalid = new ArrayList<>();
-        CatalogTxn catalog = catalogTxns.apply(request.caller());
+        CatalogTxn catalog = catalogTxns.apply(request);
         for (int position = 0; position < body.size(); position++) {
             JsonBody one = body.get(position);
             UnsupportedInput.refuse(one, "Session");
@@ -280,6 +279,9 @@ final class KvRoutes {
                 }
                 throw new WebException(400, "each operation of a transaction must have KV, Node, Service or Check");
             }
+            ConsulNamespaces.refuse(request);
+            ConsulNamespaces.refuse(one);
+            ConsulNamespaces.refuse(one.get("KV"));
             UnsupportedInput.checkOthers(one.get("KV"), OPERATION_FIELDS);
             KvOperation operation = parseOperation(one.get("KV").get("Verb").text(), one.get("KV"));
             if (operation.key().isEmpty() && !operation.isTreeOperation()) {

@@ -8,6 +8,7 @@ import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.Node;
 import io.fairlead.server.service.registry.RegisteredInstance;
+import io.fairlead.server.service.registry.RegistryScope;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Set;
@@ -23,6 +24,11 @@ import java.util.stream.Stream;
  * @param linksInstances false if new instances get no node: below feature level 2, and if a proxy hides the host
  */
 record NodeScope(Node node, String address, boolean isAgent, boolean linksInstances) {
+    /** The {@link #precedence} for a caller that may write all of the instances, or none. */
+    static final Comparator<RegisteredInstance> LINKED_FIRST = Comparator.<RegisteredInstance, Boolean>comparing(
+                    one -> one.instance().node() == null)
+            .thenComparing(Catalog.OLDEST_FIRST);
+
     /** The scope of a catalog request that only refers to a node. */
     static NodeScope ofName(String name, boolean linksInstances) {
         return new NodeScope(new Node(name, name, false, null, 0), name, false, linksInstances);
@@ -33,19 +39,16 @@ record NodeScope(Node node, String address, boolean isAgent, boolean linksInstan
      * another team cannot take over an ID. Then come those of the node itself, and among equals the oldest.
      */
     static Comparator<RegisteredInstance> precedence(Rights rights) {
-        Comparator<RegisteredInstance> order = Comparator.<RegisteredInstance, Boolean>comparing(
-                        one -> one.instance().node() == null)
-                .thenComparing(Catalog.OLDEST_FIRST);
-        return mayWriteOnlySome(rights)
-                ? Comparator.<RegisteredInstance, Boolean>comparing(
+        return rights.isRoot()
+                ? LINKED_FIRST
+                : Comparator.<RegisteredInstance, Boolean>comparing(
                                 one -> !rights.mayWrite(one.instance().key().range()))
-                        .thenComparing(order)
-                : order;
+                        .thenComparing(LINKED_FIRST);
     }
 
     /** Whether {@link #precedence} has an order of its own for this caller. */
-    static boolean mayWriteOnlySome(Rights rights) {
-        return rights.mayWriteAny(Catalog.INSTANCES) && !rights.mayWrite(Catalog.INSTANCES);
+    static boolean mayWriteOnlySome(Rights rights, RegistryScope scope) {
+        return !rights.isRoot() && rights.mayWriteAny(scope.range()) && !rights.mayWrite(scope.range());
     }
 
     /** Whether an instance was registered through the Consul API. */
@@ -54,11 +57,11 @@ record NodeScope(Node node, String address, boolean isAgent, boolean linksInstan
     }
 
     Stream<RegisteredInstance> instances(Catalog catalog) {
-        return search(catalog::inScope);
+        return search(catalog::ofHost);
     }
 
     Stream<RegisteredInstance> withServiceId(Catalog catalog, String id) {
-        return search(scope -> catalog.withServiceId(scope, id));
+        return search(host -> catalog.withServiceId(host, id));
     }
 
     /** The instances that answer to a check ID, and the node's record if it does. */
@@ -66,17 +69,17 @@ record NodeScope(Node node, String address, boolean isAgent, boolean linksInstan
         return Stream.concat(
                 Stream.ofNullable(linksInstances ? catalog.record(node.name()) : null)
                         .filter(record -> CatalogChecks.ids(record.instance()).contains(id)),
-                search(scope -> catalog.withCheckId(scope, id)));
+                search(host -> catalog.withCheckId(host, id)));
     }
 
     /** A host keeps the instances that it registered before its node got another name. */
-    private Stream<RegisteredInstance> search(Function<String, Stream<RegisteredInstance>> inScope) {
+    private Stream<RegisteredInstance> search(Function<String, Stream<RegisteredInstance>> ofHost) {
         Set<InstanceKey> seen = new HashSet<>();
-        Stream<String> scopes = !isAgent
+        Stream<String> hosts = !isAgent
                 ? Stream.of(node.name(), Catalog.ANY_HOST)
                 : linksInstances ? Stream.of(node.name(), address, Catalog.ANY_HOST) : Stream.of(Catalog.ANY_HOST);
-        return scopes.distinct()
-                .flatMap(inScope)
+        return hosts.distinct()
+                .flatMap(ofHost)
                 .filter(one -> covers(one.instance()) && seen.add(one.instance().key()));
     }
 

@@ -18,6 +18,7 @@ import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.service.registry.Catalog;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.Registry;
+import io.fairlead.server.service.registry.RegistryScope;
 import io.fairlead.server.service.registry.RegistrySnapshot;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +29,12 @@ import java.util.stream.Stream;
 
 /** Serves the session endpoints under {@code /v1/session}. */
 record SessionRoutes(
-        ConsulSessionStore sessions, SessionAccess access, BlockingReads reads, Registry registry, CallingHosts hosts) {
+        ConsulSessionStore sessions,
+        SessionAccess access,
+        BlockingReads reads,
+        Registry registry,
+        CallingHosts hosts,
+        ConsulNamespaces namespaces) {
     private static final long MIN_TTL_SECONDS = 10;
 
     private static final long DEFAULT_LOCK_DELAY_MILLIS = 15_000;
@@ -66,10 +72,11 @@ record SessionRoutes(
         String node = body.get("Node").text();
         long lockDelayMillis = lockDelayMillis(body.get("LockDelay"));
         SessionTerms terms = SessionTerms.parse(body);
+        RegistryScope scope = scopeOfChecks(request, body);
         return sessions.authorizeCreation(request.caller())
                 .thenCompose(allowed -> OptimisticUpdate.run(
                         "the session's checks",
-                        attempt -> place(request, node, terms, attempt)
+                        attempt -> place(request, scope, node, terms, attempt)
                                 .thenCompose(place -> sessions.create(
                                         request.caller(),
                                         name,
@@ -81,8 +88,23 @@ record SessionRoutes(
                         ConsulResponses.json(Json.MAPPER.createObjectNode().put("ID", id)));
     }
 
+    private RegistryScope scopeOfChecks(WebRequest request, JsonBody body) {
+        List<RegistryScope> scopes = body.get("ServiceChecks").elements().stream()
+                .map(check -> namespaces.of(request, check))
+                .distinct()
+                .toList();
+        if (scopes.size() > 1) {
+            throw new WebException(
+                    400,
+                    "Conflicting namespaces: the ServiceChecks of a session must be in one namespace, but are in "
+                            + scopes.stream().map(ConsulNamespaces::nameOf).toList());
+        }
+        return scopes.isEmpty() ? namespaces.of(request) : scopes.get(0);
+    }
+
     /** A session with the default node and check needs no read barrier, and works while the registry is not loaded. */
-    private CompletionStage<SessionPlacement> place(WebRequest request, String node, SessionTerms terms, int attempt) {
+    private CompletionStage<SessionPlacement> place(
+            WebRequest request, RegistryScope scope, String node, SessionTerms terms, int attempt) {
         boolean isPlain =
                 attempt == 1 && node.isEmpty() && terms.checkIds().allMatch(SessionTerms.DEFAULT_CHECKS::contains);
         CompletionStage<RegistrySnapshot> read = isPlain
@@ -91,7 +113,8 @@ record SessionRoutes(
                         .thenApply(Registry.CurrentSnapshot::snapshot);
         return read.thenApply(snapshot -> {
             Rights rights = reads.replica().rights(request.caller());
-            Catalog catalog = registry.catalog(snapshot.readableBy(rights, InstanceKey.all()));
+            Catalog catalog = registry.catalog(snapshot.readableBy(rights, InstanceKey.all()))
+                    .in(scope);
             return SessionPlacement.find(catalog, rights, hosts.of(request, catalog), node, terms);
         });
     }

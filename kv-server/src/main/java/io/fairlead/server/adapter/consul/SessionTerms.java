@@ -4,6 +4,7 @@ import io.fairlead.server.service.registry.CatalogChecks;
 import io.fairlead.server.service.registry.CheckStatus;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
+import io.fairlead.server.service.registry.RegistryScope;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -72,6 +73,17 @@ record SessionTerms(
 
     Stream<String> checkIds() {
         return Stream.of(checks, nodeChecks, serviceChecks).flatMap(List::stream);
+    }
+
+    /** The namespace of a service's check for responses; empty for the default scope. */
+    String namespaceOf(String check) {
+        return bindings.stream()
+                .filter(binding -> check.equals(binding.check) && !binding.key().isNode())
+                .map(binding -> RegistryScope.of(binding.key()))
+                .filter(scope -> !scope.isDefault())
+                .map(ConsulNamespaces::nameOf)
+                .findFirst()
+                .orElse("");
     }
 
     SessionTerms withBindings(List<Binding> found) {

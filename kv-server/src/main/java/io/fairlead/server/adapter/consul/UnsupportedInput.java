@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.common.Spelling;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -18,7 +17,6 @@ import java.util.stream.Stream;
 final class UnsupportedInput {
     /** Query parameters, and the routes on which Consul reads them. */
     private static final Map<String, String> PARAMETERS = Map.of(
-            "ns", ".*",
             "partition", ".*",
             "peer", "/(catalog|health)/.*",
             "sameness-group", "/(catalog|health)/.*",
@@ -27,10 +25,10 @@ final class UnsupportedInput {
             "node-meta", "/(catalog/(nodes|service)|health/(service|checks|state)).*",
             "tag", "/(catalog|health)/service/.*");
 
-    private static final List<String> HEADERS = List.of("X-Consul-Namespace", "X-Consul-Partition");
+    private static final String PARTITION_HEADER = "X-Consul-Partition";
 
     /** Fields that no route implements, in the form of {@link JsonBody#normalize}. */
-    private static final Set<String> FIELDS = normalized("Namespace Partition PeerName"
+    private static final Set<String> FIELDS = normalized("Partition PeerName"
             + " ProxyDestination SocketPath"
             + " Args ScriptArgs Script DockerContainerID AliasNode AliasService H2PING UDP OSService");
 
@@ -38,8 +36,7 @@ final class UnsupportedInput {
     private static final Set<String> NESTED = normalized("Service Check Checks Definition ServiceChecks KV");
 
     /** Input for which {@code default} means the same as no value. */
-    private static final Set<String> SCOPES =
-            normalized("ns Namespace Partition X-Consul-Namespace X-Consul-Partition");
+    private static final Set<String> SCOPES = normalized("Partition X-Consul-Partition");
 
     /** Fields that describe a service or its health. In an object that does not have them, their values would be lost. */
     private static final Set<String> MISPLACED = normalized("Meta Metadata Tags Check Checks TTL HTTP TCP GRPC");
@@ -64,10 +61,8 @@ final class UnsupportedInput {
                 throw refusal("query parameter", parameter.getKey());
             }
         }
-        for (String header : HEADERS) {
-            if (!isUnset(header, request.headers().find(header).orElse(""))) {
-                throw refusal("header", header);
-            }
+        if (!isUnset(PARTITION_HEADER, request.headers().find(PARTITION_HEADER).orElse(""))) {
+            throw refusal("header", PARTITION_HEADER);
         }
     }
 
@@ -130,6 +125,8 @@ final class UnsupportedInput {
 
     private static boolean isUnset(String name, String value) {
         return value.isEmpty()
+                // ConsulNamespaces reads or refuses this field for all objects.
+                || name.equalsIgnoreCase(ConsulNamespaces.FIELD)
                 || value.equals("0s")
                 || (value.equals("default") && SCOPES.contains(JsonBody.normalize(name)))
                 || (value.equals("_all") && name.equals("segment"));

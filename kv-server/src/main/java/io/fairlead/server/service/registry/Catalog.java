@@ -14,16 +14,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registry by node, as Consul's API and DNS names present it: the instances of the default namespace and group,
- * their nodes, and the members as nodes with the service {@code consul}. Immutable.
+ * The registry by node, as Consul's API and DNS names present it: the instances of one {@link RegistryScope}, and
+ * their nodes. The members and the nodes that have a record are in every scope. Immutable.
  *
  * <p>In a filtered snapshot, a node is visible if the user may read its record or one of its instances.
  */
 public final class Catalog {
-    /** The service that each member has. */
+    /** The service that each member has in the default scope. */
     public static final String MEMBER_SERVICE = "consul";
 
-    /** The scope of the instances that have no node, and answer to their ids from any host. */
+    /** The host of the instances that have no node, and answer to their ids from any host. */
     public static final String ANY_HOST = "";
 
     /** The keys of the instances in the catalog. */
@@ -40,21 +40,39 @@ public final class Catalog {
 
     private final RegistrySnapshot snapshot;
     private final List<Node> members;
+    private final RegistryScope scope;
 
     /**
-     * The catalog of a snapshot.
+     * The catalog of a snapshot's default scope.
      *
      * @param members ordered by name
      */
     public Catalog(RegistrySnapshot snapshot, List<Node> members) {
+        this(snapshot, members, RegistryScope.DEFAULT);
+    }
+
+    private Catalog(RegistrySnapshot snapshot, List<Node> members, RegistryScope scope) {
         this.snapshot = snapshot;
+        this.scope = scope;
         this.members = members;
     }
 
-    /** Consul has no namespaces or groups, so its catalog has only the instances in the default ones. */
-    public static boolean includes(Instance instance) {
-        return instance.namespace().equals(InstanceKey.DEFAULT_NAMESPACE)
-                && instance.group().equals(InstanceKey.DEFAULT_GROUP);
+    /** The catalog of another scope in the same snapshot. */
+    public Catalog in(RegistryScope other) {
+        return other.equals(scope) ? this : new Catalog(snapshot, members, other);
+    }
+
+    /** The namespace and group of the instances. */
+    public RegistryScope scope() {
+        return scope;
+    }
+
+    private boolean includes(RegisteredInstance registered) {
+        return scope.contains(registered.instance());
+    }
+
+    private Stream<Service> services() {
+        return snapshot.servicesAndNodes().filter(service -> scope.contains(service.key()));
     }
 
     /** The snapshot that this is a view of. */
@@ -64,7 +82,27 @@ public final class Catalog {
 
     /** The part of this catalog that a user may read. */
     public Catalog readableBy(Rights rights) {
-        return new Catalog(snapshot.readableBy(rights, INSTANCES), members);
+        return readableBy(rights, scope.range());
+    }
+
+    /** Like {@link #readableBy(Rights)}, for a caller that uses only the instances of a range. */
+    public Catalog readableBy(Rights rights, KeyRange range) {
+        return new Catalog(snapshot.readableBy(rights, range), members, scope);
+    }
+
+    /** A revision since which nothing in this catalog has changed. */
+    public long lastChange() {
+        return snapshot.catalogRevisions().any(scope);
+    }
+
+    /** A revision since which the names and tags of the services have not changed. */
+    public long lastChangeOfNames() {
+        return snapshot.catalogRevisions().names(scope);
+    }
+
+    /** A revision since which the list of nodes and their records have not changed. */
+    public long lastChangeOfNodes() {
+        return snapshot.catalogRevisions().nodes(scope);
     }
 
     /** The members, without their records. */
@@ -79,33 +117,47 @@ public final class Catalog {
         Node described = described(name);
         if (described == null) {
             // The oldest instance decides the address, so that it changes as rarely as possible.
-            return on(name).min(OLDEST_FIRST)
-                    .map(this::nodeOf)
-                    .map(node -> withAgent(node, on(name).anyMatch(one -> hasAgent(one.instance()))))
+            return storedOn(name)
+                    .min(OLDEST_FIRST)
+                    .map(Node::impliedBy)
+                    .map(node -> node.withAgent(storedOn(name).anyMatch(one -> Node.impliesAgent(one.instance()))))
                     .orElse(null);
         }
         Rights rights = snapshot.filteredBy();
         boolean isVisible = rights == null
                 || member(name).isPresent()
                 || rights.mayRead(InstanceKey.ofNode(name).range())
-                || on(name).findAny().isPresent();
+                || storedOn(name).findAny().isPresent();
         return isVisible
-                ? withAgent(described, described.hasAgent() || on(name).anyMatch(one -> hasAgent(one.instance())))
+                ? described.withAgent(
+                        described.hasAgent() || storedOn(name).anyMatch(one -> Node.impliesAgent(one.instance())))
                 : null;
     }
 
     /** A revision since which {@link #node}, its instances and their checks have not changed, regardless of permissions. */
     public long lastChangeOf(String nameOrId) {
-        CatalogRevisions revisions = snapshot.catalogRevisions();
-        return !hasNode(nameOrId) && nodeWithId(nameOrId) != null
-                ? revisions.any()
-                : revisions.ofNode(nameOrId, snapshot.unfiltered());
+        if (!hasNode(nameOrId) && nodeWithId(nameOrId) != null) {
+            return lastChange();
+        }
+        return Stream.concat(
+                        Stream.ofNullable(record(nameOrId)), allOn(nameOrId).filter(this::includes))
+                .mapToLong(RegisteredInstance::revision)
+                .reduce(snapshot.catalogRevisions().removalFrom(nameOrId, scope), Math::max);
     }
 
     /** Whether a node exists, regardless of permissions. */
     public boolean hasNode(String name) {
-        return described(name) != null
-                || snapshot.unfiltered().instancesOn(name).findAny().isPresent();
+        return described(name) != null || allOn(name).anyMatch(this::includes);
+    }
+
+    /** Whether all instances on a node are in this scope. */
+    public boolean hasAllOn(String node) {
+        return allOn(node).allMatch(this::includes);
+    }
+
+    /** Whether an instance of another scope has registered on a node, regardless of permissions. */
+    public boolean isShared(String node) {
+        return allOn(node).anyMatch(one -> !includes(one) && one.instance().node() != null);
     }
 
     /** A node's record, regardless of permissions; null if it has none. */
@@ -118,25 +170,8 @@ public final class Catalog {
         Instance instance = registered.instance();
         Node described = described(instance.nodeName());
         return described != null
-                ? withAgent(described, described.hasAgent() || hasAgent(instance))
-                : new Node(
-                        instance.nodeName(),
-                        nodeAddress(instance),
-                        hasAgent(instance),
-                        null,
-                        registered.createRevision());
-    }
-
-    static String nodeAddress(Instance instance) {
-        return instance.node() == null ? instance.host() : instance.node().address();
-    }
-
-    static boolean hasAgent(Instance instance) {
-        return instance.node() == null || instance.node().byAgent();
-    }
-
-    private static Node withAgent(Node node, boolean hasAgent) {
-        return new Node(node.name(), node.address(), hasAgent, node.record(), node.revision());
+                ? described.withAgent(described.hasAgent() || Node.impliesAgent(instance))
+                : Node.impliedBy(registered);
     }
 
     /** A node that has a record or is a member, regardless of permissions. */
@@ -146,7 +181,7 @@ public final class Catalog {
         if (record == null) {
             return member.orElse(null);
         }
-        return member.isPresent() ? withAgent(Node.of(record), true) : Node.of(record);
+        return member.isPresent() ? Node.of(record).withAgent(true) : Node.of(record);
     }
 
     private Optional<Node> member(String name) {
@@ -159,10 +194,7 @@ public final class Catalog {
         Stream.of(
                         members.stream().map(Node::name),
                         snapshot.nodeRecords().map(record -> record.instance().service()),
-                        snapshot.instances()
-                                .map(RegisteredInstance::instance)
-                                .filter(Catalog::includes)
-                                .map(Instance::nodeName))
+                        storedInstances().map(one -> one.instance().nodeName()))
                 .flatMap(some -> some)
                 .forEach(name -> names.putIfAbsent(Node.folded(name), name));
         return names.values();
@@ -212,45 +244,53 @@ public final class Catalog {
                 .map(Node::name)
                 .findFirst()
                 .orElse(address);
-        return withAgent(Objects.requireNonNullElse(described(name), Node.ofHost(name, address)), true);
+        return Objects.requireNonNullElse(described(name), Node.ofHost(name, address))
+                .withAgent(true);
     }
 
     // ------------------------------------------------------------------------------------------------ instances
 
     /** The instances of a service, by key. */
     public Stream<RegisteredInstance> instances(String service) {
-        Stream<RegisteredInstance> stored = snapshot.instances(ServiceKey.of(service)).stream();
-        return service.equalsIgnoreCase(MEMBER_SERVICE)
+        Stream<RegisteredInstance> stored = snapshot.instances(scope.service(service)).stream();
+        return scope.isDefault() && service.equalsIgnoreCase(MEMBER_SERVICE)
                 ? Stream.concat(members.stream().map(Catalog::memberInstance), stored)
                 : stored;
     }
 
     /** All instances, ordered by service and key. */
     public Stream<RegisteredInstance> instances() {
-        Stream<String> stored = snapshot.services().stream()
-                .filter(service ->
-                        includes(service.instances().iterator().next().instance()))
-                .map(service -> service.key().service());
+        Stream<String> stored = services().map(service -> service.key().service());
         return Stream.concat(Stream.of(MEMBER_SERVICE), stored)
                 .sorted()
                 .distinct()
                 .flatMap(this::instances);
     }
 
+    /** The instances without those of the members, in no order. */
+    public Stream<RegisteredInstance> storedInstances() {
+        return services().flatMap(service -> service.instances().stream());
+    }
+
     /** The instances on a node, in no order. */
     public Stream<RegisteredInstance> instancesOn(String node) {
-        return Stream.concat(member(node).map(Catalog::memberInstance).stream(), on(node));
+        return Stream.concat(member(node).map(Catalog::memberInstance).filter(this::includes).stream(), storedOn(node));
     }
 
     /** The stored instances that have an address other than their node's, the oldest first. */
     public Stream<RegisteredInstance> instancesAt(String address) {
         return snapshot.search(CatalogTerms.host(address))
-                .filter(one -> includes(one.instance()) && one.instance().host().equalsIgnoreCase(address))
+                .filter(one -> includes(one) && one.instance().host().equalsIgnoreCase(address))
                 .sorted(OLDEST_FIRST);
     }
 
-    private Stream<RegisteredInstance> on(String node) {
-        return snapshot.instancesOn(node);
+    /** The instances on a node without that of a member, in no order. */
+    public Stream<RegisteredInstance> storedOn(String node) {
+        return snapshot.instancesOn(node).filter(this::includes);
+    }
+
+    private Stream<RegisteredInstance> allOn(String node) {
+        return snapshot.unfiltered().instancesOn(node);
     }
 
     private static RegisteredInstance memberInstance(Node member) {
@@ -265,45 +305,40 @@ public final class Catalog {
         return new RegisteredInstance(instance, 0, member.revision());
     }
 
-    /** The stored instances in a scope, in no order. A scope is a node's name, an agent's address or {@link #ANY_HOST}. */
-    public Stream<RegisteredInstance> inScope(String scope) {
-        return scope.equals(ANY_HOST)
-                ? snapshot.servicesAndNodes()
-                        .filter(service ->
-                                includes(service.instances().iterator().next().instance()))
-                        .flatMap(Service::unlinked)
-                : search(CatalogTerms.all(scope), scope);
+    /** The stored instances of a host, in no order. A host is a node's name, an agent's address or {@link #ANY_HOST}. */
+    public Stream<RegisteredInstance> ofHost(String host) {
+        return host.equals(ANY_HOST) ? services().flatMap(Service::unlinked) : search(CatalogTerms.all(host), host);
     }
 
-    /** The stored instances in a scope that have a service id. Different services can use the same one. */
-    public Stream<RegisteredInstance> withServiceId(String scope, String id) {
-        Stream<RegisteredInstance> linked = search(CatalogTerms.service(scope, id), scope)
+    /** The stored instances of a host that have a service id. Different services can use the same one. */
+    public Stream<RegisteredInstance> withServiceId(String host, String id) {
+        Stream<RegisteredInstance> linked = search(CatalogTerms.service(host, id), host)
                 .filter(one -> one.instance().node() != null
                         && one.instance().serviceId().equals(id));
-        return Stream.concat(linked, unlinkedWithId(scope, id));
+        return Stream.concat(linked, unlinkedWithId(host, id));
     }
 
-    private Stream<RegisteredInstance> unlinkedWithId(String scope, String id) {
-        return search(CatalogTerms.service(ANY_HOST, id), scope)
+    private Stream<RegisteredInstance> unlinkedWithId(String host, String id) {
+        return search(CatalogTerms.service(ANY_HOST, id), host)
                 .filter(one ->
                         one.instance().node() == null && one.instance().id().equals(id));
     }
 
-    /** The stored instances in a scope that answer to a check id. */
-    public Stream<RegisteredInstance> withCheckId(String scope, String id) {
-        Stream<RegisteredInstance> indexed = search(CatalogTerms.check(scope, id), scope)
+    /** The stored instances of a host that answer to a check id. */
+    public Stream<RegisteredInstance> withCheckId(String host, String id) {
+        Stream<RegisteredInstance> indexed = search(CatalogTerms.check(host, id), host)
                 .filter(one -> !CatalogChecks.isImplicitId(one.instance(), id)
                         && CatalogChecks.ids(one.instance()).contains(id));
         return id.startsWith(CatalogChecks.DEFAULT_ID_PREFIX)
-                ? Stream.concat(indexed, unlinkedWithId(scope, id.substring(CatalogChecks.DEFAULT_ID_PREFIX.length())))
+                ? Stream.concat(indexed, unlinkedWithId(host, id.substring(CatalogChecks.DEFAULT_ID_PREFIX.length())))
                 : indexed;
     }
 
-    private Stream<RegisteredInstance> search(int term, String scope) {
-        String folded = Node.folded(scope);
+    private Stream<RegisteredInstance> search(int term, String host) {
+        String folded = Node.folded(host);
         return snapshot.search(term)
-                .filter(one -> includes(one.instance())
-                        && CatalogTerms.scopesOf(one.instance())
+                .filter(one -> includes(one)
+                        && CatalogTerms.hostsOf(one.instance())
                                 .map(Node::folded)
                                 .anyMatch(folded::equals));
     }

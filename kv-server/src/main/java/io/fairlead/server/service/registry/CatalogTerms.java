@@ -5,28 +5,27 @@ import java.util.stream.Stream;
 
 /**
  * The terms by which {@link Catalog} finds instances in a snapshot. Only their hashes are kept, so callers must verify
- * what they find. Ids are indexed within a scope, because thousands of hosts can use the same id, and one host can have
- * thousands of ids.
+ * what they find. Ids are indexed withof a host, because thousands of hosts can use the same id, and one host can have
+ * thousands of ids. All namespaces share the terms, as they share the nodes.
  *
  * <p>Most instances have no link to a node, and only two terms: their host, and their id within {@link
  * Catalog#ANY_HOST}. The second also finds them within their host, and by their default check id.
  */
 final class CatalogTerms {
-    private static final int[] NONE = {};
 
     private CatalogTerms() {}
 
-    /** The instances in a scope, which is a node's name or an agent's address. */
-    static int all(String scope) {
-        return hash(1, scope, "");
+    /** The instances of a host, which is a node's name or an agent's address. */
+    static int all(String host) {
+        return hash(1, host, "");
     }
 
-    static int service(String scope, String serviceId) {
-        return hash(2, scope, serviceId);
+    static int service(String host, String serviceId) {
+        return hash(2, host, serviceId);
     }
 
-    static int check(String scope, String checkId) {
-        return hash(3, scope, checkId);
+    static int check(String host, String checkId) {
+        return hash(3, host, checkId);
     }
 
     /** The records of the nodes with an address or a UUID. */
@@ -40,8 +39,8 @@ final class CatalogTerms {
     }
 
     /** The factor keeps "host1" with "web2" apart from "host2" with "web1". */
-    private static int hash(int kind, String scope, String id) {
-        return (Node.folded(scope).hashCode() * 0x9E37_79B1 + id.hashCode()) * 5 + kind;
+    private static int hash(int kind, String host, String id) {
+        return (Node.folded(host).hashCode() * 0x9E37_79B1 + id.hashCode()) * 5 + kind;
     }
 
     /** The distinct terms of an instance or of a node's record. */
@@ -53,9 +52,7 @@ final class CatalogTerms {
                     .distinct()
                     .toArray();
         }
-        if (!Catalog.includes(instance)) {
-            return NONE;
-        }
+
         String node = instance.nodeName();
         if (instance.node() == null
                 && CatalogChecks.hasOnlyDefaultId(instance)
@@ -68,11 +65,11 @@ final class CatalogTerms {
         if (instance.node() == null) {
             terms.add(all(node)).add(service(Catalog.ANY_HOST, instance.id()));
         } else {
-            scopesOf(instance).forEach(scope -> terms.add(all(scope)).add(service(scope, instance.serviceId())));
+            hostsOf(instance).forEach(host -> terms.add(all(host)).add(service(host, instance.serviceId())));
         }
         for (String id : CatalogChecks.ids(instance)) {
             if (!CatalogChecks.isImplicitId(instance, id)) {
-                scopesOf(instance).forEach(scope -> terms.add(check(scope, id)));
+                hostsOf(instance).forEach(host -> terms.add(check(host, id)));
             }
         }
         if (!instance.host().equals(instance.nodeName())
@@ -82,7 +79,7 @@ final class CatalogTerms {
         return terms.build().distinct().toArray();
     }
 
-    static Stream<String> scopesOf(Instance instance) {
+    static Stream<String> hostsOf(Instance instance) {
         NodeLink node = instance.node();
         if (node == null) {
             return Stream.of(instance.nodeName(), Catalog.ANY_HOST);

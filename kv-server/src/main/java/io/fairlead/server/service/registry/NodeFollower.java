@@ -41,7 +41,9 @@ final class NodeFollower {
 
     /** The instance as its node's record requires it; itself if it is up to date. */
     static Instance follow(Instance instance, RegistrySnapshot snapshot) {
-        RegisteredInstance record = Catalog.includes(instance) ? snapshot.nodeRecord(instance.nodeName()) : null;
+        RegisteredInstance record = InstanceKey.isNode(instance.namespace(), instance.group())
+                ? null
+                : snapshot.nodeRecord(instance.nodeName());
         boolean isDown = record != null && Node.of(record).isDown();
         String host =
                 record != null && instance.node() != null && instance.node().inheritsAddress()

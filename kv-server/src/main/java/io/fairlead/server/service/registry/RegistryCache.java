@@ -137,7 +137,7 @@ final class RegistryCache implements WatchListener {
                 store,
                 List.of(InstanceKey.all()),
                 revision,
-                store.lastChange(List.of(InstanceKey.ofNodes("", true), Catalog.INSTANCES)),
+                store.lastChange(List.of(InstanceKey.all())),
                 known,
                 bytes -> mayFit && index.tryHold(known.heapBytes() + bytes));
         RegistrySnapshot snapshot = all.snapshot();

@@ -25,7 +25,8 @@ public final class RegistrySnapshot {
     private static final Comparator<RegisteredInstance> BY_KEY = Comparator.<RegisteredInstance, String>comparing(
                     one -> one.instance().id())
             .thenComparing(one -> one.instance().service().toLowerCase(Locale.ROOT))
-            .thenComparing(one -> one.instance().namespace());
+            .thenComparing(one -> one.instance().namespace())
+            .thenComparing(one -> one.instance().group());
 
     static final RegistrySnapshot EMPTY = new RegistrySnapshot(
             0,
@@ -43,7 +44,7 @@ public final class RegistrySnapshot {
 
     private final ServiceNames names;
 
-    /** Each instance of the catalog and each record of a node, once for each of its {@link CatalogTerms}. */
+    /** Each instance and each record of a node, once for each of its {@link CatalogTerms}. */
     private final RankedTree<RegisteredInstance> terms;
 
     private final CatalogRevisions catalogRevisions;
@@ -180,11 +181,12 @@ public final class RegistrySnapshot {
         return isValid ? unfiltered().find(InstanceKey.ofNode(name)) : null;
     }
 
-    /** The instances of the {@link Catalog} on a node, in no order. */
+    /** The instances of all scopes on a node, in no order. */
     Stream<RegisteredInstance> instancesOn(String node) {
         String name = Node.folded(node);
         return search(CatalogTerms.all(node))
-                .filter(one -> Catalog.includes(one.instance())
+                .filter(one -> !InstanceKey.isNode(
+                                one.instance().namespace(), one.instance().group())
                         && Node.folded(one.instance().nodeName()).equals(name));
     }
 
@@ -302,7 +304,11 @@ public final class RegistrySnapshot {
         void noteChange(
                 InstanceKey key, long atRevision, @Nullable RegisteredInstance old, @Nullable RegisteredInstance now) {
             lastChanges.put(ServiceKey.of(key), atRevision);
-            catalogRevisions = catalogRevisions.after(atRevision, old, now, before);
+            if (old != null || now != null) {
+                catalogRevisions = key.isNode()
+                        ? catalogRevisions.afterNode(atRevision, key.service(), now == null)
+                        : catalogRevisions.afterInstance(atRevision, RegistryScope.of(key), old, now, before);
+            }
         }
 
         /** Records the revision at which the instances were loaded, and one since which the catalog has not changed. */

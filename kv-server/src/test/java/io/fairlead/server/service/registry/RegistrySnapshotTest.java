@@ -123,10 +123,10 @@ class RegistrySnapshotTest {
         Catalog catalog =
                 new Catalog(snapshotOf(List.of("public//a/1", "public//b/1", "public//b/2", "other//c/1")), List.of());
 
-        for (String scope : List.of("192.0.2.1", Catalog.ANY_HOST)) {
-            assertThat(catalog.inScope(scope)).hasSize(3);
-            assertThat(catalog.withServiceId(scope, "1")).hasSize(2);
-            assertThat(catalog.withCheckId(scope, "service:2")).hasSize(1);
+        for (String host : List.of("192.0.2.1", Catalog.ANY_HOST)) {
+            assertThat(catalog.ofHost(host)).hasSize(3);
+            assertThat(catalog.withServiceId(host, "1")).hasSize(2);
+            assertThat(catalog.withCheckId(host, "service:2")).hasSize(1);
         }
         assertThat(catalog.withServiceId("192.0.2.2", "1")).isEmpty();
         assertThat(catalog.withCheckId("192.0.2.2", "service:1")).isEmpty();
