@@ -1,5 +1,7 @@
 package io.fairlead.server.adapter.consul;
 
+import static io.fairlead.server.service.registry.InstanceMapping.CONSUL;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -9,10 +11,12 @@ import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.CheckKind;
 import io.fairlead.server.service.registry.ConsulAttributes;
 import io.fairlead.server.service.registry.Instance;
+import io.fairlead.server.service.registry.InstanceMapping;
 import io.fairlead.server.service.registry.Node;
 import io.fairlead.server.service.registry.NodeLink;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistryScope;
+import io.fairlead.server.service.registry.ServiceWeights;
 import io.netty.util.NetUtil;
 import java.util.List;
 import java.util.Map;
@@ -58,18 +62,18 @@ record ConsulCatalogJson(String datacenter) {
     }
 
     /** An entry of {@code /health/service}. */
-    ObjectNode healthEntry(Node node, RegisteredInstance registered) {
+    ObjectNode healthEntry(Node node, RegisteredInstance registered, ServiceWeights weights) {
         ObjectNode json = object();
         json.set("Node", node(node));
-        json.set("Service", service(registered));
+        json.set("Service", service(registered, weights));
         json.set("Checks", checks(node, registered));
         return json;
     }
 
     /** An entry of {@code /catalog/service}: node and service fields in one flat object. */
-    ObjectNode catalogEntry(Node node, RegisteredInstance registered) {
+    ObjectNode catalogEntry(Node node, RegisteredInstance registered, ServiceWeights weights) {
         ObjectNode json = nodeFields(node, "NodeMeta").put("ServiceKind", "");
-        service(registered).properties().forEach(field -> {
+        service(registered, weights).properties().forEach(field -> {
             String name = field.getKey();
             json.set(
                     name.endsWith("Index") || name.equals(ConsulNamespaces.FIELD)
@@ -82,7 +86,11 @@ record ConsulCatalogJson(String datacenter) {
 
     /** A service as the catalog has it. */
     static ObjectNode service(RegisteredInstance registered) {
-        ObjectNode json = agentService(registered);
+        return service(registered, ServiceWeights.UNSCALED);
+    }
+
+    private static ObjectNode service(RegisteredInstance registered, ServiceWeights weights) {
+        ObjectNode json = agentService(registered, weights);
         json.setAll(ConsulMetadata.meshFields(registered));
         ObjectNode proxy = json.withObjectProperty("Proxy");
         proxy.putObject("MeshGateway");
@@ -93,12 +101,18 @@ record ConsulCatalogJson(String datacenter) {
 
     /** A service as its agent has it. */
     static ObjectNode agentService(RegisteredInstance registered) {
+        return agentService(registered, ServiceWeights.UNSCALED);
+    }
+
+    private static ObjectNode agentService(RegisteredInstance registered, ServiceWeights weights) {
         Instance instance = registered.instance();
         NodeLink link = instance.node();
-        String address = link != null && link.inheritsAddress() ? "" : instance.host();
+        String address = link != null && link.inheritsAddress()
+                ? ""
+                : InstanceMapping.host(instance, InstanceMapping.isSecure(instance));
         ObjectNode json = object();
         json.put("ID", instance.serviceId());
-        json.put("Service", instance.service());
+        json.put("Service", InstanceMapping.serviceName(instance));
         putNamespace(json, instance);
         json.set("Tags", tags(registered));
         json.put("Address", address);
@@ -108,17 +122,17 @@ record ConsulCatalogJson(String datacenter) {
         if (link != null && link.byAgent() && !family.isEmpty()) {
             for (String network : List.of("lan", "wan")) {
                 tagged.putIfAbsent(
-                        network + family, object().put("Address", address).put("Port", instance.primaryPort()));
+                        network + family, object().put("Address", address).put("Port", InstanceMapping.port(instance)));
             }
         }
         // Clients of instances without a node, such as those from feature level 1, expect this field.
         if (!tagged.isEmpty() || link == null) {
             json.set("TaggedAddresses", tagged);
         }
-        json.set("Meta", Json.MAPPER.valueToTree(instance.metadata()));
-        json.put("Port", instance.primaryPort());
+        json.set("Meta", Json.MAPPER.valueToTree(InstanceMapping.metadata(instance, CONSUL, weights)));
+        json.put("Port", InstanceMapping.port(instance));
         json.putObject("Weights")
-                .put("Passing", Math.round(instance.weight()))
+                .put("Passing", InstanceMapping.integerWeight(instance, CONSUL, weights))
                 .put("Warning", ConsulAttributes.warningWeight(instance));
         return json.put("EnableTagOverride", instance.extras().containsKey(ConsulMetadata.TAG_OVERRIDE));
     }
@@ -157,7 +171,7 @@ record ConsulCatalogJson(String datacenter) {
         json.put("Notes", check.notes());
         json.put("Output", check.output());
         json.put("ServiceID", registered == null ? "" : registered.instance().serviceId());
-        json.put("ServiceName", registered == null ? "" : registered.instance().service());
+        json.put("ServiceName", registered == null ? "" : InstanceMapping.serviceName(registered.instance()));
         json.set("ServiceTags", tags);
         if (registered != null) {
             putNamespace(json, registered.instance());

@@ -14,9 +14,11 @@ import io.fairlead.server.service.registry.CatalogChecks;
 import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.CheckStatus;
 import io.fairlead.server.service.registry.ConsulAttributes;
+import io.fairlead.server.service.registry.InstanceMapping;
 import io.fairlead.server.service.registry.Node;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.ServiceKey;
+import io.fairlead.server.service.registry.ServiceWeights;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,7 +29,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,10 @@ final class ConsulCatalogRoutes {
 
     /** A check of an instance, or of the node if that is null. */
     private record PlacedCheck(Node node, @Nullable RegisteredInstance instance, Check check) {}
+
+    private interface EntryFormat {
+        ObjectNode apply(Node node, RegisteredInstance registered, ServiceWeights weights);
+    }
 
     ConsulCatalogRoutes(CatalogQueries queries, ConsulCatalogJson format) {
         this.queries = queries;
@@ -151,7 +156,9 @@ final class ConsulCatalogRoutes {
         TagsByName names = new TagsByName();
         Stream<Part> services = JsonStream.parts(view.catalog().instances(), (json, registered) -> {
             Node node = wantsAll ? null : view.catalog().nodeOf(registered);
-            if (node == null || (hasNodeMeta.test(node) && filter.matches(format.catalogEntry(node, registered)))) {
+            if (node == null
+                    || (hasNodeMeta.test(node)
+                            && filter.matches(format.catalogEntry(node, registered, ServiceWeights.UNSCALED)))) {
                 names.add(json, registered);
             }
         });
@@ -173,7 +180,8 @@ final class ConsulCatalogRoutes {
                 flush(json);
                 service = key;
             }
-            Set<String> known = tags.computeIfAbsent(registered.instance().service(), any -> new TreeSet<>());
+            Set<String> known =
+                    tags.computeIfAbsent(InstanceMapping.serviceName(registered.instance()), any -> new TreeSet<>());
             for (String tag : ConsulAttributes.tags(registered)) {
                 if (bytes <= ConsulLimits.LISTED_TAGS.max() && known.add(tag)) {
                     bytes += 64 + tag.length();
@@ -211,17 +219,15 @@ final class ConsulCatalogRoutes {
                 view, format::healthEntry, one -> !onlyPassing || view.catalog().statusOf(one) == CheckStatus.PASSING);
     }
 
-    private static Document entries(
-            View view,
-            BiFunction<Node, RegisteredInstance, ObjectNode> toEntry,
-            Predicate<RegisteredInstance> isWanted) {
+    private static Document entries(View view, EntryFormat toEntry, Predicate<RegisteredInstance> isWanted) {
         FilterExpression filter = FilterExpression.of(view.request());
         Predicate<Node> hasNodeMeta = hasNodeMeta(view.request());
         Predicate<RegisteredInstance> isSelected = hasTags(view.request()).and(isWanted);
+        ServiceWeights weights = view.catalog().weights(view.request().parameter("name"));
         return Document.of(JsonStream.array(instancesOfService(view), (json, registered) -> {
             Node node = view.catalog().nodeOf(registered);
             if (hasNodeMeta.test(node) && isSelected.test(registered)) {
-                writeIf(json, filter, toEntry.apply(node, registered));
+                writeIf(json, filter, toEntry.apply(node, registered, weights));
             }
         }));
     }

@@ -258,6 +258,11 @@ public final class Catalog {
                 : stored;
     }
 
+    /** How the weights of a service are translated. */
+    public ServiceWeights weights(String service) {
+        return ServiceWeights.of(snapshot, scope.service(service));
+    }
+
     /** All instances, ordered by service and key. */
     public Stream<RegisteredInstance> instances() {
         Stream<String> stored = services().map(service -> service.key().service());

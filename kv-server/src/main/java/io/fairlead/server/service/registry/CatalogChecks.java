@@ -47,12 +47,18 @@ public final class CatalogChecks {
         boolean isReportedDown = status != InstanceStatus.UP
                 && status != InstanceStatus.DRAINING
                 && (status != InstanceStatus.OUT_OF_SERVICE || instance.override() == null);
+        boolean hasZeroWeight = InstanceMapping.hasZeroWeight(instance, InstanceMapping.CONSUL);
         if (isReportedDown
+                || hasZeroWeight
                 || (instance.checkStatus() == CheckStatus.CRITICAL
                         && checks.stream().noneMatch(check -> check.status() == CheckStatus.CRITICAL))) {
             String id = defaultId(instance) + (stored(instance, defaultId(instance)) == null ? "" : ":status");
             checks.add(Check.of(id, "Service status", "", CheckSpec.NONE, CheckStatus.CRITICAL)
-                    .withResult(CheckStatus.CRITICAL, instance.change().why()));
+                    .withResult(
+                            CheckStatus.CRITICAL,
+                            hasZeroWeight
+                                    ? "the weight is 0"
+                                    : instance.change().why()));
         }
         if (status == InstanceStatus.DRAINING
                 || (instance.override() != null && instance.override() != InstanceStatus.UP)) {

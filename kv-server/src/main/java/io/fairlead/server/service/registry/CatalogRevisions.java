@@ -131,7 +131,7 @@ public final class CatalogRevisions {
         Instance now = after == null ? null : after.instance();
         boolean keepsName = old != null
                 && now != null
-                && old.service().equals(now.service())
+                && InstanceMapping.serviceName(old).equals(InstanceMapping.serviceName(now))
                 && Objects.equals(
                         old.extras().get(ConsulAttributes.TAGS), now.extras().get(ConsulAttributes.TAGS));
         boolean keepsPlace = old != null && now != null && isPlacedAlike(old, now);
