@@ -59,6 +59,8 @@ public enum Feature {
      * levels.
      */
     CONSUL_KEY_FLAGS(2),
+    /** The leader times a Consul lock delay from the release. {@code ConsulSessionStore} handles lower feature levels. */
+    CONSUL_TIMED_LOCK_DELAYS(3),
     /**
      * An etcd v2 write checks its parent keys even if its user may not read them. {@code KeysRoutes} handles lower
      * feature levels.
@@ -82,6 +84,10 @@ public enum Feature {
     SHARED_TOKEN_KEY(3),
     /** Enables {@link KvCommand.Kind#ADD}. */
     COUNTERS(3),
+    /** An API token can have a namespace and group, and ZooKeeper clients get a chroot for each. */
+    REGISTRY_SCOPES(3),
+    /** No stored limit rejects a change of health. At lower levels, only the default limits make that exception. */
+    HEALTH_EXEMPTION(3),
     /** An atomic write can end the lease of an expiring key that it replaces. At lower levels, the lease expires. */
     ENTRY_LEASES(3);
 

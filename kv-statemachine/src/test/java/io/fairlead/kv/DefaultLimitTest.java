@@ -292,4 +292,26 @@ class DefaultLimitTest {
                     .isEqualTo(leases[0]);
         }
     }
+
+    @Test
+    void health_changes_ignore_prefix_quotas_from_level_3_and_other_updates_cannot_grow_in_steps() {
+        raiseFeatureLevel();
+        putInstance("team/a", 100);
+        putKey("@sys/limits/prefix/" + INSTANCE + "team/", "bytes=100");
+        AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder()
+                .setIgnoresQuota(true)
+                .setChangesHealth(true)
+                .setTxn(txnRequest(instancePutRequest("team/a", 200)));
+        assertThat(applyAndDescribe(Kind.ATOMIC_WRITE, write)).contains("limit exceeded");
+
+        store.apply(Kind.RAISE_FEATURE_LEVEL, FeatureLevelTest.raiseLevelRequest(Feature.HEALTH_EXEMPTION.level()));
+        assertThat(applyAndDescribe(Kind.ATOMIC_WRITE, write)).isEqualTo(OK);
+        write.setChangesHealth(false).setTxn(txnRequest(instancePutRequest("team/a", 201)));
+        assertThat(applyAndDescribe(Kind.ATOMIC_WRITE, write)).contains("limit exceeded");
+
+        write.setTxn(txnRequest(instancePutRequest("b", 190_000)));
+        assertThat(applyAndDescribe(Kind.ATOMIC_WRITE, write)).isEqualTo(OK);
+        write.setTxn(txnRequest(instancePutRequest("b", 200_000)));
+        assertThat(applyAndDescribe(Kind.ATOMIC_WRITE, write)).isEqualTo("instances_item");
+    }
 }

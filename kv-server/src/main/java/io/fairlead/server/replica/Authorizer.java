@@ -1,6 +1,7 @@
 package io.fairlead.server.replica;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvError;
@@ -310,5 +311,15 @@ final class Authorizer {
                 return Optional.of(e.reason());
             }
         }
+    }
+
+    /** Whether the caller's requests have to be {@linkplain #countRequest counted}. */
+    boolean isRateLimited(Caller caller) {
+        return caller != Caller.SERVER && !limiter.hasNoLimits() && !(caller instanceof WritePlan.CountedCaller);
+    }
+
+    /** The error message if a request exceeds a rate limit, otherwise empty. Unauthorized requests are not counted. */
+    String countRequest(Caller caller, Need need, @Nullable MessageLite request) {
+        return allows(caller, need) ? limiter.checkRequest(userName(caller), request) : "";
     }
 }

@@ -19,11 +19,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * Rejects writes that would take this member's indexes beyond their {@link IndexAllowance}, before they are proposed.
@@ -57,31 +55,24 @@ final class IndexAdmission {
         this.nanoTime = nanoTime;
     }
 
-    /** Runs {@code propose} if the request fits. Otherwise fails with a {@code LimitExceededException}. */
-    CompletionStage<KvResult> admit(MessageLite request, Supplier<CompletionStage<KvResult>> propose) {
+    /** Reserves memory for a request, whose result will be {@code proposed}, or throws a {@code LimitExceededException}. */
+    void admit(MessageLite request, CompletionStage<KvResult> proposed) {
         if (request instanceof LeaseGrantRequest
                 && store.limits().usage(DefaultLimit.CLUSTER).keys() >= maxLeases) {
-            return CompletableFuture.failedFuture(StoreLimits.LEASES_IN_HEAP.full(
-                    maxLeases + " on this member; revoke leases, or raise the maximum heap (-Xmx)"));
+            throw StoreLimits.LEASES_IN_HEAP.full(
+                    maxLeases + " on this member; revoke leases, or raise the maximum heap (-Xmx)");
         }
         List<Change> changes = new ArrayList<>();
         collect(request, changes);
         if (changes.isEmpty()) {
-            return propose.get();
+            return;
         }
-        long bytes;
-        try {
-            bytes = reserve(changes);
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        long bytes = reserve(changes, WriteEffects.changesHealth(request));
         Index index = changes.get(0).index;
-        CompletionStage<KvResult> proposed = propose.get();
         var unused = proposed.whenComplete((result, failure) -> {
             boolean hasChanged = failure == null && !result.isError() && WriteEffects.mayHaveChanged(request, result);
             finish(index, hasChanged ? result.revision() : 0, bytes);
         });
-        return proposed;
     }
 
     /** Throws unless a request fits in addition to {@code plannedBytes}, and returns what it adds. Reserves nothing. */
@@ -126,7 +117,7 @@ final class IndexAdmission {
         }
     }
 
-    private long reserve(List<Change> changes) {
+    private long reserve(List<Change> changes, boolean changesHealth) {
         long bound = 0;
         boolean isAnyDropped = false;
         for (Change change : changes) {
@@ -145,16 +136,19 @@ final class IndexAdmission {
             bytes += growth;
             if (growth > IndexAllowance.SMALL_GROWTH_BYTES) {
                 isSmall = false;
-                if (change.index.isDropped()) {
+                if (change.index.isDropped() && !changesHealth) {
                     change.index.countRefusal();
                     throw change.index.unavailable();
                 }
             }
         }
-        if (bytes > 0 && !tryReserve(bytes, isSmall)) {
-            throw allowance.full();
+        if (bytes == 0 || tryReserve(bytes, isSmall || changesHealth)) {
+            return bytes;
         }
-        return bytes;
+        if (changesHealth && isSmall) {
+            return 0; // Only long outputs of checks could fill the heap, and a status can be written without them.
+        }
+        throw allowance.full();
     }
 
     private long growth(Change change) {

@@ -2,12 +2,14 @@ package io.fairlead.server.replica;
 
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
+import org.jspecify.annotations.Nullable;
 
 /** Thrown if the store rejects a request. Nothing has changed. */
 public final class RefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final KvError reason;
+    private transient @Nullable KvResult result;
 
     private RefusedException(KvError reason, String message) {
         super(message, null, false, false);
@@ -26,7 +28,9 @@ public final class RefusedException extends RuntimeException {
      */
     public static KvResult throwIfError(KvResult result) {
         if (result.isError()) {
-            throw new RefusedException(result.error(), result.errorMessage());
+            RefusedException refused = new RefusedException(result.error(), result.errorMessage());
+            refused.result = result;
+            throw refused;
         }
         return result;
     }
@@ -47,5 +51,10 @@ public final class RefusedException extends RuntimeException {
     /** The reason for the rejection. */
     public KvError reason() {
         return reason;
+    }
+
+    /** The inverse of {@link #throwIfError}. */
+    KvResult toResult() {
+        return result == null ? KvResult.failed(reason) : result;
     }
 }

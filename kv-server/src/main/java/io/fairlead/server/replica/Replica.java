@@ -6,7 +6,6 @@ import io.fairlead.kv.Feature;
 import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvCommand;
-import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStateMachine;
 import io.fairlead.kv.KvStore;
@@ -17,16 +16,11 @@ import io.fairlead.kv.lease.LeaseKeeper;
 import io.fairlead.kv.lease.QuorumClock;
 import io.fairlead.kv.lease.TimeToLive;
 import io.fairlead.kv.proto.AlarmType;
-import io.fairlead.kv.proto.AtomicWriteRequest;
-import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.Member;
-import io.fairlead.kv.proto.PutRequest;
-import io.fairlead.kv.proto.TreeRequest;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.User;
 import io.fairlead.kv.rocks.StorageException;
 import io.fairlead.kv.space.Quota;
-import io.fairlead.kv.tree.TreeWrites;
 import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchRights;
 import io.fairlead.kv.watch.WatchStream;
@@ -49,12 +43,10 @@ import io.fairlead.server.members.Members;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -98,18 +90,13 @@ public final class Replica implements AutoCloseable {
     private final RequestLimiter limiter;
     private final Authorizer authorizer;
     private final AuditRecorder auditRecorder;
-    private final Clock clock;
-    private final int maxRequestBytes;
-    private volatile int maxTreeRequestBytes;
+    private final WriteAdmission admission;
     private final SlowCalls slowCalls;
     private final ReadExecutor readExecutor = new ReadExecutor(READER_THREADS);
-    private final AtomicLong requestIds = new AtomicLong();
     private final Refusals refusals = new Refusals();
-    private final DirectWriteChecks directWrites = new DirectWriteChecks();
     private final MemoryBudget memory = MemoryBudget.forHeap();
     private final IndexAllowance indexes =
             new IndexAllowance(Runtime.getRuntime().maxMemory());
-    private final IndexAdmission indexAdmission;
     private final FloodGate writeThrottle;
     private final NewClusterGate newClusterGate;
     private final ReplicaEnvironment environment;
@@ -174,8 +161,6 @@ public final class Replica implements AutoCloseable {
         this.group = group;
         this.barriers = new GroupBarriers(group);
         this.store = machine.store();
-        this.indexAdmission =
-                new IndexAdmission(indexes, store, Runtime.getRuntime().maxMemory(), environment.nanoTime());
         this.watches = machine.watches();
         this.leases = leases;
         this.members = members;
@@ -183,212 +168,54 @@ public final class Replica implements AutoCloseable {
         this.limiter = new RequestLimiter(store::limits, environment.nanoTime());
         this.authorizer = new Authorizer(store, tokens, limiter, memory, clock);
         this.auditRecorder = new AuditRecorder(audit, authorizer);
-        this.clock = clock;
-        this.maxRequestBytes = maxRequestBytes;
         this.slowCalls = slowCalls;
         this.newClusterGate = new NewClusterGate(store, barriers, refusals);
+        this.admission = new WriteAdmission(this, store, quota, authorizer, newClusterGate, clock, maxRequestBytes);
     }
 
     /**
      * Writes to the store, and completes when the write is readable here. Waits while the caller is under backpressure.
      */
     public CompletionStage<KvResult> write(Caller caller, KvCommand.Kind kind, MessageLite request) {
-        String limitError = checkLimits(caller, requiredPermission(request), request);
-        return auditRecorder.recordWrite(
-                caller,
-                request,
-                limitError.isEmpty() ? submitWrite(caller, kind, request) : rejectOverLimit(limitError));
+        return auditRecorder.recordWrite(caller, request, submit(caller, kind, request));
     }
 
-    /** The error message if a request exceeds a limit, otherwise empty. Unauthorized requests are not counted. */
-    private String checkLimits(Caller caller, Need need, @Nullable MessageLite request) {
-        return caller == Caller.SERVER
-                        || limiter.hasNoLimits()
-                        || caller instanceof WritePlan.CountedCaller
-                        || !authorizer.allows(caller, need)
-                ? ""
-                : limiter.checkRequest(authorizer.userName(caller), request);
+    private CompletionStage<KvResult> submit(Caller caller, KvCommand.Kind kind, MessageLite request) {
+        PendingWrite write = new PendingWrite(caller, kind, request);
+        admission.admit(write);
+        return write;
     }
 
-    private static Need requiredPermission(MessageLite change) {
-        if (change instanceof PutRequest put) {
-            return Need.of(put);
-        }
-        if (change instanceof DeleteRangeRequest delete) {
-            return Need.of(delete);
-        }
-        if (change instanceof AtomicWriteRequest write) {
-            return Need.of(write);
-        }
-        if (change instanceof TreeRequest tree) {
-            return TreeWrites.requiredPermissions(tree.getWritesList());
-        }
-        return change instanceof TxnRequest txn ? Need.of(txn) : Need.USER;
-    }
-
-    private <T> CompletionStage<T> rejectOverLimit(String limitError) {
-        return CompletableFuture.failedFuture(
-                refusals.record(new ReplicaException(ReplicaException.Reason.LIMITED, true, limitError)));
-    }
-
-    private CompletionStage<KvResult> submitWrite(Caller caller, KvCommand.Kind kind, MessageLite request) {
-        if (caller.hasGivenUp()) {
-            return CompletableFuture.failedFuture(cancelledError());
-        }
-        if (isFenced) {
-            return CompletableFuture.failedFuture(fencedError());
-        }
-        if (caller.isBehind()) {
-            CompletableFuture<KvResult> later = new CompletableFuture<>();
-            caller.whenCaughtUp(() -> submitWrite(caller, kind, request).whenComplete((result, failure) -> {
-                if (failure == null) {
-                    later.complete(result);
-                } else {
-                    later.completeExceptionally(failure);
-                }
-            }));
-            return later;
-        }
-        if (isTooLarge(request)) {
-            return CompletableFuture.failedFuture(tooLargeError(request));
-        }
-        Throwable levelFailure = caller.featureLevelFailure();
-        if (levelFailure != null) {
-            return CompletableFuture.failedFuture(Failures.unwrap(levelFailure));
-        }
-        if (!newClusterGate.isOpen()) {
-            return newClusterGate.pass().thenCompose(open -> submitWrite(caller, kind, request));
-        }
-        if (kind.featureLevel() > featureLevel()) {
-            return CompletableFuture.completedFuture(KvResult.failed(
-                    KvError.NOT_CAPABLE,
-                    "the request needs feature level " + kind.featureLevel() + ", the cluster has " + featureLevel()
-                            + "; upgrade all members"));
-        }
-        Optional<KvResult> overLimit = store.checkProposal(request);
-        if (overLimit.isPresent()) {
-            return CompletableFuture.completedFuture(StoreLimits.counted(overLimit.get()));
-        }
-        if (!quota.tryAdmit(kind, request)) {
-            return proposeWhenThereIsSpace(caller, kind, request);
-        }
-        if (quota.isReplayingLog()) {
-            return proposeAdmitted(caller, kind, request)
-                    .thenCompose(result -> result.isError() && result.error() == KvError.NO_SPACE
-                            ? proposeWhenThereIsSpace(caller, kind, request)
-                            : CompletableFuture.completedFuture(result));
-        }
-        return proposeAdmitted(caller, kind, request);
-    }
-
-    private CompletionStage<KvResult> proposeWhenThereIsSpace(Caller caller, KvCommand.Kind kind, MessageLite request) {
-        return quota.awaitSpace(request).thenCompose(outcome -> switch (outcome) {
-            case ADMITTED -> proposeAdmitted(caller, kind, request);
-            case FULL -> quota.raiseAlarmAndReject(request).thenApply(StoreLimits::counted);
-            case OVERLOADED -> CompletableFuture.failedFuture(compactingError());
-        });
-    }
-
-    /** Fails unless the quota has room for {@code bytes} more, if need be after a compaction. Raises no alarm. */
-    CompletionStage<?> awaitSpace(long bytes) {
-        if (quota.quotaBytes() < 0 || store.dbSizeInUseBytes() + bytes < quota.quotaBytes()) {
-            return CompletableFuture.completedFuture(true);
-        }
-        CompletionStage<Quota.Outcome> space = bytes < quota.quotaBytes()
-                ? quota.awaitSpace(bytes)
-                : CompletableFuture.completedFuture(Quota.Outcome.FULL);
-        return space.thenAccept(outcome -> {
-            if (outcome == Quota.Outcome.OVERLOADED) {
-                throw compactingError();
-            }
-            if (outcome == Quota.Outcome.FULL) {
-                throw StoreLimits.STORE_BYTES.full(quota.quotaBytes() + " bytes (--quota-backend-bytes)");
-            }
-        });
-    }
-
-    private ReplicaException compactingError() {
-        StoreLimits.WRITES_AWAITING_SPACE.count();
-        return refusals.record(new ReplicaException(
-                ReplicaException.Reason.OVERLOADED, true, "the store is at its quota and is still compacting history"));
-    }
-
-    boolean isTooLarge(MessageLite write) {
-        return write.getSerializedSize() > maxRequestBytes
-                && !(write instanceof TreeRequest && write.getSerializedSize() <= maxTreeRequestBytes)
-                && write.getSerializedSize() > documentSizes().limitOf(write);
-    }
-
-    ReplicaException tooLargeError(MessageLite write) {
-        return refusals.record(new ReplicaException(
-                ReplicaException.Reason.TOO_LARGE,
-                true,
-                "the request is larger than " + documentSizes().limitOf(write) + " bytes (--max-request-bytes)"
-                        + (!supports(Feature.ATOMIC_WRITES)
-                                ? "; documents may be larger once all members are upgraded"
-                                : "")));
-    }
-
-    IndexAdmission indexAdmission() {
-        return indexAdmission;
-    }
-
-    private CompletionStage<KvResult> proposeAdmitted(Caller caller, KvCommand.Kind kind, MessageLite request) {
-        return indexAdmission.admit(request, () -> proposeWithCurrentAuth(caller, kind, request));
-    }
-
-    private CompletionStage<KvResult> proposeWithCurrentAuth(Caller caller, KvCommand.Kind kind, MessageLite request) {
-        return authorizer.isAuthStateStale(caller)
-                ? read(caller, Need.NOTHING, Freshness.LINEARIZABLE, Length.SHORT, any -> kind)
-                        .thenCompose(same -> propose(caller, same, request))
-                : propose(caller, kind, request);
-    }
-
-    private CompletionStage<KvResult> propose(Caller caller, KvCommand.Kind kind, MessageLite request) {
-        KvCommand.Origin origin;
-        try {
-            origin = authorizer.origin(caller, requestIds.incrementAndGet(), clock.millis());
-        } catch (AuthException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-        if (!origin.user().isEmpty() && caller.protocol() == Protocol.ETCD) {
-            Rights rights = Objects.requireNonNullElse(store.accounts().rights(origin.user()), Rights.NONE);
-            Optional<String> refusal = rights.isRoot() ? Optional.empty() : directWrites.refusal(rights, request);
-            if (refusal.isPresent()) {
-                return CompletableFuture.completedFuture(KvResult.failed(KvError.PERMISSION_DENIED, refusal.get()));
-            }
-        }
-        PendingWrite pendingWrite = new PendingWrite(caller, request);
-        var command = KvCommand.encode(kind, origin, request);
-        Runnable propose = () -> group.propose(group.newProposal(command), pendingWrite);
-        FloodGate.Lane lane = caller.lane();
-        if (lane == null) {
-            propose.run();
-            return pendingWrite;
-        }
-        FloodGate.Ticket ticket = new FloodGate.Ticket(lane, propose);
-        pendingWrite.ticket = ticket;
-        if (!writeThrottle.enter(ticket)) {
-            pendingWrite.completeExceptionally(refusals.record(new ReplicaException(
-                    ReplicaException.Reason.OVERLOADED,
-                    true,
-                    "too many queued writes (limit " + FloodGate.MAX_WAITING + "); retry later")));
-        }
-        return pendingWrite;
+    WriteAdmission admission() {
+        return admission;
     }
 
     /** A write in flight. */
-    private final class PendingWrite extends CompletableFuture<KvResult>
-            implements RaftGroup.ProposalCallback<KvResult> {
-        private final Caller caller;
-        private final MessageLite request;
-        private final long startNanos = System.nanoTime();
-
+    private final class PendingWrite extends WriteAdmission.Write implements RaftGroup.ProposalCallback<KvResult> {
+        private long startNanos;
         private FloodGate.@Nullable Ticket ticket;
 
-        PendingWrite(Caller caller, MessageLite request) {
-            this.caller = caller;
-            this.request = request;
+        PendingWrite(Caller caller, KvCommand.Kind kind, MessageLite request) {
+            super(caller, kind, request);
+        }
+
+        @Override
+        void propose(KvCommand.Origin author) {
+            startNanos = System.nanoTime();
+            var command = KvCommand.encode(kind, author, request);
+            Runnable propose = () -> group.propose(group.newProposal(command), this);
+            FloodGate.Lane lane = caller.lane();
+            if (lane == null) {
+                propose.run();
+                return;
+            }
+            ticket = new FloodGate.Ticket(lane, propose);
+            if (!writeThrottle.enter(ticket)) {
+                throw refusals.record(new ReplicaException(
+                        ReplicaException.Reason.OVERLOADED,
+                        true,
+                        "too many queued writes (limit " + FloodGate.MAX_WAITING + "); retry later"));
+            }
         }
 
         @Override
@@ -405,7 +232,9 @@ public final class Replica implements AutoCloseable {
             if (WriteEffects.mayHaveChanged(request, result)) {
                 caller.noteWrite();
             }
-            complete(StoreLimits.counted(result));
+            if (!admission.retries(this, result)) {
+                complete(StoreLimits.counted(result));
+            }
         }
 
         @Override
@@ -440,13 +269,15 @@ public final class Replica implements AutoCloseable {
         if (need == Need.NOTHING) {
             return readAuthorized(caller, need, freshness, length, read);
         }
-        String limitError = checkLimits(caller, need, need.request());
+        String limitError =
+                authorizer.isRateLimited(caller) ? authorizer.countRequest(caller, need, need.request()) : "";
         return auditRecorder.recordRead(
                 caller,
                 need.request(),
                 limitError.isEmpty()
                         ? readAuthorized(caller, need, freshness, length, read)
-                        : rejectOverLimit(limitError));
+                        : CompletableFuture.failedFuture(refusals.record(
+                                new ReplicaException(ReplicaException.Reason.LIMITED, true, limitError))));
     }
 
     private <T> CompletionStage<T> readAuthorized(
@@ -489,7 +320,7 @@ public final class Replica implements AutoCloseable {
                 } else if (store.awaitsRevisionSkip()) {
                     // Any command makes the revision final. What is derived from the provisional one could be used
                     // twice.
-                    var unused = propose(Caller.SERVER, KvCommand.Kind.TXN, TxnRequest.getDefaultInstance())
+                    var unused = submit(Caller.SERVER, KvCommand.Kind.TXN, TxnRequest.getDefaultInstance())
                             .whenComplete((result, notSkipped) -> {
                                 if (notSkipped == null) {
                                     read(caller, length, read, done);
@@ -548,7 +379,7 @@ public final class Replica implements AutoCloseable {
         }
     }
 
-    private ReplicaException cancelledError() {
+    ReplicaException cancelledError() {
         return refusals.record(
                 new ReplicaException(ReplicaException.Reason.GIVEN_UP, true, "the caller canceled the request"));
     }
@@ -568,7 +399,11 @@ public final class Replica implements AutoCloseable {
         isFenced = true;
     }
 
-    private ReplicaException fencedError() {
+    boolean isFenced() {
+        return isFenced;
+    }
+
+    ReplicaException fencedError() {
         return refusals.record(new ReplicaException(
                 ReplicaException.Reason.STOPPED, true, "this member's store is unusable; retry on another member"));
     }
@@ -816,13 +651,13 @@ public final class Replica implements AutoCloseable {
     /** {@return the maximum size of a write request} */
     @Internal
     public int maxRequestBytes() {
-        return maxRequestBytes;
+        return documentSizes().maxRequestBytes();
     }
 
     /** {@return the size limits of configuration documents} */
     @Internal
     public DocumentSizes documentSizes() {
-        return new DocumentSizes(maxRequestBytes);
+        return admission.sizes.documents();
     }
 
     /** The counts of failed requests on this member. */
@@ -891,7 +726,7 @@ public final class Replica implements AutoCloseable {
     /** Has every put and delete below a prefix checked that a client makes through the etcd API. */
     @Internal
     public void checkDirectWrites(String prefix, DirectWriteCheck check) {
-        directWrites.add(ByteString.copyFromUtf8(prefix), check);
+        admission.directWrites.add(ByteString.copyFromUtf8(prefix), check);
     }
 
     /** Whether the record of an API token has expired. */
@@ -936,7 +771,7 @@ public final class Replica implements AutoCloseable {
     /** Accepts writes to the ZooKeeper tree of up to {@code bytes}, even if {@link #maxRequestBytes} is lower. */
     @Internal
     public void allowTreeRequests(int bytes) {
-        maxTreeRequestBytes = bytes;
+        admission.sizes.allowTreeRequests(bytes);
     }
 
     /** The time since this member last heard from a leader; zero on the leader. */

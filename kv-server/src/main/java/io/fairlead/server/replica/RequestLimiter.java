@@ -34,9 +34,16 @@ import org.jspecify.annotations.Nullable;
 final class RequestLimiter {
     private static final long SECOND_NANOS = 1_000_000_000;
 
+    /** How often the health of one record may change beyond a rate limit. More is a write burst, not failure detection. */
+    private static final int HEALTH_CHANGES_PER_SECOND = 10;
+
+    /** Records share this many counters by the hash of their keys, which bounds the memory. */
+    private static final int HEALTH_COUNTERS = 4096;
+
     private final Supplier<Limits> limits;
     private final LongSupplier nanoTime;
     private final Map<String, Usage> usages = new ConcurrentHashMap<>();
+    private final Map<Integer, Usage> healthChanges = new ConcurrentHashMap<>();
 
     /** The usage of one limit. */
     private static final class Usage {
@@ -89,10 +96,20 @@ final class RequestLimiter {
         long now = nanoTime.getAsLong();
         for (Limit limit : applicable) {
             if (limit.isOf(Kind.REQUESTS) && !usageOf(limit).tryAcquire(limit.most(Kind.REQUESTS), now)) {
-                return exceededMessage(limit, Kind.REQUESTS);
+                return admitsHealthChange(request, now) ? "" : exceededMessage(limit, Kind.REQUESTS);
             }
         }
         return "";
+    }
+
+    private boolean admitsHealthChange(@Nullable MessageLite request, long now) {
+        return request instanceof AtomicWriteRequest write
+                && write.getChangesHealth()
+                && healthChanges
+                        .computeIfAbsent(
+                                Math.floorMod(write.getPermissionKeysList().hashCode(), HEALTH_COUNTERS),
+                                any -> new Usage())
+                        .tryAcquire(HEALTH_CHANGES_PER_SECOND, now);
     }
 
     private static boolean changesLimit(@Nullable MessageLite request) {

@@ -40,4 +40,9 @@ final class WriteEffects {
             return true;
         }
     }
+
+    /** Whether a write only records a change of health, which no quota may refuse. */
+    static boolean changesHealth(MessageLite request) {
+        return request instanceof AtomicWriteRequest write && write.getChangesHealth();
+    }
 }

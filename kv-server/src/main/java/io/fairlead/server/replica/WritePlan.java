@@ -3,6 +3,7 @@ package io.fairlead.server.replica;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
@@ -95,9 +96,10 @@ public final class WritePlan {
 
     private void add(KvStore store, AtomicWriteRequest write) {
         writeCount++;
-        if (replica.isTooLarge(write)) {
-            throw replica.tooLargeError(write);
+        if (write.getChangesHealth() && replica.supports(Feature.HEALTH_EXEMPTION)) {
+            return;
         }
+        replica.admission().checkSize(write);
         Limits limits = store.limits();
         leases += write.getGrantsCount();
         if (write.getGrantsCount() > 0
@@ -108,7 +110,7 @@ public final class WritePlan {
         if (!write.getIgnoresQuota() && write.getTxn().getSuccessCount() > 0) {
             storeBytes += write.getSerializedSize() + RECORD_BYTES;
         }
-        indexBytes += replica.indexAdmission().checkRoom(write, indexBytes);
+        indexBytes += replica.admission().indexes.checkRoom(write, indexBytes);
         add(store, write.getTxn().getSuccessList(), write.getIgnoresQuota());
     }
 
@@ -195,7 +197,9 @@ public final class WritePlan {
                 }
             });
         }
-        return storeBytes == 0 ? done : done.thenCompose(any -> replica.awaitSpace(storeBytes));
+        return storeBytes == 0
+                ? done
+                : done.thenCompose(any -> replica.admission().awaitPlannedSpace(storeBytes));
     }
 
     /** Adds the keys of a range to {@code counted}. Only the state machine has this sum, and only once it has needed it. */

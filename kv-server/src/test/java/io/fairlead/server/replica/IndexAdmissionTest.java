@@ -9,6 +9,7 @@ import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
@@ -28,8 +29,8 @@ class IndexAdmissionTest {
         LongFunction<KvResult> grant = id -> {
             LeaseGrantRequest request =
                     LeaseGrantRequest.newBuilder().setID(id).setTTL(600).build();
-            return admission
-                    .admit(request, () -> replica.write(Caller.SERVER, KvCommand.Kind.LEASE_GRANT, request))
+            admission.admit(request, new CompletableFuture<>());
+            return replica.write(Caller.SERVER, KvCommand.Kind.LEASE_GRANT, request)
                     .toCompletableFuture()
                     .join();
         };

@@ -77,8 +77,7 @@ public final class AtomicWriteExecutor {
         Exemption exemption = limitExemptionOf(write);
         List<Long> granted = new ArrayList<>();
         for (LeaseGrantRequest grant : write.getGrantsList()) {
-            KvResult result =
-                    leaseExecutor.grant(grant, user, exemption != Exemption.NONE || granted.size() < revoked.size());
+            KvResult result = leaseExecutor.grant(grant, user, exemption, granted.size() < revoked.size());
             if (result.isError()) {
                 granted.forEach(leases::remove);
                 return result;
@@ -104,9 +103,12 @@ public final class AtomicWriteExecutor {
      * Returns the limits from which a write is exempt. A write that ignores the storage quota must not fail at a
      * default limit either.
      */
-    private static Exemption limitExemptionOf(AtomicWriteRequest write) {
+    private Exemption limitExemptionOf(AtomicWriteRequest write) {
         if (!write.getIgnoresQuota()) {
             return Exemption.NONE;
+        }
+        if (write.getChangesHealth() && featureLevel.supports(Feature.HEALTH_EXEMPTION)) {
+            return Exemption.HEALTH;
         }
         return write.getRemovalsCount() > 0 ? Exemption.ALL : Exemption.STATUS;
     }

@@ -13,6 +13,7 @@ import io.fairlead.kv.proto.LeaseCheckpoint;
 import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.table.LeaseTable;
 import io.fairlead.kv.table.LimitTable;
+import io.fairlead.kv.table.LimitTable.Exemption;
 import io.fairlead.kv.wire.ProtoWriter;
 import java.util.Optional;
 
@@ -74,14 +75,14 @@ public final class LeaseExecutor {
      * Grants a lease with the ID and TTL that the proposer chose. {@code user} is empty if authentication is disabled.
      */
     public KvResult grant(LeaseGrantRequest request, String user) {
-        return grant(request, user, false);
+        return grant(request, user, Exemption.NONE, false);
     }
 
     /**
-     * Grants a lease. If {@code isExempt}, for example because it replaces another lease, the cluster's lease limit
-     * does not apply.
+     * Grants a lease. The cluster's lease limit does not apply if the write has any exemption, or if the lease
+     * replaces another.
      */
-    KvResult grant(LeaseGrantRequest request, String user, boolean isExempt) {
+    KvResult grant(LeaseGrantRequest request, String user, Exemption exemption, boolean isReplacement) {
         long id = request.getID();
         long seconds = request.getTTL();
         if (id == 0) {
@@ -93,12 +94,12 @@ public final class LeaseExecutor {
         if (leases.find(id) != null) {
             return KvResult.failed(KvError.LEASE_EXISTS);
         }
-        Limit limit = limits.limits().ofUser(user);
+        Limit limit = exemption == Exemption.HEALTH ? null : limits.limits().ofUser(user);
         if (limit != null && limit.isOf(Kind.LEASES) && leases.countOwnedBy(user) >= limit.most(Kind.LEASES)) {
             return KvResult.failed(KvError.LIMIT_EXCEEDED, limit.exceeded(Kind.LEASES));
         }
         Optional<KvResult> rejection = limits.limits().leaseRefusal();
-        if (rejection.isPresent() && limits.enforcesDefaultLimits() && !isExempt) {
+        if (rejection.isPresent() && limits.enforcesDefaultLimits() && exemption == Exemption.NONE && !isReplacement) {
             return rejection.get();
         }
         leases.grant(id, Math.max(1, seconds), user);

@@ -39,7 +39,7 @@ public final class LimitTable implements KeyUsageTracker {
     private Exemption exemption = Exemption.NONE;
     private KvResult rejection = KvResult.failed(KvError.LIMIT_EXCEEDED);
 
-    /** The extent to which a write is exempt from the default limits. */
+    /** The extent to which a write is exempt from limits. */
     public enum Exemption {
         /** All default limits apply. */
         NONE,
@@ -49,7 +49,9 @@ public final class LimitTable implements KeyUsageTracker {
          */
         STATUS,
         /** For writes that remove an item or do not enlarge it: no default limit applies. */
-        ALL
+        ALL,
+        /** For changes of health: neither default nor stored limits apply. */
+        HEALTH
     }
 
     /** Creates an empty table, which must be {@linkplain #load loaded}; changes go to {@code batch}. */
@@ -138,7 +140,7 @@ public final class LimitTable implements KeyUsageTracker {
             }
         }
         List<Limit> stored = limits.around(KeyRange.of(key));
-        if (covering == null && stored.isEmpty()) {
+        if (exemption == Exemption.HEALTH || (covering == null && stored.isEmpty())) {
             return null;
         }
         StoredVersion version = new StoredVersion();
@@ -168,9 +170,16 @@ public final class LimitTable implements KeyUsageTracker {
                 size > Math.max(before, limit.most(Kind.ITEM))
                         ? Kind.ITEM
                         : addAndCheckTotals(limit, limits.usage(covering), before, size);
-            case STATUS -> size - Limits.STATUS_BYTES > Math.max(before, limit.most(Kind.ITEM)) ? Kind.ITEM : null;
-            case ALL -> null;
+            case STATUS -> exceedsStatusAllowance(limit, before, size) ? Kind.ITEM : null;
+            case ALL, HEALTH -> null;
         };
+    }
+
+    /** Once changes of health have their own exemption, an item gets the allowance once instead of with every write. */
+    private boolean exceedsStatusAllowance(Limit limit, long before, long size) {
+        return featureLevel.supports(Feature.HEALTH_EXEMPTION)
+                ? size > before && size - Limits.STATUS_BYTES > limit.most(Kind.ITEM)
+                : size - Limits.STATUS_BYTES > Math.max(before, limit.most(Kind.ITEM));
     }
 
     private @Nullable Kind reserveUnderStoredLimit(KeySpace keys, Limit limit, long before, long size) {
