@@ -241,7 +241,11 @@ final class CatalogQueries {
                         request,
                         index,
                         variant,
-                        () -> service == null ? all.snapshot().records() : all.instances(service),
+                        () -> service == null
+                                ? Stream.concat(
+                                        all.snapshot().nodes().stream(),
+                                        all.snapshot().instances())
+                                : all.instances(service),
                         () -> renderer.apply(view))
                 .thenApply(response -> ConsulResponses.markFiltered(isFiltered, rights, response));
     }

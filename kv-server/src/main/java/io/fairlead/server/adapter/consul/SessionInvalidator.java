@@ -61,16 +61,19 @@ final class SessionInvalidator {
     }
 
     void start() {
-        registry.addListener(events -> {
-            if (events.isEmpty()) {
-                review(KvLayout.BINDINGS);
-            }
-            events.stream()
-                    .filter(SessionInvalidator::isFailure)
-                    .forEach(event -> review(
-                            KvLayout.bindingsOf(event.instance().instance().key())));
-        });
+        registry.addListener(this::onEvents);
+        registry.addNodeListener(this::onEvents);
         review(KvLayout.BINDINGS);
+    }
+
+    private void onEvents(List<RegistryEvent> events) {
+        if (events.isEmpty()) {
+            review(KvLayout.BINDINGS);
+        }
+        events.stream()
+                .filter(SessionInvalidator::isFailure)
+                .forEach(event ->
+                        review(KvLayout.bindingsOf(event.instance().instance().key())));
     }
 
     private static boolean isFailure(RegistryEvent event) {

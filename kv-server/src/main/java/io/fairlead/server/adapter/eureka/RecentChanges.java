@@ -77,7 +77,7 @@ final class RecentChanges {
             boolean isFoundByTimestamp =
                     removed == null && instance.change().atMillis() >= nowMillis - MAX_DELAY_MILLIS;
             boolean rescales = ServiceWeights.mayBeRescaledBy(event);
-            if ((rescales || !isFoundByTimestamp) && !instance.key().isNode()) {
+            if (rescales || !isFoundByTimestamp) {
                 InstanceKey key = instance.key();
                 Change earlier = byKey.get(key);
                 add(

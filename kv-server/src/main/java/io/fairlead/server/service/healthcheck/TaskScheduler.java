@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,16 +107,16 @@ final class TaskScheduler {
     }
 
     void start() {
-        registry.addListener(events -> {
-            if (epoch != 0) {
-                onEvents(events);
-            }
-        });
+        registry.addListener(this::onEvents);
+        registry.addNodeListener(this::onEvents);
         worker.execute(this::tick);
     }
 
     /** Runs on the watch thread. Only keys are queued, because events would keep replaced instances in memory. */
     private void onEvents(List<RegistryEvent> events) {
+        if (epoch == 0) {
+            return;
+        }
         List<InstanceKey> keys = events.stream()
                 .filter(event -> mayHaveTasks(event.instance()) || mayHaveTasks(event.before()))
                 .map(event -> event.instance().instance().key())
@@ -167,7 +168,7 @@ final class TaskScheduler {
 
     private void scan(RegistrySnapshot snapshot) {
         List.copyOf(entries.keySet()).forEach(this::refresh);
-        snapshot.records()
+        Stream.concat(snapshot.nodes().stream(), snapshot.instances())
                 .filter(TaskScheduler::mayHaveTasks)
                 .map(one -> one.instance().key())
                 .filter(key -> !entries.containsKey(key))

@@ -72,7 +72,7 @@ public final class Catalog {
     }
 
     private Stream<Service> services() {
-        return snapshot.servicesAndNodes().filter(service -> scope.contains(service.key()));
+        return snapshot.unsortedServices().filter(service -> scope.contains(service.key()));
     }
 
     /** The snapshot that this is a view of. */
@@ -162,7 +162,7 @@ public final class Catalog {
 
     /** A node's record, regardless of permissions; null if it has none. */
     public @Nullable RegisteredInstance record(String node) {
-        return snapshot.nodeRecord(node);
+        return snapshot.nodes().find(node);
     }
 
     /** The node of an instance. */
@@ -176,7 +176,7 @@ public final class Catalog {
 
     /** A node that has a record or is a member, regardless of permissions. */
     private @Nullable Node described(String name) {
-        RegisteredInstance record = snapshot.nodeRecord(name);
+        RegisteredInstance record = snapshot.nodes().find(name);
         Optional<Node> member = member(name);
         if (record == null) {
             return member.orElse(null);
@@ -193,7 +193,8 @@ public final class Catalog {
         SortedMap<String, String> names = new TreeMap<>();
         Stream.of(
                         members.stream().map(Node::name),
-                        snapshot.nodeRecords().map(record -> record.instance().service()),
+                        snapshot.nodes().stream()
+                                .map(record -> record.instance().service()),
                         storedInstances().map(one -> one.instance().nodeName()))
                 .flatMap(some -> some)
                 .forEach(name -> names.putIfAbsent(Node.folded(name), name));
@@ -204,7 +205,7 @@ public final class Catalog {
     public Stream<Node> nodesAt(String address) {
         return Stream.of(
                         members.stream().map(Node::name),
-                        records(address).map(record -> record.instance().service()),
+                        snapshot.nodes().withAddress(address).map(Node::name),
                         Stream.of(address))
                 .flatMap(some -> some)
                 .map(Node::folded)
@@ -216,18 +217,7 @@ public final class Catalog {
 
     /** The node whose record has a UUID, regardless of permissions; null if there is none. */
     public @Nullable Node nodeWithId(String id) {
-        return records(id)
-                .map(Node::of)
-                .filter(node -> node.id().equalsIgnoreCase(id))
-                .findFirst()
-                .orElse(null);
-    }
-
-    private Stream<RegisteredInstance> records(String addressOrId) {
-        return snapshot.unfiltered()
-                .search(CatalogTerms.record(addressOrId))
-                .filter(one -> one.instance().key().isNode())
-                .sorted(OLDEST_FIRST);
+        return snapshot.nodes().withId(id).findFirst().orElse(null);
     }
 
     /**
@@ -237,8 +227,8 @@ public final class Catalog {
     public Node nodeOfHost(String address) {
         String name = Stream.concat(
                         members.stream(),
-                        records(address)
-                                .map(Node::of)
+                        snapshot.nodes()
+                                .withAddress(address)
                                 .filter(node -> !"true".equals(node.metadata().get("external-node"))))
                 .filter(node -> node.address().equalsIgnoreCase(address))
                 .map(Node::name)

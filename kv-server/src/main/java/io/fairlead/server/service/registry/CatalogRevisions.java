@@ -159,7 +159,7 @@ public final class CatalogRevisions {
             return true;
         }
         Instance instance = registered.instance();
-        return snapshot.nodeRecord(instance.nodeName()) != null
+        return snapshot.nodes().find(instance.nodeName()) != null
                 || snapshot.instancesOn(instance.nodeName())
                         .limit(8)
                         .anyMatch(other -> Catalog.OLDEST_FIRST.compare(other, registered) < 0

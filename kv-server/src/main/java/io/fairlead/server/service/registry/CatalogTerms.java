@@ -28,11 +28,6 @@ final class CatalogTerms {
         return hash(3, host, checkId);
     }
 
-    /** The records of the nodes with an address or a UUID. */
-    static int record(String addressOrId) {
-        return hash(4, addressOrId, "");
-    }
-
     /** The instances that have an address of their own. */
     static int host(String address) {
         return hash(0, address, "");
@@ -43,15 +38,9 @@ final class CatalogTerms {
         return (Node.folded(host).hashCode() * 0x9E37_79B1 + id.hashCode()) * 5 + kind;
     }
 
-    /** The distinct terms of an instance or of a node's record. */
+    /** The distinct terms of an instance. */
     static int[] of(RegisteredInstance registered) {
         Instance instance = registered.instance();
-        if (InstanceKey.isNode(instance.namespace(), instance.group())) {
-            return IntStream.of(
-                            record(instance.host()), record(Node.of(registered).id()))
-                    .distinct()
-                    .toArray();
-        }
 
         String node = instance.nodeName();
         if (instance.node() == null

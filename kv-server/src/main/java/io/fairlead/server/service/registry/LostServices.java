@@ -75,7 +75,7 @@ public final class LostServices {
                     || (before != null
                             && before.instance().isAvailable()
                             && !event.instance().instance().isAvailable());
-            if (isLoss && !event.instance().instance().key().isNode()) {
+            if (isLoss) {
                 lastLosses.put(ServiceKey.of(event.instance().instance().key()), event);
             }
         }

@@ -43,7 +43,7 @@ final class NodeFollower {
     static Instance follow(Instance instance, RegistrySnapshot snapshot) {
         RegisteredInstance record = InstanceKey.isNode(instance.namespace(), instance.group())
                 ? null
-                : snapshot.nodeRecord(instance.nodeName());
+                : snapshot.nodes().find(instance.nodeName());
         boolean isDown = record != null && Node.of(record).isDown();
         String host =
                 record != null && instance.node() != null && instance.node().inheritsAddress()
@@ -60,7 +60,15 @@ final class NodeFollower {
 
     void start() {
         cache.addListener(this::onEvents);
+        cache.addNodeListener(this::onNodeEvents);
         worker.execute(this::tick);
+    }
+
+    private void onNodeEvents(List<RegistryEvent> events) {
+        if (replica.leaderTerm() != 0) {
+            events.forEach(event -> note(Node.of(event.instance()).name()));
+            worker.execute(this::update);
+        }
     }
 
     private void onEvents(List<RegistryEvent> events) {
@@ -70,12 +78,8 @@ final class NodeFollower {
         boolean isRelevant = events.isEmpty();
         needsScan.compareAndSet(false, events.isEmpty());
         for (RegistryEvent event : events) {
-            Instance instance = event.instance().instance();
-            if (InstanceKey.isNode(instance.namespace(), instance.group())) {
-                note(instance.service());
-                isRelevant = true;
-            } else if (isOutdated(event.instance(), cache.latest())) {
-                note(instance.nodeName()); // It has registered while its node changed.
+            if (isOutdated(event.instance(), cache.latest())) {
+                note(event.instance().instance().nodeName()); // It has registered while its node changed.
                 isRelevant = true;
             }
         }

@@ -63,6 +63,7 @@ final class RegistryCache implements WatchListener {
     private final Worker worker;
     private final SelfPreservation selfPreservation;
     private final List<Consumer<List<RegistryEvent>>> listeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<List<RegistryEvent>>> nodeListeners = new CopyOnWriteArrayList<>();
     private final List<Runnable> staleListeners = new CopyOnWriteArrayList<>();
     private final RetainedVersions versions;
     private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
@@ -216,6 +217,11 @@ final class RegistryCache implements WatchListener {
         listeners.add(listener);
     }
 
+    /** Like {@link #addListener}, for the records of nodes instead of instances. */
+    void addNodeListener(Consumer<List<RegistryEvent>> listener) {
+        nodeListeners.add(listener);
+    }
+
     /** Completes when the listeners have been given the changes that {@link #snapshot} has now. */
     CompletionStage<Void> awaitListeners() {
         return notified;
@@ -278,10 +284,12 @@ final class RegistryCache implements WatchListener {
         }
         RegistrySnapshot.Builder builder = new RegistrySnapshot.Builder(before.snapshot);
         List<RegistryEvent> registryEvents = new ArrayList<>();
+        List<RegistryEvent> nodeEvents = new ArrayList<>();
         for (Event event : events.events()) {
             RegistryEvent one = apply(event, builder);
             if (one != null) {
-                registryEvents.add(one);
+                Instance instance = one.instance().instance();
+                (InstanceKey.isNode(instance.namespace(), instance.group()) ? nodeEvents : registryEvents).add(one);
             }
         }
         RegistrySnapshot next = builder.build();
@@ -298,6 +306,9 @@ final class RegistryCache implements WatchListener {
         staleListeners.forEach(Runnable::run);
 
         try {
+            if (!nodeEvents.isEmpty()) {
+                nodeListeners.forEach(listener -> listener.accept(nodeEvents));
+            }
             if (!registryEvents.isEmpty()) {
                 listeners.forEach(listener -> listener.accept(registryEvents));
             }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All instances at one revision. Immutable, so a reader never sees a partial change. The records of {@linkplain Node
- * nodes} are found by their keys, but are not listed as services or instances.
+ * nodes} are in {@link #nodes}, apart from the services and instances.
  */
 public final class RegistrySnapshot {
     private static final Comparator<RegisteredInstance> BY_KEY = Comparator.<RegisteredInstance, String>comparing(
@@ -33,6 +33,7 @@ public final class RegistrySnapshot {
             new RankedTree<>(Comparator.comparing(Service::key)),
             ServiceNames.EMPTY,
             new RankedTree<>(BY_KEY),
+            NodeRecords.EMPTY,
             CatalogRevisions.at(0),
             0,
             null);
@@ -44,9 +45,10 @@ public final class RegistrySnapshot {
 
     private final ServiceNames names;
 
-    /** Each instance and each record of a node, once for each of its {@link CatalogTerms}. */
+    /** Each instance, once for each of its {@link CatalogTerms}. */
     private final RankedTree<RegisteredInstance> terms;
 
+    private final NodeRecords nodes;
     private final CatalogRevisions catalogRevisions;
     private final long heapBytes;
     private final @Nullable Filter filter;
@@ -79,6 +81,7 @@ public final class RegistrySnapshot {
             RankedTree<Service> services,
             ServiceNames names,
             RankedTree<RegisteredInstance> terms,
+            NodeRecords nodes,
             CatalogRevisions catalogRevisions,
             long heapBytes,
             @Nullable Filter filter) {
@@ -86,22 +89,19 @@ public final class RegistrySnapshot {
         this.services = services;
         this.names = names;
         this.terms = terms;
+        this.nodes = nodes;
         this.catalogRevisions = catalogRevisions;
         this.heapBytes = heapBytes;
         this.filter = filter;
     }
 
-    /** The services and the records of nodes, in no order. */
-    Stream<Service> servicesAndNodes() {
+    /** The services, in no order. */
+    public Stream<Service> unsortedServices() {
         return filter == null
                 ? services.stream()
                 : names.overlapping(filter.rights.readable(filter.range))
                         .map(filter::find)
                         .filter(Objects::nonNull);
-    }
-
-    private Stream<Service> unsortedServices() {
-        return servicesAndNodes().filter(service -> !service.key().isNode());
     }
 
     /** See {@link HeapSizes}. */
@@ -131,7 +131,7 @@ public final class RegistrySnapshot {
 
     /** How many services there are. */
     public int size() {
-        return filter == null ? names.size() : (int) unsortedServices().count();
+        return filter == null ? services.size() : (int) unsortedServices().count();
     }
 
     /** A service; null if it has no instances. */
@@ -144,8 +144,11 @@ public final class RegistrySnapshot {
         return names;
     }
 
-    /** An instance; null if there is none. */
+    /** What is stored under a key, which can also be that of a node; null if there is nothing. */
     public @Nullable RegisteredInstance find(InstanceKey key) {
+        if (key.isNode()) {
+            return filter == null || filter.includes(key) ? nodes.find(key.service()) : null;
+        }
         Service service = find(ServiceKey.of(key));
         return service == null ? null : service.find(key.id());
     }
@@ -161,33 +164,16 @@ public final class RegistrySnapshot {
         return unsortedServices().flatMap(service -> service.instances().stream());
     }
 
-    /** All instances and the records of nodes, in no order. Both can have health checks. */
-    public Stream<RegisteredInstance> records() {
-        return servicesAndNodes().flatMap(service -> service.instances().stream());
-    }
-
-    /** The records of all nodes, regardless of permissions. */
-    Stream<RegisteredInstance> nodeRecords() {
-        return names.overlapping(List.of(InstanceKey.ofNodes("", true)))
-                .flatMap(key -> unfiltered().instances(key).stream());
-    }
-
-    /** The record of a node, regardless of permissions; null if there is none. */
-    @Nullable RegisteredInstance nodeRecord(String name) {
-        if (services.size() == names.size()) {
-            return null; // No node has a record.
-        }
-        boolean isValid = !name.isBlank() && Node.folded(name).length() <= RegistryLimits.NAME.max();
-        return isValid ? unfiltered().find(InstanceKey.ofNode(name)) : null;
+    /** The records of the nodes, regardless of permissions. */
+    public NodeRecords nodes() {
+        return nodes;
     }
 
     /** The instances of all scopes on a node, in no order. */
     Stream<RegisteredInstance> instancesOn(String node) {
         String name = Node.folded(node);
         return search(CatalogTerms.all(node))
-                .filter(one -> !InstanceKey.isNode(
-                                one.instance().namespace(), one.instance().group())
-                        && Node.folded(one.instance().nodeName()).equals(name));
+                .filter(one -> Node.folded(one.instance().nodeName()).equals(name));
     }
 
     /** The instances that have one of {@link CatalogTerms}, and possibly others. */
@@ -206,7 +192,14 @@ public final class RegistrySnapshot {
         return rights.mayRead(range)
                 ? this
                 : new RegistrySnapshot(
-                        revision, services, names, terms, catalogRevisions, heapBytes, new Filter(this, rights, range));
+                        revision,
+                        services,
+                        names,
+                        terms,
+                        nodes,
+                        catalogRevisions,
+                        heapBytes,
+                        new Filter(this, rights, range));
     }
 
     /** The snapshot that this is a view of, for shared indexes whose results are filtered again. */
@@ -235,6 +228,7 @@ public final class RegistrySnapshot {
         private final RankedTree<RegisteredInstance>.Editor terms;
         private final Map<ServiceKey, Changes> modified = new LinkedHashMap<>();
         private final Map<ServiceKey, Long> lastChanges = new HashMap<>();
+        private NodeRecords nodes;
         private CatalogRevisions catalogRevisions;
         private long revision;
         private long heapBytes;
@@ -247,6 +241,7 @@ public final class RegistrySnapshot {
         Builder(RegistrySnapshot before) {
             this.before = before;
             terms = before.terms.edit();
+            nodes = before.nodes;
             revision = before.revision;
             catalogRevisions = before.catalogRevisions;
             heapBytes = before.heapBytes;
@@ -262,8 +257,9 @@ public final class RegistrySnapshot {
 
         /** Adds an instance that was just parsed and is not in the snapshot. Returns the copy that is kept. */
         RegisteredInstance add(InstanceKey key, RegisteredInstance parsed) {
-            Instance compact =
-                    parsed.instance().sharingNames(changesOf(key).before.key());
+            Instance compact = key.isNode()
+                    ? parsed.instance()
+                    : parsed.instance().sharingNames(changesOf(key).before.key());
             RegisteredInstance kept =
                     new RegisteredInstance(compact, parsed.lease(), parsed.revision(), parsed.createRevision());
             addShared(key, kept);
@@ -273,6 +269,10 @@ public final class RegistrySnapshot {
         /** Adds an instance of another snapshot. */
         void addShared(InstanceKey key, RegisteredInstance instance) {
             revision = Math.max(revision, instance.revision());
+            if (key.isNode()) {
+                var unused = replaceNode(key, instance);
+                return;
+            }
             changesOf(key).byId.put(instance.instance().id(), instance);
             for (int term : CatalogTerms.of(instance)) {
                 terms.add(term, instance);
@@ -284,6 +284,9 @@ public final class RegistrySnapshot {
         /** Removes an instance. Returns its previous value, or null if there was none. */
         @Nullable RegisteredInstance remove(InstanceKey key, long atRevision) {
             revision = Math.max(revision, atRevision);
+            if (key.isNode()) {
+                return replaceNode(key, null);
+            }
             Changes changes = changesOf(key);
             RegisteredInstance old =
                     changes.byId.containsKey(key.id()) ? changes.byId.get(key.id()) : changes.before.find(key.id());
@@ -297,6 +300,18 @@ public final class RegistrySnapshot {
             long oldBytes = HeapSizes.of(old);
             heapBytes -= oldBytes;
             replacedBytes += oldBytes;
+            return old;
+        }
+
+        /** Returns the previous record. A node counts as a service with one instance, as it does while it is loaded. */
+        private @Nullable RegisteredInstance replaceNode(InstanceKey key, @Nullable RegisteredInstance record) {
+            RegisteredInstance old = nodes.find(key.service());
+            nodes = nodes.with(key.service(), record);
+            long nameBytes = HeapSizes.of(ServiceKey.of(key));
+            long oldBytes = old == null ? 0 : nameBytes + HeapSizes.of(old);
+            heapBytes += (record == null ? 0 : nameBytes + HeapSizes.of(record)) - oldBytes;
+            replacedBytes += oldBytes;
+            copiedBytes += NodeRecords.COPIED_BYTES;
             return old;
         }
 
@@ -355,6 +370,7 @@ public final class RegistrySnapshot {
                     services.build(),
                     before.names.with(added, removed),
                     terms.build(),
+                    nodes,
                     catalogRevisions,
                     bytes,
                     null);

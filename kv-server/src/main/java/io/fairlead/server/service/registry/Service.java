@@ -105,7 +105,7 @@ public final class Service {
         if (known == null || known.nodesRevision != snapshot.catalogRevisions().nodes()) {
             long revision = 0;
             for (RegisteredInstance one : instances) {
-                RegisteredInstance record = snapshot.nodeRecord(one.instance().nodeName());
+                RegisteredInstance record = snapshot.nodes().find(one.instance().nodeName());
                 revision = Math.max(revision, record == null ? 0 : record.revision());
             }
             known = new NodeChange(snapshot.catalogRevisions().nodes(), revision);

@@ -27,11 +27,6 @@ public record ServiceKey(String namespace, String group, String service) impleme
         return new ServiceKey(key.namespace(), key.group(), key.service());
     }
 
-    /** Whether this is the key of a {@link Node}'s record. */
-    boolean isNode() {
-        return InstanceKey.isNode(namespace, group);
-    }
-
     /** The keys of the service's instances. */
     public KeyRange range() {
         return InstanceKey.ofService(namespace, group, service);

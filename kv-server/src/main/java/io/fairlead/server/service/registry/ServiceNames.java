@@ -12,7 +12,6 @@ final class ServiceNames {
 
     static final ServiceNames EMPTY = new ServiceNames(NONE, NONE);
 
-    /** Includes the records of nodes. */
     private final RankedTree<Named> byStoreKey;
 
     /** Reversed, so that the names below a domain are adjacent. */
@@ -51,16 +50,9 @@ final class ServiceNames {
         }
         for (ServiceKey key : added) {
             keys.add(0, new Named(text(key.range().from()), key));
-            if (!key.isNode()) {
-                names.add(0, new Named(reversed(DomainNameIndex.nameOf(key)), key));
-            }
+            names.add(0, new Named(reversed(DomainNameIndex.nameOf(key)), key));
         }
         return new ServiceNames(keys.build(), names.build());
-    }
-
-    /** The number of services, without the records of nodes. */
-    int size() {
-        return byDomainName.size();
     }
 
     /** The services that overlap some ranges, which must be disjoint and in order. */

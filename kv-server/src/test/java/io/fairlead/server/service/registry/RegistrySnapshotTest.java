@@ -133,6 +133,37 @@ class RegistrySnapshotTest {
     }
 
     @Test
+    void record_of_a_node_is_not_a_service() {
+        RegistrySnapshot snapshot = snapshotOf(List.of("@nodes/@nodes/App-1/node", "public//a"));
+        InstanceKey key = InstanceKey.ofNode("app-1");
+
+        assertThat(snapshot.find(ServiceKey.of(key))).isNull();
+        assertThat(snapshot.instances()).hasSize(1);
+        assertThat(snapshot.nodes().find("APP-1")).isNotNull().isSameAs(snapshot.find(key));
+        assertThat(snapshot.nodes().withAddress("192.0.2.1")).map(Node::name).containsExactly("App-1");
+
+        RegistrySnapshot.Builder builder = new RegistrySnapshot.Builder(snapshot);
+        assertThat(builder.remove(key, 2)).isNotNull();
+        RegistrySnapshot next = builder.build();
+
+        assertThat(next.nodes().withAddress("192.0.2.1")).isEmpty();
+        assertThat(next.heapBytes()).isEqualTo(snapshotOf(List.of("public//a")).heapBytes());
+    }
+
+    @Test
+    void every_scope_sees_its_last_change_even_if_there_are_too_many_to_keep_apart() {
+        CatalogRevisions revisions = CatalogRevisions.at(0);
+        for (int i = 1; i <= 300; i++) {
+            revisions = revisions.afterInstance(
+                    i, new RegistryScope("n" + i, "g"), null, typicalInstance(0, i), RegistrySnapshot.EMPTY);
+        }
+
+        assertThat(revisions.any(RegistryScope.DEFAULT)).isZero();
+        assertThat(revisions.any(new RegistryScope("n7", "g"))).isEqualTo(7);
+        assertThat(revisions.any(new RegistryScope("n299", "g"))).isEqualTo(300);
+    }
+
+    @Test
     void instances_share_equal_metadata_and_zones() {
         Instance first = typicalInstance(1, 7).instance();
         Instance second = typicalInstance(2, 7).instance();

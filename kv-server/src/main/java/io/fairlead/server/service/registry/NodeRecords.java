@@ -1,0 +1,85 @@
+package io.fairlead.server.service.registry;
+
+import java.util.Comparator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The records of the {@linkplain Node nodes} in a snapshot, regardless of permissions. Immutable. */
+public final class NodeRecords {
+    private static final RankedTree<RegisteredInstance> NONE =
+            new RankedTree<>(Comparator.comparing(NodeRecords::nameOf));
+
+    static final NodeRecords EMPTY = new NodeRecords(NONE, NONE);
+
+    /** What a change copies, for a record's name, address and UUID. */
+    static final long COPIED_BYTES = 3L * RankedTree.COPIED_BYTES;
+
+    // Both are ranked by the hash of the text in lower case.
+    private final RankedTree<RegisteredInstance> byName;
+    private final RankedTree<RegisteredInstance> byAddressAndId;
+
+    private NodeRecords(RankedTree<RegisteredInstance> byName, RankedTree<RegisteredInstance> byAddressAndId) {
+        this.byName = byName;
+        this.byAddressAndId = byAddressAndId;
+    }
+
+    private static String nameOf(RegisteredInstance record) {
+        return Node.folded(record.instance().service());
+    }
+
+    private static int rankOf(String text) {
+        return Node.folded(text).hashCode();
+    }
+
+    private static IntStream addressAndIdRanks(RegisteredInstance record) {
+        Node node = Node.of(record);
+        return IntStream.of(rankOf(node.address()), rankOf(node.id())).distinct();
+    }
+
+    /** The record of a node; null if it has none. */
+    public @Nullable RegisteredInstance find(String name) {
+        if (byName.size() == 0) {
+            return null;
+        }
+        String wanted = Node.folded(name);
+        return byName.find(wanted.hashCode(), record -> nameOf(record).compareTo(wanted));
+    }
+
+    /** All records, in no order. */
+    public Stream<RegisteredInstance> stream() {
+        return byName.stream();
+    }
+
+    /** The nodes that have an address, the oldest first. */
+    public Stream<Node> withAddress(String address) {
+        return search(address).filter(node -> node.address().equalsIgnoreCase(address));
+    }
+
+    /** The nodes that have a UUID, the oldest first. */
+    public Stream<Node> withId(String id) {
+        return search(id).filter(node -> node.id().equalsIgnoreCase(id));
+    }
+
+    private Stream<Node> search(String addressOrId) {
+        return byAddressAndId.stream(rankOf(addressOrId), any -> 1)
+                .sorted(Catalog.OLDEST_FIRST)
+                .map(Node::of);
+    }
+
+    /** The next version, in which a node has another record, or none if that is null. */
+    NodeRecords with(String name, @Nullable RegisteredInstance record) {
+        RankedTree<RegisteredInstance>.Editor names = byName.edit();
+        RankedTree<RegisteredInstance>.Editor others = byAddressAndId.edit();
+        RegisteredInstance old = find(name);
+        if (old != null) {
+            names.remove(rankOf(name), old);
+            addressAndIdRanks(old).forEach(rank -> others.remove(rank, old));
+        }
+        if (record != null) {
+            names.add(rankOf(name), record);
+            addressAndIdRanks(record).forEach(rank -> others.add(rank, record));
+        }
+        return new NodeRecords(names.build(), others.build());
+    }
+}
