@@ -16,6 +16,7 @@ import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.Limit;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.ReplicaException;
+import io.fairlead.server.replica.ReplicaException.Reason;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -26,6 +27,10 @@ final class ConsulResponses {
     private static final int MAX_ERROR_LENGTH = 2048;
     private static final Set<KvError> DENIALS =
             EnumSet.of(KvError.PERMISSION_DENIED, KvError.USER_EMPTY, KvError.INVALID_AUTH_TOKEN, KvError.AUTH_FAILED);
+
+    /** Consul's Go client and Patroni retry after status 500, but give up their lock after 503. */
+    private static final Set<Reason> UNAVAILABLE =
+            EnumSet.of(Reason.NO_LEADER, Reason.LEADER_CHANGED, Reason.TIMED_OUT, Reason.INCOMPLETE, Reason.STOPPED);
 
     /** The empty response to a successful request. */
     static final WebResponse OK = WebResponse.empty(200);
@@ -90,8 +95,8 @@ final class ConsulResponses {
         if (cause instanceof RefusedException refused && DENIALS.contains(refused.reason())) {
             return denied(refused.reason());
         }
-        if (cause instanceof ReplicaException known && known.reason() == ReplicaException.Reason.NO_LEADER) {
-            return WebResponse.text(500, "No cluster leader");
+        if (cause instanceof ReplicaException known && UNAVAILABLE.contains(known.reason())) {
+            return errorText(500, known.reason() == Reason.NO_LEADER ? "No cluster leader" : known.getMessage());
         }
         if (cause instanceof IllegalArgumentException invalid) {
             return errorText(400, invalid.getMessage());
