@@ -46,6 +46,7 @@ public final class ConsulRoutes {
     }
 
     void addTo(ConsulRouter routes) {
+        new LockDelayTimer(replica, layout, worker).start();
         BlockingQueries blockingQueries = new BlockingQueries(replica, worker);
         CallingHosts hosts = new CallingHosts(registry);
         ConsulNamespaces namespaces = new ConsulNamespaces(replica);

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param lockDelayMillis how long its locks cannot be acquired after it has ended
  * @param deletes whether the keys that it holds are deleted when it ends
  * @param lease the lease of its record and its locks; 0 if it has no TTL
- * @param restLease the lock delay lease, which outlives {@code lease} by the delay; 0 if there is no TTL or no delay
+ * @param restLease the lock delay lease, which outlives {@code lease} by the delay; 0 if there is no TTL or no delay,
+ *     and from feature level 3, where {@link LockDelayTimer} replaces it
  * @param revision the creation revision; 0 in the stored record
  * @param owner the user who created it; empty if authentication was disabled, or below feature level 2, whose members
  *     cannot parse a record with this field

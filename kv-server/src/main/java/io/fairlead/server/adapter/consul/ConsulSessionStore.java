@@ -62,7 +62,7 @@ final class ConsulSessionStore {
     private static final int BATCH_KEY_CHARS = 32 << 10;
 
     /** The longest key whose lock fits into a request of the default size. */
-    private static final int MAX_LOCKED_KEY_BYTES = 192 << 10;
+    static final int MAX_LOCKED_KEY_BYTES = 192 << 10;
     /** Up to this many locks in the cluster, the state machine scans them for new ones. */
     private static final int MAX_COMPARED_LOCKS = 1_000;
 
@@ -106,7 +106,9 @@ final class ConsulSessionStore {
         }
         String id = new UUID(replica.randomId(), replica.randomId()).toString();
         long lease = ttlSeconds == 0 ? 0 : replica.randomId();
-        long restLease = ttlSeconds == 0 || lockDelayMillis == 0 ? 0 : replica.randomId();
+        long restLease = ttlSeconds == 0 || lockDelayMillis == 0 || replica.supports(Feature.CONSUL_TIMED_LOCK_DELAYS)
+                ? 0
+                : replica.randomId();
         String owner = hasBindings ? replica.user(caller) : "";
         ConsulSession session = new ConsulSession(
                 id,

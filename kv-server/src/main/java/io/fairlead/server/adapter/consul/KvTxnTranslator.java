@@ -40,6 +40,7 @@ final class KvTxnTranslator {
     private final KvLayout layout;
     private final ConsulKvSnapshot snapshot;
     private final boolean storesLastWrite;
+    private final boolean timesLockDelays;
     private final boolean repeatsValues;
     private final TxnRequest.Builder txn = TxnRequest.newBuilder();
     private boolean isEmpty = true;
@@ -60,6 +61,7 @@ final class KvTxnTranslator {
         this.layout = layout;
         this.snapshot = snapshot;
         this.storesLastWrite = Feature.CONSUL_KEY_FLAGS.isAvailableAt(featureLevel);
+        this.timesLockDelays = Feature.CONSUL_TIMED_LOCK_DELAYS.isAvailableAt(featureLevel);
         repeatsValues = isRetry
                 && operations.stream()
                                 .mapToLong(operation -> operation.value().size())
@@ -167,9 +169,17 @@ final class KvTxnTranslator {
                 count,
                 storesLastWrite ? put(last, json(new LastWrite(key.flags, true)), key.lease) : delete(last),
                 put(LOCK_HOLDER + key.key, holder, session.lease()),
-                session.restLease() == 0
-                        ? delete(LOCK_DELAY + key.key)
-                        : put(LOCK_DELAY + key.key, holder, session.restLease()));
+                prepareLockDelay(key.key, session));
+    }
+
+    /** An expiry only deletes keys, so the record of its lock delay must exist before. */
+    private RequestOp prepareLockDelay(String key, ConsulSession session) {
+        if (session.lease() == 0 || session.lockDelayMillis() == 0) {
+            return delete(LOCK_DELAY + key);
+        }
+        return timesLockDelays || session.restLease() == 0
+                ? LockDelayTimer.putRecord(key, session)
+                : put(LOCK_DELAY + key, bytes(session.id()), session.restLease());
     }
 
     private static RequestOp writeLockCount(KeyState key, long lease) {

@@ -155,8 +155,7 @@ class BlockingQueryTimeoutTest {
 
         @Override
         public Timer schedule(long delayNanos, Runnable task) {
-            tasks.add(task);
-            return () -> tasks.remove(task);
+            return () -> {};
         }
 
         @Override

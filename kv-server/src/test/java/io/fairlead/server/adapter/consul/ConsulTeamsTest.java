@@ -414,6 +414,12 @@ class ConsulTeamsTest {
                             "/v3/kv/range",
                             toDoubleQuotes("{'key':'" + base64("@sys/consul/" + kind + "/b/guarded") + "'}"))
                     .json();
+            if (kind.equals("resting")) {
+                assertThat(stored.at("/kvs/0").has("lease"))
+                        .as("a lease that could be revoked")
+                        .isFalse();
+                continue;
+            }
             String lease = toDoubleQuotes("{'ID':'" + stored.at("/kvs/0/lease").asText() + "'}");
             assertThat(http.send("POST", "/v3/lease/revoke", lease, old).status())
                     .isEqualTo(403);

@@ -10,11 +10,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.embedded.KvCluster;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.StoreOps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -358,6 +362,38 @@ class ConsulTransactionsTest {
             assertThat(follower.putKey(key + "?acquire=" + next, "c")).isFalse();
             assertThat(follower.putKey(key + "?cas=" + released, "c")).isTrue();
             assertThat(follower.getEntry(key).path("ModifyIndex").asLong()).isGreaterThan(released);
+        }
+    }
+
+    @Test
+    void whole_lock_delay_follows_an_expiry_whatever_remains_of_the_lease_of_an_earlier_release() {
+        String next = leader.createSession(NO_DELAY);
+        String session = leader.createSession("{'TTL':'600s','LockDelay':'1s'}");
+        leader.putKey("timed/new?acquire=" + session, "");
+        leader.putKey("timed/old?acquire=" + session, "");
+        Replica replica = followerMember.server().replica();
+        long oldLease = StoreOps.grantLease(replica, Caller.SERVER, 600)
+                .toCompletableFuture()
+                .join();
+        String oldRecord = KvLayout.LOCK_DELAY + "timed/old";
+        StoreOps.transact(
+                        replica,
+                        Caller.SERVER,
+                        TxnRequest.newBuilder().addSuccess(StoreOps.put(oldRecord, KvLayout.bytes(session), oldLease)))
+                .toCompletableFuture()
+                .join();
+        expireSession(leader.createSession("{'TTL':'600s'}")); // Starts a sweep, as a new feature level does.
+        AdapterSupport.eventually(() ->
+                assertThat(leader.readStoredKeys(oldRecord).get(0).has("lease")).isFalse());
+        assertOkAndParse(leader.http().send("POST", "/v3/lease/revoke", "{\"ID\":" + oldLease + "}"));
+
+        long beforeRelease = System.nanoTime();
+        expireSession(session);
+
+        for (String key : List.of("timed/old", "timed/new")) {
+            AdapterSupport.eventually(() ->
+                    assertThat(follower.putKey(key + "?acquire=" + next, "")).isTrue());
+            assertThat(System.nanoTime() - beforeRelease).isGreaterThanOrEqualTo(1_000_000_000L);
         }
     }
 
