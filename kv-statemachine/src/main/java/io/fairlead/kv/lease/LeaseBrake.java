@@ -23,6 +23,15 @@ public interface LeaseBrake {
     boolean holds(long lease);
 
     /**
+     * Shows the timers of all leases. The leader calls it about every {@value #HOLD_MILLIS} ms while it has a quorum,
+     * before {@link #holds} and on the same thread.
+     */
+    default void onTick(LeaseTimers timers) {}
+
+    /** Called on the worker thread of the {@link LeaseKeeper} when this member is no longer the leader. */
+    default void onLeadershipLost() {}
+
+    /**
      * Returns an upper bound of the remaining time of a lease in milliseconds, or {@link #UNKNOWN} to give it its full
      * time again. It is called once, on the worker thread of the {@link LeaseKeeper}, when this member becomes the
      * leader. A time that was sampled from the previous leader is not a valid bound, because that leader may have

@@ -32,6 +32,17 @@ final class LeaseDeadlines {
     private static final long CHECKPOINT_MASK = (1L << 29) - 1;
     private static final long ENDING = 1;
 
+    /**
+     * The low bits of an expiry hold the longest recent interval between renewals, in 1/1000 of the TTL. They are 0 if
+     * the expiry does not come from a renewal.
+     */
+    private static final int INTERVAL_BITS = 10;
+
+    private static final long INTERVAL_MASK = (1 << INTERVAL_BITS) - 1;
+
+    /** A renewal may take this much longer than the previous ones before it is late. */
+    private static final long TOLERANCE_MILLIS = 300;
+
     private final long seed;
     private Page[] pages = {new Page()};
     private int pageCount = 1;
@@ -54,6 +65,10 @@ final class LeaseDeadlines {
         final long[] states = new long[PAGE_SLOTS];
         /** No lease in this page is due before this time, in milliseconds. */
         long dueMillis = NEVER;
+
+        long expiryMillis(int i) {
+            return expiries[i] >> INTERVAL_BITS;
+        }
     }
 
     /** Receives the leases that have expired or need a TTL checkpoint. */
@@ -97,7 +112,7 @@ final class LeaseDeadlines {
         int slot = slots[bucket] - 1;
         Page page = pages[slot >> PAGE_BITS];
         page.ids[slot & PAGE_MASK] = id;
-        page.expiries[slot & PAGE_MASK] = expiryMillis;
+        page.expiries[slot & PAGE_MASK] = expiryMillis << INTERVAL_BITS;
         page.states[slot & PAGE_MASK] =
                 (grantedSeconds << GRANTED_SHIFT) | (Math.min(checkpointSeconds, CHECKPOINT_MASK) << CHECKPOINT_SHIFT);
         updatePageDueTime(page, slot & PAGE_MASK);
@@ -134,13 +149,30 @@ final class LeaseDeadlines {
     }
 
     long expiryMillis(int slot) {
-        return pages[slot >> PAGE_BITS].expiries[slot & PAGE_MASK];
+        return pages[slot >> PAGE_BITS].expiryMillis(slot & PAGE_MASK);
     }
 
-    /** Postpones the expiry of a lease. An earlier time has no effect. */
+    private long interval(int slot) {
+        return pages[slot >> PAGE_BITS].expiries[slot & PAGE_MASK] & INTERVAL_MASK;
+    }
+
+    LeaseTimers.Timer timer(int slot) {
+        long seconds = grantedSeconds(slot);
+        long expiry = expiryMillis(slot);
+        long start = expiry - seconds * 1000;
+        long late = start + Math.max(seconds * 500, seconds * interval(slot) + TOLERANCE_MILLIS);
+        return new LeaseTimers.Timer(interval(slot) == 0 ? Long.MIN_VALUE : start, Math.min(late, expiry), expiry);
+    }
+
+    /** Records a renewal. An earlier expiry than the present one has no effect. */
     void extendExpiry(int slot, long expiryMillis) {
-        long[] expiries = pages[slot >> PAGE_BITS].expiries;
-        expiries[slot & PAGE_MASK] = Math.max(expiries[slot & PAGE_MASK], expiryMillis);
+        long before = expiryMillis(slot);
+        long after = Math.max(before, expiryMillis);
+        long longest = interval(slot);
+        long latest = longest == 0 ? 1 : Math.min(1000, (after - before) / Math.max(1, grantedSeconds(slot)));
+        // The longest interval decays with time, so an extra renewal in between does not replace it.
+        pages[slot >> PAGE_BITS].expiries[slot & PAGE_MASK] =
+                (after << INTERVAL_BITS) | Math.max(latest, longest - latest / 2);
     }
 
     /** Clears the TTL checkpoint of a lease, unless a checkpoint with a different value has replaced it. */
@@ -167,7 +199,7 @@ final class LeaseDeadlines {
     void suspendExpiry(long id, long untilMillis) {
         int slot = findSlot(id);
         if (slot >= 0) {
-            pages[slot >> PAGE_BITS].expiries[slot & PAGE_MASK] = untilMillis;
+            pages[slot >> PAGE_BITS].expiries[slot & PAGE_MASK] = untilMillis << INTERVAL_BITS;
             retryExpiry(id);
         }
     }
@@ -193,7 +225,7 @@ final class LeaseDeadlines {
         for (int slot = 0; slot < usedSlots && reported < maxCount; slot++) {
             Page page = pages[slot >> PAGE_BITS];
             int i = slot & PAGE_MASK;
-            long remainingMillis = page.expiries[i] - nowMillis;
+            long remainingMillis = page.expiryMillis(i) - nowMillis;
             if (page.ids[i] != 0
                     && !isExpiryPending(slot)
                     && remainingMillis > 0
@@ -224,7 +256,7 @@ final class LeaseDeadlines {
     }
 
     private static void reportExpiryOrCheckpoint(Page page, int i, long now, Visitor visitor) {
-        long remainingMillis = page.expiries[i] - now;
+        long remainingMillis = page.expiryMillis(i) - now;
         if (remainingMillis <= 0) {
             page.states[i] |= ENDING;
             visitor.onExpired(page.ids[i]);
@@ -250,7 +282,7 @@ final class LeaseDeadlines {
         long intervalSeconds = Math.max(
                 MIN_CHECKPOINT_SECONDS,
                 checkpoint == 0 ? startSeconds / 2 : Math.min(MAX_CHECKPOINT_SECONDS, startSeconds / 2));
-        return page.expiries[i] - 1000 * Math.max(0, startSeconds - intervalSeconds);
+        return page.expiryMillis(i) - 1000 * Math.max(0, startSeconds - intervalSeconds);
     }
 
     private long packedState(int slot) {

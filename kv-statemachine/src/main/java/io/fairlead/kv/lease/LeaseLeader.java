@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the timers of all leases during one term of leadership, and serves renewals and TTL queries. Leases are loaded
@@ -23,7 +24,7 @@ import java.util.function.Supplier;
  *
  * <p><b>Threads:</b> the lease worker thread only.
  */
-final class LeaseLeader {
+final class LeaseLeader implements LeaseTimers {
     /** The number of leases loaded per batch. One batch delays renewals by about 1 ms. */
     private static final int LOAD_BATCH_SIZE = 1_000;
 
@@ -36,6 +37,7 @@ final class LeaseLeader {
     private final LeaseDeadlines deadlines;
     private final LeaseExpiryProposer expiryProposer;
     private final LeadershipConfirmation confirmation;
+    private final long term;
     private final long graceMillis;
     private final LeaseBrake brake;
 
@@ -65,6 +67,7 @@ final class LeaseLeader {
         confirmation = new LeadershipConfirmation(group, worker, clock, leaseClock, term, recentMillis * 1_000_000);
         graceMillis = electionMillis + recentMillis;
         this.brake = brake;
+        this.term = term;
         expiryProposer = new LeaseExpiryProposer(group, store, worker, clock, this.clock, deadlines, term, brake);
         loadLeases(Long.MIN_VALUE);
         confirmLeadershipAndExpire();
@@ -78,7 +81,8 @@ final class LeaseLeader {
         if (!isStopped) {
             worker.schedule(LeaseExpiryProposer.TICK_NANOS, this::confirmLeadershipAndExpire);
             confirmation.confirmLeadership(failure -> {
-                if (failure == null) {
+                if (failure == null && !isStopped && store.isOpen()) {
+                    brake.onTick(this);
                     expiryProposer.proposeDueExpiries();
                 }
             });
@@ -90,6 +94,23 @@ final class LeaseLeader {
         isStopped = true;
         confirmation.stop();
         expiryProposer.stop();
+        brake.onLeadershipLost();
+    }
+
+    @Override
+    public long term() {
+        return term;
+    }
+
+    @Override
+    public long nowMillis() {
+        return clock.confirmedMillis();
+    }
+
+    @Override
+    public @Nullable Timer find(long lease) {
+        int slot = deadlines.findSlot(lease);
+        return slot < 0 ? null : deadlines.timer(slot);
     }
 
     /** Checkpoints the remaining TTL of leases that were not renewed recently, for the next leader. */
@@ -133,7 +154,9 @@ final class LeaseLeader {
                 deadlines.remove(change.id());
             } else {
                 long seconds = change.grantedSeconds();
-                deadlines.put(change.id(), seconds, 0, clock.millis() + seconds * 1000);
+                long expiryMillis = clock.millis() + seconds * 1000;
+                // A grant counts as the first renewal.
+                deadlines.extendExpiry(deadlines.put(change.id(), seconds, 0, expiryMillis), expiryMillis);
             }
         }
     }

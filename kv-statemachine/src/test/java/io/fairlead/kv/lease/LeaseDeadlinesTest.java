@@ -46,6 +46,24 @@ class LeaseDeadlinesTest {
     }
 
     @Test
+    void renewal_is_late_after_half_of_the_ttl_or_the_recent_interval() {
+        LeaseDeadlines deadlines = new LeaseDeadlines(1);
+        int slot = deadlines.put(1, 10, 0, 10_000);
+        assertThat(deadlines.timer(slot)).isEqualTo(new LeaseTimers.Timer(Long.MIN_VALUE, 5_000, 10_000));
+        deadlines.extendExpiry(slot, 11_000);
+        deadlines.extendExpiry(slot, 19_000);
+        deadlines.extendExpiry(slot, 19_000);
+        assertThat(deadlines.timer(slot)).isEqualTo(new LeaseTimers.Timer(9_000, 17_300, 19_000));
+        deadlines.extendExpiry(slot, 23_000);
+        deadlines.extendExpiry(slot, 27_000);
+        assertThat(deadlines.timer(slot).lateMillis()).isEqualTo(22_000);
+        // An outage is not the client's interval.
+        deadlines.suspendExpiry(1, 30_000);
+        deadlines.extendExpiry(slot, 39_900);
+        assertThat(deadlines.timer(slot).lateMillis()).isEqualTo(34_900);
+    }
+
+    @Test
     void final_checkpoint_includes_only_leases_that_missed_a_heartbeat() {
         times.put(1, 30, 0, 30_000);
         times.put(2, 30, 0, 20_500);

@@ -55,13 +55,14 @@ final class EventRoutes {
                 .add(
                         "GET",
                         RegistryRoutes.ROOT + "/brake",
-                        request -> registry.selfPreservationState(request.caller())
-                                .thenApply(state -> WebResponse.of(
-                                        200, WebResponse.JSON, HttpBody.of(state.orElse("{\"held\":0}") + "\n"))))
+                        request -> registry.selfPreservationState(
+                                        request.caller(), request.query().find("namespace"))
+                                .thenApply(state -> WebResponse.of(200, WebResponse.JSON, HttpBody.of(state + "\n"))))
                 .add(
                         "DELETE",
                         RegistryRoutes.ROOT + "/brake",
-                        request -> registry.endSelfPreservation(request.caller())
+                        request -> registry.endSelfPreservation(
+                                        request.caller(), request.query().find("namespace"))
                                 .thenApply(done -> WebResponse.empty(204)));
     }
 

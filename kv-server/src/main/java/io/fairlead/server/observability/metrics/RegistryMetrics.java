@@ -51,7 +51,7 @@ public final class RegistryMetrics {
         GaugeWithCallback.builder()
                 .name("fairlead_registry_instances")
                 .help("Number of registered service instances that have a lease, which heartbeats renew.")
-                .callback(callback -> callback.call(selfPreservation.state().total()))
+                .callback(callback -> callback.call(selfPreservation.leaseCount()))
                 .register(registry);
         GaugeWithCallback.builder()
                 .name("fairlead_registry_held_instances")

@@ -146,7 +146,7 @@ final class RegistryCache implements WatchListener {
             drop(all.heapBytes(), all.revision(), startNanos);
         } else {
             selfPreservation.onLoaded(
-                    (int) snapshot.instances().filter(one -> one.lease() != 0).count());
+                    (int) snapshot.instances().filter(one -> one.lease() != 0).count(), this::snapshot);
             publish(snapshot, all.revision());
             onReplaced(snapshot.heapBytes(), known.heapBytes(), 0);
             stream.create(
@@ -335,15 +335,8 @@ final class RegistryCache implements WatchListener {
         RegisteredInstance parsed = isDeleted ? null : InstanceLoader.readOrSkip(key, keyValue);
         RegisteredInstance after = parsed == null ? null : builder.add(key, parsed);
         builder.noteChange(key, keyValue.getModRevision(), before, after);
-        selfPreservation.adjustLeaseCount(leaseCount(after) - leaseCount(before));
-        if (before == null && after != null) {
-            selfPreservation.onRegistered(after.instance());
-        }
+        selfPreservation.onChanged(key, before, after);
         return RegistryEvent.of(event, before, after, clock::millis);
-    }
-
-    private static int leaseCount(@Nullable RegisteredInstance instance) {
-        return instance == null || instance.lease() == 0 ? 0 : 1;
     }
 
     /** Reloads the cache, because the revisions that the watch needs have been compacted. */

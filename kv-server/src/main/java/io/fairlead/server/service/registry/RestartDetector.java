@@ -67,8 +67,18 @@ final class RestartDetector {
         leaderSinceNanos = now;
     }
 
-    /** Identifies the process of an instance whose time to live has just ended. */
-    long processOf(Instance instance, long now) {
+    /** Notes that the time to live of an instance has just ended, and returns its process. */
+    long onExpired(Instance instance, long now) {
+        long process = processOf(instance, now);
+        Host host = hosts.get(serviceAndHost(instance));
+        if (host != null && host.port == instance.primaryPort()) {
+            host.lostProcess = process;
+        }
+        return process;
+    }
+
+    /** Identifies the process of an instance whose time to live ends at {@code expiry}. */
+    long processOf(Instance instance, long expiry) {
         if (instance.primaryPort() == 0) {
             return Fingerprints.of(instance.key().path());
         }
@@ -79,17 +89,18 @@ final class RestartDetector {
             return address;
         }
         if (host.port == instance.primaryPort()) {
-            host.lostProcess = host.continuedProcess == null ? address : host.continuedProcess;
-            return host.lostProcess;
+            return host.continuedProcess == null ? address : host.continuedProcess;
         }
-        return host.hasRestarted && host.restartedNanos - earliestHeartbeat(instance, now) > 0 ? name : address;
+        return host.hasRestarted && host.restartedNanos - earliestHeartbeat(instance, expiry) > 0 ? name : address;
     }
 
     /** If this leader has received no heartbeat, the last one was up to one TTL before the previous leader was lost. */
-    private long earliestHeartbeat(Instance instance, long now) {
+    private long earliestHeartbeat(Instance instance, long expiry) {
         long ttl = TimeUnit.SECONDS.toNanos(instance.ttlSeconds());
         Long elected = leaderSinceNanos;
-        return elected != null && now - ttl - elected < ELECTION_NANOS ? elected - ELECTION_NANOS - ttl : now - ttl;
+        return elected != null && expiry - ttl - elected < ELECTION_NANOS
+                ? elected - ELECTION_NANOS - ttl
+                : expiry - ttl;
     }
 
     private static long serviceAndHost(Instance instance) {

@@ -2,17 +2,15 @@ package io.fairlead.server.service.registry;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.raft.spi.Worker;
-import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.MalformedRecords;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
@@ -20,15 +18,16 @@ import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.StoreOps;
+import io.fairlead.server.service.registry.SelfPreservationState.Hold;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes the leader's {@link SelfPreservation} state in a key that exists while it is active. Deleting the key ends it, and a new
- * leader reads from it how long it has lasted.
+ * Publishes the leader's {@link SelfPreservation} state in a key that exists while it is active. Deleting the key ends it
+ * everywhere, and marking a namespace ends it there. A new leader continues from the key.
  *
  * <p><b>Threads:</b> its worker.
  */
@@ -38,22 +37,21 @@ final class SelfPreservationFlag {
     private static final Logger LOG = LoggerFactory.getLogger(SelfPreservationFlag.class);
     private static final long TICK_NANOS = 1_000_000_000;
 
-    /** The stored duration is rounded down to this, which limits how often the key is written. */
-    private static final long PRECISION_SECONDS = 10;
-
-    /** A new leader gives held leases a few more seconds. The key stays until they can be overdue again. */
-    private static final int INHERITED_TICKS = 15;
-
-    private static final int MAX_VALUE_BYTES = 1024;
+    private static final long MAX_PRECISION_SECONDS = 10;
 
     private final Replica replica;
     private final SelfPreservation selfPreservation;
     private final Worker worker;
+
+    /** The stored duration is rounded down to this, which limits how often the key is written. */
+    private final long precisionSeconds;
+
     private long term;
     private boolean isPublished;
-    private int inheritedTicks;
+    private SelfPreservationState logged = SelfPreservationState.INACTIVE;
 
-    SelfPreservationFlag(Replica replica, SelfPreservation selfPreservation, Worker worker) {
+    SelfPreservationFlag(Replica replica, SelfPreservation selfPreservation, Worker worker, Duration maxDuration) {
+        precisionSeconds = Math.max(1, Math.min(maxDuration.toSeconds() / 60, MAX_PRECISION_SECONDS));
         this.replica = replica;
         this.selfPreservation = selfPreservation;
         this.worker = worker;
@@ -81,120 +79,131 @@ final class SelfPreservationFlag {
     }
 
     private CompletionStage<Boolean> update(long leaderTerm, Optional<KeyValue> flag) {
+        SelfPreservationState inherited = selfPreservation.inheritedIn(leaderTerm);
+        if (inherited == null) {
+            return completedFuture(true);
+        }
         if (leaderTerm != term) {
             term = leaderTerm;
-            isPublished = flag.isPresent();
-            inheritedTicks = 0;
-            selfPreservation.onElected();
-            flag.ifPresent(this::inherit);
+            isPublished = !inherited.holds().isEmpty();
+            logged = inherited;
         }
         if (isPublished && flag.isEmpty()) {
             LOG.info("self-preservation was ended by an operator");
             isPublished = false;
-            selfPreservation.release();
+            selfPreservation.release(any -> true);
         }
-        SelfPreservation.State state = selfPreservation.state();
-        if (state.held() > 0) {
-            inheritedTicks = 0;
-            selfPreservation.clearInherited();
+        selfPreservation.release(parse(flag).filter(Hold::isEnded)::has);
+        SelfPreservationState state = selfPreservation.state();
+        logChanges(state);
+        if (!state.holds().isEmpty()) {
             return publish(state, flag);
         }
-        if (flag.isEmpty() || inheritedTicks-- > 0) {
-            return completedFuture(true);
-        }
-        LOG.info("self-preservation ended");
         isPublished = false;
-        selfPreservation.clearInherited();
-        return write(flag, StoreOps.delete(KEY));
+        return flag.isEmpty() ? completedFuture(true) : write(flag, StoreOps.delete(KEY));
     }
 
-    private void inherit(KeyValue flag) {
-        JsonNode json = parseOrSkip(flag);
-        if (json != null) {
-            selfPreservation.inherit(
-                    json.path("sinceMillis").asLong(),
-                    json.path("activeSeconds").asLong());
-            inheritedTicks = INHERITED_TICKS;
+    private void logChanges(SelfPreservationState state) {
+        for (Hold hold : state.filter(one -> !logged.has(one.namespace())).holds()) {
+            LOG.warn(
+                    "self-preservation started, removal of instances is suspended because too many missed their"
+                            + " heartbeats or failed their checks at once: namespace={} held={} of={}",
+                    hold.namespace(),
+                    hold.held(),
+                    hold.total());
         }
-    }
-
-    private static @Nullable JsonNode parseOrSkip(KeyValue flag) {
-        return MalformedRecords.parseOrSkip("self-preservation state", flag, SelfPreservationFlag::parse);
-    }
-
-    private static JsonNode parse(KeyValue flag) {
-        if (flag.getValue().size() > MAX_VALUE_BYTES) {
-            throw new IllegalArgumentException("the value is too long");
+        for (Hold hold : logged.filter(one -> !state.has(one.namespace())).holds()) {
+            LOG.info("self-preservation ended: namespace={}", hold.namespace());
         }
-        try {
-            JsonNode json = Json.MAPPER.readTree(flag.getValue().toStringUtf8());
-            long seconds = json.path("activeSeconds").asLong();
-            if (!json.isObject() || seconds < 0 || seconds > Integer.MAX_VALUE) {
-                throw new IllegalArgumentException("the value is not a JSON object with a valid 'activeSeconds'");
-            }
-            return json;
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("the value is not JSON", e);
-        }
+        logged = state;
     }
 
-    private CompletionStage<Boolean> publish(SelfPreservation.State state, Optional<KeyValue> flag) {
-        ByteString value = ByteString.copyFromUtf8(Json.MAPPER
-                .createObjectNode()
-                .put("held", state.held())
-                .put("of", state.total())
-                .put("sinceMillis", state.sinceMillis())
-                .put("activeSeconds", state.activeSeconds() / PRECISION_SECONDS * PRECISION_SECONDS)
-                .toString());
+    private static SelfPreservationState parse(Optional<KeyValue> flag) {
+        return flag.map(stored -> MalformedRecords.parseOrSkip(
+                        "self-preservation state", stored, one -> SelfPreservationState.parse(one.getValue())))
+                .orElse(SelfPreservationState.INACTIVE);
+    }
+
+    private CompletionStage<Boolean> publish(SelfPreservationState state, Optional<KeyValue> flag) {
+        ByteString value = ByteString.copyFromUtf8(state.toJson(precisionSeconds));
         if (flag.isPresent() && flag.get().getValue().equals(value)) {
             isPublished = true;
             return completedFuture(true);
         }
-        if (!isPublished) {
-            LOG.warn(
-                    "self-preservation started, expiry of instances is suspended because too many stopped sending"
-                            + " heartbeats at once: held={} of={}",
-                    state.held(),
-                    state.total());
-        }
+
         return write(flag, StoreOps.put(KEY, value, 0))
                 .thenApplyAsync(isWritten -> isPublished |= isWritten, worker::execute);
     }
 
     private CompletionStage<Boolean> write(Optional<KeyValue> flag, RequestOp operation) {
-        AtomicWriteRequest.Builder write =
-                AtomicWriteRequest.newBuilder().setTerm(term).setIgnoresQuota(true);
-        write.getTxnBuilder()
+        return write(replica, Caller.SERVER, AtomicWriteRequest.newBuilder().setTerm(term), flag, operation);
+    }
+
+    private static CompletionStage<Boolean> write(
+            Replica replica,
+            Caller caller,
+            AtomicWriteRequest.Builder write,
+            Optional<KeyValue> flag,
+            RequestOp operation) {
+        write.setIgnoresQuota(true)
+                .setChangesHealth(true)
+                .getTxnBuilder()
                 .addCompare(StoreOps.unchanged(
                         KEY, flag.map(KeyValue::getModRevision).orElse(0L)))
                 .addSuccess(operation);
-        return AtomicWrites.execute(replica, Caller.SERVER, write.build())
-                .thenApply(response -> response.getSucceeded());
+        return AtomicWrites.execute(replica, caller, write.build()).thenApply(response -> response.getSucceeded());
     }
 
     private static CompletionStage<Optional<KeyValue>> read(
             Replica replica, Caller caller, Need need, Freshness freshness) {
-        return replica.read(
-                caller,
-                need,
-                freshness,
-                Length.SHORT,
-                store -> StoreOps.read(store, StoreOps.key(KEY)).getKvsList().stream()
-                        .findFirst());
+        return replica.read(caller, need, freshness, Length.SHORT, SelfPreservationFlag::find);
     }
 
-    /**
-     * The published state as JSON; empty while self-preservation is inactive. It names no service and concerns them
-     * all, so it is hidden only from a caller that may read nothing of the registry.
-     */
-    static CompletionStage<Optional<String>> readState(Replica replica, Caller caller) {
+    private static Optional<KeyValue> find(KvStore store) {
+        return StoreOps.read(store, StoreOps.key(KEY)).getKvsList().stream().findFirst();
+    }
+
+    /** The published state. */
+    static SelfPreservationState read(KvStore store) {
+        return parse(find(store));
+    }
+
+    /** The published state of one namespace or of all, as JSON. It has only those in which the caller may read. */
+    static CompletionStage<String> readState(Replica replica, Caller caller, Optional<String> namespace) {
         return read(replica, caller, Need.listing(REGISTRY), Freshness.LOCAL)
-                .thenApply(flag -> flag.filter(any -> replica.rights(caller).mayReadAny(REGISTRY))
-                        .map(SelfPreservationFlag::parseOrSkip)
-                        .map(JsonNode::toString));
+                .thenApply(flag -> parse(flag)
+                        .filter(hold -> !hold.isEnded())
+                        .filter(hold -> hold.namespace().isEmpty()
+                                ? replica.rights(caller).mayReadAny(REGISTRY)
+                                : namespace.map(hold.namespace()::equals).orElse(true)
+                                        && replica.rights(caller).mayReadAny(InstanceKey.ofNamespace(hold.namespace())))
+                        .toJson(1));
     }
 
-    /** Makes the leader end self-preservation. */
+    /** Makes the leader end self-preservation in a namespace. The caller must be allowed to write all its instances. */
+    static CompletionStage<Void> release(Replica replica, Caller caller, String namespace) {
+        KeyRange instances = InstanceKey.ofNamespace(namespace);
+        return read(replica, caller, Need.writing(instances), Freshness.LINEARIZABLE)
+                .thenCompose(flag -> {
+                    SelfPreservationState state = parse(flag);
+                    if (state.has("")) {
+                        throw new IllegalArgumentException("the leader runs an earlier release, which can end"
+                                + " self-preservation only in all namespaces; omit 'namespace'");
+                    }
+                    if (!state.has(namespace)) {
+                        return completedFuture(null);
+                    }
+                    ByteString value =
+                            ByteString.copyFromUtf8(state.withEnded(namespace).toJson(1));
+                    AtomicWriteRequest.Builder write =
+                            AtomicWriteRequest.newBuilder().addPermissionKeys(ByteString.copyFrom(instances.from()));
+                    return write(replica, caller, write, flag, StoreOps.put(KEY, value, 0))
+                            .thenCompose(isWritten ->
+                                    isWritten ? completedFuture(null) : release(replica, caller, namespace));
+                });
+    }
+
+    /** Makes the leader end self-preservation in all namespaces. */
     static CompletionStage<Void> release(Replica replica, Caller caller) {
         return StoreOps.transact(replica, caller, TxnRequest.newBuilder().addSuccess(StoreOps.delete(KEY)))
                 .thenAccept(response -> {});

@@ -55,6 +55,10 @@ public final class Service {
         return Collections.unmodifiableList(Arrays.asList(instances));
     }
 
+    RegisteredInstance instanceAt(int index) {
+        return instances[index];
+    }
+
     /** An instance; null if there is none of this id. */
     public @Nullable RegisteredInstance find(String id) {
         int index = indexOf(id);

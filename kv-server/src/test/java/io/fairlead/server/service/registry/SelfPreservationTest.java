@@ -2,207 +2,347 @@ package io.fairlead.server.service.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.lease.LeaseBrake;
+import io.fairlead.kv.lease.LeaseTimers;
 import io.fairlead.server.RegistryRules;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.LongStream;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests self-preservation in virtual time, by calling it for overdue leases as the leader does. Lease IDs start at 1.
- */
+/** Tests self-preservation in virtual time, by calling it as the leader does. */
 class SelfPreservationTest {
     private final ManualWorker clock = new ManualWorker();
-    private final Map<Long, Instance> instances = new HashMap<>();
-    private SelfPreservation selfPreservation;
+    private final Map<Long, Client> clients = new LinkedHashMap<>();
+    private RegistrySnapshot snapshot = RegistrySnapshot.EMPTY;
+    private SelfPreservationState published = SelfPreservationState.INACTIVE;
+    private SelfPreservation guard = create(RegistryRules.DEFAULTS);
+    private long now;
+    private long lastId;
+    private long timerReads;
 
-    SelfPreservationTest() {
-        resetWithInstances(RegistryRules.DEFAULTS, 100);
-    }
-
-    private void resetWithInstances(RegistryRules rules, int size) {
-        instances.clear();
-        selfPreservation = new SelfPreservation(rules, clock, instances::get);
-        selfPreservation.onLoaded(0);
-        leaseIdRange(1, size).forEach(lease -> registerInstance(lease, "10.0.0." + lease, 80));
-    }
-
-    private void registerInstance(long lease, String host, int port) {
-        Instance instance = new InstanceBuilder()
-                .service("orders")
-                .id("i" + lease)
-                .host(host)
-                .port(port)
-                .ttlSeconds(3)
-                .build();
-        instances.put(lease, instance);
-        selfPreservation.adjustLeaseCount(1);
-        selfPreservation.onRegistered(instance);
-    }
-
-    private static Set<Long> leaseIdRange(long from, long to) {
-        return LongStream.rangeClosed(from, to).boxed().collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    /** Simulates the leases being overdue for {@code seconds}, and returns those whose expiry is still suspended. */
-    private Set<Long> simulateOverdueLeases(Set<Long> leases, long seconds) {
-        for (long millis = 0; millis < seconds * 1000; millis += LeaseBrake.HOLD_MILLIS) {
-            leases.removeIf(lease -> {
-                boolean isHeld = selfPreservation.holds(lease);
-                selfPreservation.adjustLeaseCount(isHeld ? 0 : -1);
-                return !isHeld;
-            });
-            clock.advance(Duration.ofMillis(LeaseBrake.HOLD_MILLIS));
+    private final LeaseTimers timers = new LeaseTimers() {
+        @Override
+        public long term() {
+            return 1;
         }
-        return leases;
+
+        @Override
+        public long nowMillis() {
+            return now;
+        }
+
+        @Override
+        public @Nullable Timer find(long lease) {
+            timerReads++;
+            Client one = clients.get(lease);
+            return one == null
+                    ? null
+                    : new Timer(
+                            one.renewedAt,
+                            one.expiry - one.ttl + Math.max(one.ttl / 2, one.interval + 300),
+                            one.expiry);
+        }
+    };
+
+    /** Sends heartbeats, or has a check that removes it after a minute if its TTL is 0. */
+    private final class Client {
+        final long id = ++lastId;
+        final long ttl;
+        final long interval;
+        RegisteredInstance record;
+        long nextHeartbeat;
+        long renewedAt = now;
+        long expiry;
+        boolean isReachable = true;
+
+        Client(InstanceBuilder builder, int ttlSeconds, int intervalSeconds) {
+            ttl = ttlSeconds * 1000L;
+            interval = intervalSeconds * 1000L;
+            expiry = now + ttl;
+            nextHeartbeat = now + id * 37 % 100 * interval / 100;
+            record = new RegisteredInstance(
+                    builder.id("i" + id).ttlSeconds(ttlSeconds).build(), ttl == 0 ? 0 : id, id);
+            clients.put(id, this);
+            store(record);
+            setReachable(true);
+        }
+
+        void setReachable(boolean value) {
+            isReachable = value;
+            if (ttl == 0) {
+                CheckSpec spec = CheckSpec.builder(CheckKind.TCP)
+                        .target("app.test:80")
+                        .deregisterAfterMillis(60_000)
+                        .build();
+                Check check = Check.of("tcp", "", "", spec, value ? CheckStatus.PASSING : CheckStatus.CRITICAL);
+                record = new RegisteredInstance(record.instance().withCheck(check), 0, id);
+                expiry = value ? Long.MAX_VALUE : now + 60_000;
+                store(record);
+            }
+        }
+
+        void store(@Nullable RegisteredInstance after) {
+            InstanceKey key = record.instance().key();
+            RegistrySnapshot.Builder builder = new RegistrySnapshot.Builder(snapshot);
+            RegisteredInstance before = builder.remove(key, snapshot.revision() + 1);
+            guard.onChanged(key, before, after == null ? null : builder.add(key, after));
+            snapshot = builder.build();
+        }
+
+        void sendHeartbeat() {
+            if (ttl > 0 && now >= nextHeartbeat) {
+                nextHeartbeat += interval;
+                if (isReachable) {
+                    renewedAt = now;
+                    expiry = now + ttl;
+                }
+            }
+        }
+
+        void remove() {
+            clients.remove(id);
+            store(null);
+        }
+    }
+
+    private SelfPreservation create(RegistryRules rules) {
+        SelfPreservation created = new SelfPreservation(
+                rules,
+                clock,
+                lease -> {
+                    Client client = clients.get(lease);
+                    return client == null ? null : client.record.instance();
+                },
+                () -> published);
+        created.onLoaded(0, () -> snapshot);
+        return created;
+    }
+
+    private List<Client> fleet(String namespace, int size, int ttl, int interval) {
+        return IntStream.range(0, size)
+                .mapToObj(i -> new Client(
+                        new InstanceBuilder()
+                                .namespace(namespace)
+                                .service("s" + i / 50)
+                                .host("h" + lastId)
+                                .port(80),
+                        ttl,
+                        interval))
+                .toList();
+    }
+
+    private List<Client> fleet(int size, int ttl, int interval) {
+        return fleet("public", size, ttl, interval);
+    }
+
+    private Client onOneHost(int port) {
+        return new Client(
+                new InstanceBuilder().service("orders").host("10.0.1.1").port(port), 3, 1);
+    }
+
+    private static void cut(List<Client> fleet, int from, int to) {
+        fleet.subList(from, to).forEach(one -> one.setReachable(false));
+    }
+
+    /** Returns how many instances are registered afterwards. */
+    private int run(double seconds) {
+        for (long end = now + (long) (seconds * 1000); now < end; ) {
+            now += LeaseBrake.HOLD_MILLIS;
+            clock.advance(Duration.ofMillis(LeaseBrake.HOLD_MILLIS));
+            clients.values().forEach(Client::sendHeartbeat);
+            guard.onTick(timers);
+            for (Client one : List.copyOf(clients.values())) {
+                if (one.expiry <= now && !(one.ttl == 0 ? guard.holds(one.record) : guard.holds(one.id))) {
+                    one.remove();
+                }
+            }
+        }
+        return clients.size();
+    }
+
+    private void changeLeader() {
+        published = guard.state().holds().isEmpty()
+                ? SelfPreservationState.INACTIVE
+                : SelfPreservationState.parse(
+                        ByteString.copyFromUtf8(guard.state().toJson(1)));
+        guard.onLeadershipLost();
+        for (Client one : clients.values()) {
+            one.renewedAt = Long.MIN_VALUE;
+            one.expiry = now + 1125 + (one.expiry <= now ? Math.min(one.ttl, 5000) : one.ttl);
+        }
+    }
+
+    @ParameterizedTest(name = "TTL {0} s every {1} s, and TTL {2} s every {3} s")
+    @CsvSource({"30,10,30,10", "90,30,90,30", "10,3,90,30", "30,25,30,25", "30,27,30,27", "0,0,0,0", "15,5,0,0"})
+    void a_quarter_that_is_cut_off_stays(int ttl, int interval, int otherTtl, int otherInterval) {
+        List<Client> some = fleet(50, ttl, interval);
+        List<Client> others = fleet(50, otherTtl, otherInterval);
+        run(60);
+        cut(some, 0, 12);
+        cut(others, 0, 13);
+        assertThat(run(200)).isEqualTo(100);
+        assertThat(guard.state().held()).isEqualTo(25);
+        clients.values().forEach(one -> one.setReachable(true));
+        assertThat(run(31)).isEqualTo(100);
+        assertThat(guard.state().holds()).isEmpty();
+    }
+
+    @ParameterizedTest(name = "{1} of {0}, heartbeats every {2} s")
+    @CsvSource({"100,15,10", "5,3,10", "100,1,28"})
+    void few_instances_expire_on_time(int size, int dead, int interval) {
+        List<Client> fleet = fleet(size, 30, interval);
+        run(60);
+        cut(fleet, 0, dead);
+        assertThat(run(30.5)).isEqualTo(size - dead);
     }
 
     @Test
-    void few_instances_expire_on_time() {
-        assertThat(simulateOverdueLeases(leaseIdRange(1, 15), 1)).isEmpty();
+    void removals_wait_for_slower_heartbeats_and_then_proceed() {
+        fleet(50, 90, 30);
+        cut(fleet(50, 10, 3), 0, 12);
+        assertThat(run(15)).isEqualTo(100);
+        assertThat(run(21)).isEqualTo(88);
     }
 
     @Test
-    void mass_expiry_is_suspended_until_heartbeats_resume() {
-        assertThat(simulateOverdueLeases(leaseIdRange(1, 16), 60)).hasSize(16);
-        assertThat(selfPreservation.state().held()).isEqualTo(16);
+    void few_probed_instances_are_kept_among_many_with_heartbeats() {
+        fleet(90, 30, 10);
+        cut(fleet(10, 0, 0), 0, 10);
+        assertThat(run(100)).isEqualTo(100);
+    }
 
-        clock.advance(Duration.ofSeconds(3)); // Simulates renewal: no lease is reported as overdue.
-        assertThat(selfPreservation.state().held()).isZero();
-        assertThat(simulateOverdueLeases(leaseIdRange(1, 3), 1)).isEmpty();
+    @Test
+    void gradual_return_keeps_the_rest_but_not_a_later_failure() {
+        List<Client> fleet = fleet(100, 30, 10);
+        cut(fleet, 0, 25);
+        run(40);
+        fleet.subList(0, 20).forEach(one -> one.setReachable(true));
+        assertThat(run(200)).isEqualTo(100);
+        cut(fleet, 99, 100);
+        assertThat(run(31)).isEqualTo(99);
+        fleet.subList(20, 23).forEach(one -> one.setReachable(true));
+        assertThat(run(59)).isEqualTo(99);
+        assertThat(run(12)).isEqualTo(97);
+    }
+
+    @Test
+    void namespaces_are_counted_and_released_separately() {
+        cut(fleet("test", 8, 5, 1), 0, 8);
+        cut(fleet("dev", 4, 5, 1), 0, 4);
+        cut(fleet("prod", 200, 10, 3), 0, 1);
+        assertThat(run(11)).isEqualTo(211);
+        guard.release("test"::equals);
+        assertThat(run(1)).isEqualTo(203);
+        cut(fleet("test", 8, 5, 1), 0, 8);
+        assertThat(run(60)).isEqualTo(203);
+        cut(fleet("test", 8, 5, 1), 0, 8);
+        assertThat(run(10)).isEqualTo(211);
     }
 
     @Test
     void expiries_within_the_window_count_together() {
-        for (int i = 1; i <= 15; i++) {
-            assertThat(simulateOverdueLeases(leaseIdRange(i, i), 2)).isEmpty();
+        List<Client> fleet = fleet(100, 3, 1);
+        for (int i = 0; i < 17; i++) {
+            cut(fleet, i, i + 1);
+            run(3);
         }
-        assertThat(simulateOverdueLeases(leaseIdRange(16, 17), 2)).containsExactly(16L, 17L);
-        assertThat(simulateOverdueLeases(leaseIdRange(16, 17), 60)).isEmpty();
+        assertThat(run(5)).isEqualTo(85);
+        assertThat(run(60)).isEqualTo(83);
     }
 
     @Test
-    void three_instances_can_expire_even_in_a_small_fleet() {
-        resetWithInstances(RegistryRules.DEFAULTS, 5);
-        assertThat(simulateOverdueLeases(leaseIdRange(1, 3), 1)).isEmpty();
-        assertThat(simulateOverdueLeases(leaseIdRange(4, 4), 1)).hasSize(1);
-    }
-
-    @Test
-    void self_preservation_ends_on_request_or_after_the_maximum_duration() {
-        assertThat(simulateOverdueLeases(leaseIdRange(1, 50), 5)).hasSize(50);
-        selfPreservation.release();
-        assertThat(simulateOverdueLeases(leaseIdRange(1, 50), 1)).isEmpty();
-
-        clock.advance(Duration.ofHours(1));
-        assertThat(simulateOverdueLeases(leaseIdRange(51, 100), 590)).hasSize(50);
-        assertThat(simulateOverdueLeases(leaseIdRange(51, 100), 20)).isEmpty();
+    void deregistrations_and_old_failures_do_not_count() {
+        cut(fleet(10, 600, 10), 0, 10);
+        List<Client> fleet = fleet(30, 3, 1);
+        run(400);
+        fleet.subList(10, 30).forEach(Client::remove);
+        cut(fleet, 0, 1);
+        assertThat(run(4)).isEqualTo(19);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {-3600, 3600})
-    void wall_clock_jump_does_not_change_the_maximum_self_preservation_duration(int seconds) {
-        simulateOverdueLeases(leaseIdRange(1, 50), 5);
-        clock.stepWallClock(Duration.ofSeconds(seconds));
-
-        assertThat(simulateOverdueLeases(leaseIdRange(1, 50), 585)).hasSize(50);
-        assertThat(simulateOverdueLeases(leaseIdRange(1, 50), 20)).isEmpty();
-    }
-
-    @Test
-    void new_leader_inherits_the_elapsed_self_preservation_time() {
-        selfPreservation.inherit(42, 590);
-
-        assertThat(simulateOverdueLeases(leaseIdRange(1, 50), 5)).hasSize(50);
-        assertThat(selfPreservation.state().sinceMillis()).isEqualTo(42);
-        assertThat(simulateOverdueLeases(leaseIdRange(1, 50), 10)).isEmpty();
-    }
-
-    @ParameterizedTest(name = "the port changes by {0} with each restart")
-    @ValueSource(ints = {0, 1})
-    void crash_looping_process_counts_as_one_expiry(int portStep) {
-        resetWithInstances(RegistryRules.DEFAULTS, 10);
-        for (int run = 0; run < 40; run++) {
-            registerInstance(100 + run, "10.0.1.1", 8000 + run * portStep);
-            assertThat(simulateOverdueLeases(leaseIdRange(Math.max(100, 97 + run), 97 + run), 1))
-                    .isEmpty();
+    void leader_changes_and_wall_clock_jumps_do_not_change_the_maximum_duration(int seconds) {
+        List<Client> fleet = fleet(40, 3, 1);
+        cut(fleet, 0, 20);
+        run(5);
+        fleet.subList(0, 15).forEach(one -> one.setReachable(true));
+        for (int i = 0; i < 5; i++) {
+            changeLeader();
+            clock.stepWallClock(Duration.ofSeconds(seconds));
+            assertThat(run(119)).isEqualTo(40);
         }
-
-        assertThat(simulateOverdueLeases(leaseIdRange(1, 1), 1)).isEmpty();
+        assertThat(run(10)).isEqualTo(35);
+        assertThat(guard.state().holds()).isEmpty();
     }
 
-    @Test
-    void crash_loop_slower_than_its_ttl_counts_as_one_expiry() {
-        resetWithInstances(RegistryRules.DEFAULTS, 10);
-        for (int run = 0; run < 10; run++) {
-            registerInstance(100 + run, "10.0.1.1", 8000 + run);
-            clock.advance(Duration.ofSeconds(3));
-            assertThat(simulateOverdueLeases(leaseIdRange(100 + run, 100 + run), 1))
-                    .isEmpty();
+    @ParameterizedTest(name = "the port changes by {0} every {1} s")
+    @CsvSource({"0,1", "1,1", "1,4"})
+    void crash_looping_process_counts_once(int portStep, int seconds) {
+        List<Client> fleet = fleet(10, 3, 1);
+        for (int i = 0; i < 20; i++) {
+            onOneHost(8000 + i * portStep).setReachable(false);
+            assertThat(run(seconds)).isLessThanOrEqualTo(13);
         }
+        cut(fleet, 0, 1);
+        assertThat(run(4)).isEqualTo(9);
     }
 
     @Test
-    void crash_loop_expiries_after_a_failover_do_not_trigger_self_preservation() {
-        resetWithInstances(RegistryRules.DEFAULTS, 10);
-        for (int run = 0; run < 6; run++) {
-            registerInstance(100 + run, "10.0.1.1", 8000 + run);
-            clock.advance(Duration.ofMillis(500));
+    void crash_loop_before_a_failover_counts_once() {
+        fleet(10, 3, 1);
+        for (int i = 0; i < 6; i++) {
+            onOneHost(8000 + i).setReachable(false);
+            run(0.5);
         }
-        clock.advance(Duration.ofSeconds(2));
-        selfPreservation.onElected();
-        clock.advance(Duration.ofSeconds(3));
-
-        assertThat(simulateOverdueLeases(leaseIdRange(100, 105), 1)).isEmpty();
-    }
-
-    @Test
-    void last_instance_of_a_crash_loop_is_not_counted_as_another_expiry() {
-        resetWithInstances(RegistryRules.DEFAULTS, 10);
-        registerInstance(100, "10.0.1.1", 8000);
-        clock.advance(Duration.ofSeconds(2));
-        registerInstance(101, "10.0.1.1", 8000);
-        assertThat(simulateOverdueLeases(leaseIdRange(100, 100), 4)).isEmpty();
-        assertThat(simulateOverdueLeases(leaseIdRange(101, 101), 1)).isEmpty();
-
-        assertThat(simulateOverdueLeases(leaseIdRange(1, 2), 1)).isEmpty();
+        changeLeader();
+        assertThat(run(5)).isEqualTo(10);
     }
 
     @Test
     void instances_on_the_same_host_count_separately() {
         for (int i = 0; i < 30; i++) {
-            registerInstance(200 + i, "10.0.1.1", 8000 + i);
-            clock.advance(Duration.ofSeconds(2));
+            onOneHost(8000 + i);
+            run(2);
         }
-        clock.advance(Duration.ofMinutes(1));
+        cut(List.copyOf(clients.values()), 0, 30);
+        assertThat(run(10)).isEqualTo(30);
+    }
 
-        assertThat(simulateOverdueLeases(leaseIdRange(200, 229), 5)).hasSize(30);
+    @ParameterizedTest
+    @CsvSource({"true,50,50", "true,51,100", "false,100,0"})
+    void thresholds_are_configurable(boolean isOn, int dead, int remaining) {
+        guard = create(new RegistryRules(isOn, 50, 0, Duration.ofSeconds(5), Duration.ofSeconds(20), Duration.ZERO));
+        cut(fleet(100, 3, 1), 0, dead);
+        assertThat(run(20)).isEqualTo(remaining);
+        assertThat(run(5)).isEqualTo(100 - dead);
     }
 
     @Test
-    void thresholds_are_configurable() {
-        resetWithInstances(
-                new RegistryRules(true, 50, 0, Duration.ofSeconds(5), Duration.ofSeconds(20), Duration.ofMinutes(1)),
-                100);
-        assertThat(simulateOverdueLeases(leaseIdRange(1, 50), 10)).isEmpty();
-        assertThat(simulateOverdueLeases(leaseIdRange(51, 76), 15)).hasSize(26);
-        assertThat(simulateOverdueLeases(leaseIdRange(51, 76), 10)).isEmpty();
-
-        resetWithInstances(
-                new RegistryRules(false, 15, 3, Duration.ofMinutes(1), Duration.ofMinutes(10), Duration.ofMinutes(1)),
-                100);
-        assertThat(simulateOverdueLeases(leaseIdRange(1, 100), 1)).isEmpty();
+    void large_namespace_is_sampled_and_only_when_a_removal_is_due() {
+        int size = Integer.getInteger("fairlead.guard.instances", 12_000);
+        List<Client> fleet = fleet(size, 3, 1);
+        run(2);
+        assertThat(timerReads).isZero();
+        cut(fleet, 0, 1);
+        assertThat(run(4)).isEqualTo(size - 1);
+        assertThat(timerReads).isLessThan(5_100);
+        cut(fleet, 1, size / 5);
+        assertThat(run(6)).isEqualTo(size - 1);
     }
 
     @Test
     void expiry_of_leases_without_an_instance_is_never_suspended() {
-        assertThat(selfPreservation.holds(4711)).isFalse();
+        cut(fleet(10, 3, 1), 0, 10);
+        run(5);
+        assertThat(guard.holds(4711)).isFalse();
     }
 }
