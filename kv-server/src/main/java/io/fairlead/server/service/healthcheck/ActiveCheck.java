@@ -17,18 +17,23 @@ import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
+import io.fairlead.server.service.registry.SelfPreservation;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Probes one check of an instance, and records the changes of its status. The instance is deregistered only after this
- * member has seen the check fail for all of its time; time without probes does not count. A probe that the member does
- * not send is not a failure of the instance.
+ * Probes one check of an instance, and records the changes of its status. A probe that the member does not send is not
+ * a failure of the instance.
+ *
+ * <p>The instance's owner always probes, and the other members do while the check is critical. One that reaches the
+ * instance then decides the status, until it fails too or the owner succeeds. A member votes for the removal when its probe
+ * fails and it, or another member, has seen only failures for all of the check's time. See {@link ProbeReports}.
  *
  * <p><b>Threads:</b> the worker of its scheduler.
  */
@@ -50,18 +55,28 @@ final class ActiveCheck implements TaskScheduler.Task {
     private final Context context;
     private final Subject subject;
     private final long hash;
-    private final boolean hasResult;
+    private final boolean isTakeover;
     private final ResultCounter counter = new ResultCounter();
     private @Nullable Long criticalSinceNanos;
     private @Nullable Long writtenNanos;
     private @Nullable Long explainedNanos;
     private boolean isSlow;
+    private boolean isCancelled;
+    private boolean hasVoted;
+
+    /** Votes up to this revision are about an earlier failure. */
+    private long recoveredRevision;
+
+    /** Null until this member has made a report. */
+    private @Nullable String reportPrefix;
 
     /** What all checks share. */
     record Context(
             Replica replica,
             Registry registry,
+            SelfPreservation selfPreservation,
             ProberRoster roster,
+            ProbeReports reports,
             InstanceProbe probe,
             Worker worker,
             TaskStatistics statistics) {}
@@ -79,11 +94,13 @@ final class ActiveCheck implements TaskScheduler.Task {
         }
     }
 
-    private ActiveCheck(Context context, ProberRoster.Share share, Instance instance, List<Check> checks) {
+    private ActiveCheck(Context context, ProberRoster.Share share, RegisteredInstance registered, List<Check> checks) {
+        Instance instance = registered.instance();
         this.context = context;
+        recoveredRevision = registered.revision();
         subject = Subject.of(share, instance, checks);
         hash = ProberRoster.mix(31L * instance.key().hashCode() + subject.ids.hashCode());
-        hasResult = !checks.get(0).output().isEmpty();
+        isTakeover = !checks.get(0).output().isEmpty() && context.roster.owns(instance);
     }
 
     /** The probes of an instance that this member has to run. */
@@ -97,8 +114,37 @@ final class ActiveCheck implements TaskScheduler.Task {
             return List.of();
         }
         return (share.isOfLeader() ? Stream.of(checks) : checks.stream().map(List::of))
-                .<TaskScheduler.Task>map(together -> new ActiveCheck(context, share, instance, together))
+                .filter(together -> mustProbe(context, instance, together.get(0)))
+                .<TaskScheduler.Task>map(together -> new ActiveCheck(context, share, registered, together))
                 .toList();
+    }
+
+    private static boolean mustProbe(Context context, Instance instance, Check check) {
+        return context.roster.owns(instance)
+                || (check.status() == CheckStatus.CRITICAL && !check.output().isEmpty())
+                || context.reports.substitutes(instance, check.id());
+    }
+
+    @Override
+    public void onRecord(RegisteredInstance registered) {
+        Check check = registered.instance().findCheck(subject.ids.get(0));
+        if (check == null || check.status() != CheckStatus.CRITICAL) {
+            criticalSinceNanos = null;
+            recoveredRevision = registered.revision();
+        }
+    }
+
+    @Override
+    public void onCancelled() {
+        isCancelled = true;
+        abandonReports();
+    }
+
+    private void abandonReports() {
+        if (reportPrefix != null) {
+            context.reports.abandon(reportPrefix);
+            reportPrefix = null;
+        }
     }
 
     @Override
@@ -108,7 +154,7 @@ final class ActiveCheck implements TaskScheduler.Task {
 
     @Override
     public long firstDelayNanos() {
-        return hasResult ? Math.floorMod(hash, Math.min(intervalNanos(), TAKEOVER_NANOS)) : 0;
+        return isTakeover ? Math.floorMod(hash, Math.min(intervalNanos(), TAKEOVER_NANOS)) : 0;
     }
 
     @Override
@@ -135,6 +181,7 @@ final class ActiveCheck implements TaskScheduler.Task {
     public CompletionStage<Long> run(RegisteredInstance registered) {
         Instance instance = registered.instance();
         long startedNanos = context.replica.nanoTime();
+        hasVoted = false;
         return checksIn(instance).stream()
                 .map(check -> probe(instance, check))
                 .reduce(ActiveCheck::worse)
@@ -179,7 +226,7 @@ final class ActiveCheck implements TaskScheduler.Task {
         context.statistics.onResult(result.status());
         RegisteredInstance registered = context.registry.peek(key);
         List<Check> checks = registered == null ? List.of() : checksIn(registered.instance());
-        if (registered == null || checks.isEmpty()) {
+        if (isCancelled || registered == null || checks.isEmpty()) {
             return completedFuture(false);
         }
         Check check = checks.get(0);
@@ -190,17 +237,84 @@ final class ActiveCheck implements TaskScheduler.Task {
         } else if (criticalSinceNanos == null) {
             criticalSinceNanos = now;
         }
-        if (decided != null && isNews(check, decided, result, now)) {
-            writtenNanos = now;
-            return write(key, decided, result.summary() + result.detail(), reason(check, result), MAX_WRITES);
-        }
         // By the start of the probe: one that timed out while this process was paused must not be the last.
-        FencingToken token = nanosUntilEviction(startedNanos) > 0 || key.isNode()
-                ? null
-                : context.roster.tokenFor(subject.share, registered);
-        return token == null
+        boolean isOverdue = nanosUntilEviction(startedNanos) <= 0 && !key.isNode();
+        boolean isNews = decided != null && isNews(check, decided, result, now);
+        Supplier<CompletionStage<Boolean>> record = () -> {
+            if (!isNews) {
+                return completedFuture(false);
+            }
+            writtenNanos = now;
+            return write(key, status, result.summary() + result.detail(), reason(check, result), MAX_WRITES);
+        };
+        if (subject.share.isOfLeader()) {
+            return isOverdue && !isNews ? evictAlone(registered) : record.get();
+        }
+        ProbeReports.OfCheck reports = context.reports.read(registered.instance(), check.id());
+        return result.status() == CheckStatus.CRITICAL
+                ? onFailure(registered, reports, status, isOverdue, record)
+                : onSuccess(registered, reports, decided != null, record);
+    }
+
+    private CompletionStage<?> onSuccess(
+            RegisteredInstance registered,
+            ProbeReports.OfCheck reports,
+            boolean isDecided,
+            Supplier<CompletionStage<Boolean>> record) {
+        if (!isDecided) {
+            return reports.clearVotes();
+        }
+        if (context.roster.owns(registered.instance())) {
+            return record.get().thenCombine(reports.clear(), Boolean::logicalAnd);
+        }
+        boolean isCritical = checksIn(registered.instance()).get(0).status() == CheckStatus.CRITICAL;
+        if (reports.hasOtherSubstitute() || (!isCritical && !reports.isSubstitute())) {
+            abandonReports();
+            return reports.clearVotes();
+        }
+        reportPrefix = reports.prefix;
+        return reports.clearVotes()
+                .thenCombine(reports.substitute(), (cleared, isSubstitute) -> isSubstitute)
+                .thenComposeAsync(
+                        isSubstitute -> isSubstitute ? record.get() : completedFuture(false), context.worker::execute);
+    }
+
+    private CompletionStage<?> onFailure(
+            RegisteredInstance registered,
+            ProbeReports.OfCheck reports,
+            CheckStatus status,
+            boolean isOverdue,
+            Supplier<CompletionStage<Boolean>> record) {
+        if (reports.hasOtherSubstitute()) {
+            abandonReports();
+            criticalSinceNanos = null;
+            return completedFuture(false);
+        }
+        if (reports.isSubstitute()) {
+            return record.get()
+                    .thenComposeAsync(
+                            any -> status == CheckStatus.CRITICAL ? reports.clear() : completedFuture(false),
+                            context.worker::execute);
+        }
+        CompletionStage<Boolean> recorded =
+                context.roster.owns(registered.instance()) ? record.get() : completedFuture(false);
+        boolean votes = checksIn(registered.instance()).get(0).status() == CheckStatus.CRITICAL
+                && (isOverdue || reports.hasVoteAfter(recoveredRevision));
+        return votes ? recorded.thenCombine(vote(registered, reports), Boolean::logicalAnd) : recorded;
+    }
+
+    private CompletionStage<Boolean> vote(RegisteredInstance registered, ProbeReports.OfCheck reports) {
+        reportPrefix = reports.prefix;
+        hasVoted = true;
+        return reports.vote(registered.revision());
+    }
+
+    /** Below feature level 2, no other member probes. */
+    private CompletionStage<Boolean> evictAlone(RegisteredInstance registered) {
+        FencingToken token = context.roster.tokenFor(subject.share, registered);
+        return token == null || context.selfPreservation.holds(registered)
                 ? completedFuture(false)
-                : context.registry.evict(token, key, "health check failed for too long");
+                : context.registry.evict(token, registered.instance().key(), "health check failed for too long");
     }
 
     /** Records the reason. The check keeps its status, unless it would stay critical forever. */
@@ -209,11 +323,19 @@ final class ActiveCheck implements TaskScheduler.Task {
         context.statistics.onSkipped();
         RegisteredInstance registered = context.registry.peek(key);
         List<Check> checks = registered == null ? List.of() : checksIn(registered.instance());
-        if (registered == null || checks.isEmpty()) {
+        if (isCancelled || registered == null || checks.isEmpty()) {
             return completedFuture(false);
         }
         Check check = checks.get(0);
         boolean isBlocked = cause instanceof NotProbedException known && known.isPermanent();
+        ProbeReports.OfCheck reports = context.reports.read(registered.instance(), check.id());
+        if (isBlocked && check.status() == CheckStatus.CRITICAL && reports.hasVoteAfter(recoveredRevision)) {
+            return vote(registered, reports); // A member that never probes this target must not prevent its removal.
+        }
+        abandonReports();
+        if (reports.hasOtherSubstitute() || !context.roster.owns(registered.instance())) {
+            return completedFuture(false);
+        }
         CheckStatus status = isBlocked
                         && check.status() == CheckStatus.CRITICAL
                         && !registered.instance().hasReportedStatusOf(check)
@@ -253,7 +375,7 @@ final class ActiveCheck implements TaskScheduler.Task {
                 registered == null || checksIn(registered.instance()).isEmpty()
                         ? null
                         : context.roster.tokenFor(subject.share, registered);
-        if (token == null || tries == 0) {
+        if (registered == null || token == null || tries == 0 || !decidesStatus(registered.instance(), status)) {
             return completedFuture(false);
         }
         return context.registry
@@ -269,6 +391,14 @@ final class ActiveCheck implements TaskScheduler.Task {
                                 .awaitRevision(context.replica.revision())
                                 .thenComposeAsync(
                                         any -> write(key, status, output, reason, tries - 1), context.worker::execute));
+    }
+
+    /** Is asked again before each attempt to write, because the roles can have changed. */
+    private boolean decidesStatus(Instance instance, CheckStatus status) {
+        ProbeReports.OfCheck reports = context.reports.read(instance, subject.ids.get(0));
+        return context.roster.owns(instance)
+                ? status != CheckStatus.CRITICAL || !reports.hasOtherSubstitute()
+                : reports.isSubstitute();
     }
 
     private static String reason(Check before, ProbeResult result) {
@@ -295,7 +425,7 @@ final class ActiveCheck implements TaskScheduler.Task {
     private long nextDelayNanos() {
         long now = context.replica.nanoTime();
         long untilProbe = intervalNanos() - Math.floorMod(now - (hash >> 2), intervalNanos());
-        long untilEviction = nanosUntilEviction(now);
+        long untilEviction = hasVoted ? Long.MAX_VALUE : nanosUntilEviction(now);
         return untilEviction > 0 ? Math.min(untilProbe, untilEviction) : Math.min(untilProbe, SLOW_NANOS);
     }
 }

@@ -6,6 +6,7 @@ import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.Member;
+import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
@@ -21,9 +22,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,6 +47,10 @@ final class ProberRoster {
     private static final String KEY_PREFIX = "@sys/registry/probers/";
 
     private static final Pattern MEMBER_ID = Pattern.compile("[0-9a-f]{1,16}");
+
+    /** The value of a member's key. It is empty for earlier releases, which do not know {@link ProbeReports}. */
+    private static final ByteString READS_REPORTS = ByteString.copyFromUtf8("reports");
+
     private static final long LEASE_SECONDS = 3;
     private static final long RENEWAL_NANOS = 500_000_000;
 
@@ -56,6 +63,7 @@ final class ProberRoster {
     private long lease;
     private long validUntilNanos;
     private List<Long> members = List.of();
+    private List<Long> reportReaders = List.of();
     private Map<String, List<Long>> membersByHost = Map.of();
     private @Nullable Share share;
     private long epoch = 1;
@@ -73,7 +81,7 @@ final class ProberRoster {
         }
     }
 
-    /** {@code onChange} runs when this member may have got a share. */
+    /** {@code onChange} runs regularly, and when this member may have got a share. */
     ProberRoster(Replica replica, Registry registry, Worker worker, Runnable onChange) {
         this.replica = replica;
         this.registry = registry;
@@ -86,17 +94,42 @@ final class ProberRoster {
         return epoch;
     }
 
-    /** This member's share, if it includes the instance. The first call makes the member apply for a share. */
+    /** The lease of this member's key; 0 if it has none. */
+    long lease() {
+        return lease;
+    }
+
+    /** This member's share, if it may probe the instance. The first call makes the member apply for a share. */
     @Nullable Share shareWith(Instance instance) {
         if (!isNeeded) {
             isNeeded = true;
             worker.execute(this::tick);
         }
-        return share != null
-                        && (share.isOfLeader()
-                                || ownerOf(instance.key(), candidatesFor(instance)) == replica.memberId())
+        if (share == null || share.isOfLeader()) {
+            return share;
+        }
+        List<Long> candidates = candidatesFor(instance);
+        return candidates.contains(replica.memberId()) && reportReaders.contains(ownerOf(instance.key(), candidates))
                 ? share
                 : null;
+    }
+
+    /** Whether this member probes the instance even while its checks pass. */
+    boolean owns(Instance instance) {
+        return share != null
+                && (share.isOfLeader() || ownerOf(instance.key(), candidatesFor(instance)) == replica.memberId());
+    }
+
+    /** Whether all members that may probe an instance agree. One is not enough, unless no other could probe it. */
+    boolean allAgree(Instance instance, Predicate<Long> agrees) {
+        read();
+        List<Long> candidates = candidatesFor(instance);
+        boolean needsTwo = localMembers(instance).isEmpty()
+                && MemberNodes.membersOf(replica).stream()
+                                .filter(member -> !member.getIsLearner())
+                                .count()
+                        > 1;
+        return candidates.size() >= (needsTwo ? 2 : 1) && candidates.stream().allMatch(agrees);
     }
 
     /**
@@ -114,13 +147,16 @@ final class ProberRoster {
                         replica.term(), observed.revision(), StoreOps.unchanged(ownKey(), expected.keyRevision));
     }
 
-    /** Only a member on the registering host reaches a service that listens on the loopback interface. */
     private List<Long> candidatesFor(Instance instance) {
+        return localMembers(instance).orElse(members);
+    }
+
+    /** Only a member on the registering host reaches a service that listens on the loopback interface. */
+    private Optional<List<Long>> localMembers(Instance instance) {
         return instance.checks().stream()
                 .flatMap(check ->
                         Stream.ofNullable(membersByHost.get(check.definition().localHost())))
-                .findFirst()
-                .orElse(members);
+                .findFirst();
     }
 
     private Map<String, List<Long>> groupByHost(List<Long> present) {
@@ -194,9 +230,10 @@ final class ProberRoster {
     /** Writes this member's key, and returns its lease. A full store must still detect failed instances. */
     private CompletionStage<Long> join() {
         long granted = replica.randomId();
-        AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder().setIgnoresQuota(true);
+        AtomicWriteRequest.Builder write =
+                AtomicWriteRequest.newBuilder().setIgnoresQuota(true).setChangesHealth(true);
         write.addGrantsBuilder().setID(granted).setTTL(LEASE_SECONDS);
-        write.getTxnBuilder().addSuccess(StoreOps.put(ownKey(), ByteString.EMPTY, granted));
+        write.getTxnBuilder().addSuccess(StoreOps.put(ownKey(), READS_REPORTS, granted));
         return AtomicWrites.execute(replica, Caller.SERVER, write.build()).thenApply(any -> granted);
     }
 
@@ -206,19 +243,9 @@ final class ProberRoster {
             update(List.of(), replica.leaderTerm(), 0);
             return;
         }
-        // A short local read completes at once.
-        List<KeyValue> keys = replica.read(
-                        Caller.SERVER,
-                        Need.NOTHING,
-                        Replica.Freshness.LOCAL,
-                        Replica.Length.SHORT,
-                        store -> StoreOps.read(
-                                        store, StoreOps.prefix(KEY_PREFIX).setLimit(256))
-                                .getKvsList())
-                .exceptionally(unreadable -> List.of())
-                .toCompletableFuture()
-                .getNow(List.of());
+        List<KeyValue> keys = readKeys(StoreOps.prefix(KEY_PREFIX).setLimit(256));
         List<Long> present = new ArrayList<>();
+        List<Long> readers = new ArrayList<>();
         long ownRevision = 0;
         for (KeyValue key : keys) {
             String name = key.getKey().toStringUtf8();
@@ -228,14 +255,35 @@ final class ProberRoster {
                             .matcher(name)
                             .region(KEY_PREFIX.length(), name.length())
                             .matches()) {
-                present.add(Long.parseUnsignedLong(name.substring(KEY_PREFIX.length()), 16));
+                long member = Long.parseUnsignedLong(name.substring(KEY_PREFIX.length()), 16);
+                present.add(member);
+                if (!key.getValue().isEmpty()) {
+                    readers.add(member);
+                }
                 ownRevision = key.getLease() == lease && name.equals(ownKey()) ? key.getModRevision() : ownRevision;
             }
+        }
+        if (!readers.equals(reportReaders)) {
+            reportReaders = readers;
+            epoch++;
         }
         if (ownRevision == 0 && !isRenewing) {
             lease = 0;
         }
         update(present, 0, replica.nanoTime() - validUntilNanos < 0 ? ownRevision : 0);
+    }
+
+    /** Reads this member's store. A short local read completes at once. */
+    List<KeyValue> readKeys(RangeRequest.Builder range) {
+        return replica.read(
+                        Caller.SERVER,
+                        Need.NOTHING,
+                        Replica.Freshness.LOCAL,
+                        Replica.Length.SHORT,
+                        store -> StoreOps.read(store, range).getKvsList())
+                .exceptionally(unreadable -> List.of())
+                .toCompletableFuture()
+                .getNow(List.of());
     }
 
     private void update(List<Long> present, long term, long keyRevision) {

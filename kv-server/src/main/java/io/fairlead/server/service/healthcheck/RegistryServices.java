@@ -42,14 +42,17 @@ public final class RegistryServices implements AutoCloseable {
         worker = workers.start("registry");
         checksWorker = workers.start("checks");
         registry = new Registry(replica, clock, worker, minTtlSeconds, rules, selfPreservation);
-        new ProbeTasks(replica, registry, checksWorker, probe, probeStatistics).start();
+        ProbeTasks probes = new ProbeTasks(replica, registry, selfPreservation, checksWorker, probe, probeStatistics);
+        probes.start();
         TaskQueue monitors =
                 new TaskQueue(checksWorker, replica::nanoTime, () -> MAX_MONITORS, new TaskStatistics(() -> {}));
-        new TaskScheduler(registry, checksWorker, monitors, new LeaderTasks(replica, registry)).start();
+        new TaskScheduler(registry, checksWorker, monitors, new LeaderTasks(replica, registry, probes.context()))
+                .start();
     }
 
-    /** The leader watches over the checks that clients report. */
-    private record LeaderTasks(Replica replica, Registry registry) implements TaskScheduler.Source {
+    /** The leader watches over the checks that clients report, and removes instances for critical checks. */
+    private record LeaderTasks(Replica replica, Registry registry, ActiveCheck.Context context)
+            implements TaskScheduler.Source {
         @Override
         public long epoch() {
             return replica.leaderTerm();
@@ -62,8 +65,7 @@ public final class RegistryServices implements AutoCloseable {
                     ? List.of()
                     : Stream.<TaskScheduler.Task>concat(
                                     MissedHeartbeatMonitor.of(replica, registry, term, registered),
-                                    CriticalCheckMonitor.of(
-                                            registry, replica.leaseClock(), term, registered.instance()))
+                                    CriticalCheckMonitor.of(context, term, registered))
                             .toList();
         }
     }

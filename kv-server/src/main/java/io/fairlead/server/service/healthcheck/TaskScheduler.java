@@ -1,7 +1,10 @@
 package io.fairlead.server.service.healthcheck;
 
+import io.fairlead.kv.KvError;
 import io.fairlead.raft.spi.Worker;
+import io.fairlead.server.common.Failures;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
@@ -30,6 +33,7 @@ import org.slf4j.LoggerFactory;
 final class TaskScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(TaskScheduler.class);
     private static final long TICK_NANOS = 250_000_000;
+    private static final long WARNING_NANOS = 10_000_000_000L;
 
     /** With more changes than this waiting for the worker, a scan replaces the further ones. */
     private static final int MAX_QUEUED_CHANGES = 4_096;
@@ -42,6 +46,7 @@ final class TaskScheduler {
     private final Map<InstanceKey, List<Entry>> entries = new LinkedHashMap<>();
     private volatile long epoch;
     private volatile boolean needsScan;
+    private boolean hasWarned;
 
     /** Decides which tasks there are. */
     interface Source {
@@ -62,6 +67,12 @@ final class TaskScheduler {
 
         /** Runs once, and returns the nanoseconds until the next run. */
         CompletionStage<Long> run(RegisteredInstance instance);
+
+        /** Called with the present record while the task continues. */
+        default void onRecord(RegisteredInstance instance) {}
+
+        /** Called when the task ends. A run may still be in progress. */
+        default void onCancelled() {}
 
         /** Whether the next run is expected to take long. */
         default boolean isSlow() {
@@ -91,10 +102,12 @@ final class TaskScheduler {
             }
             return CompletableFuture.completedFuture(instance)
                     .thenCompose(task::run)
-                    .exceptionally(failure -> {
-                        LOG.debug("health check task failed and will be retried: instance={}", key, failure);
-                        return 4 * TICK_NANOS;
-                    });
+                    .exceptionallyAsync(
+                            failure -> {
+                                logFailure(key, failure);
+                                return 4 * TICK_NANOS;
+                            },
+                            worker::execute);
         }
     }
 
@@ -136,6 +149,21 @@ final class TaskScheduler {
         return registered != null
                 && (registered.instance().silence() != null
                         || !registered.instance().checks().isEmpty());
+    }
+
+    private void logFailure(InstanceKey key, Throwable failure) {
+        if (!hasWarned
+                && Failures.unwrap(failure) instanceof RefusedException refused
+                && refused.reason() != KvError.LEADER_CHANGED) {
+            hasWarned = true;
+            worker.schedule(WARNING_NANOS, () -> hasWarned = false);
+            LOG.warn(
+                    "cannot record the health of an instance; will retry: instance={} cause={}",
+                    key,
+                    refused.getMessage());
+        } else {
+            LOG.debug("health check task failed and will be retried: instance={}", key, failure);
+        }
     }
 
     private void tick() {
@@ -184,9 +212,11 @@ final class TaskScheduler {
         }
         List<Entry> kept = new ArrayList<>();
         for (Entry entry : entries.getOrDefault(key, List.of())) {
-            if (wanted.remove(entry.task.subject()) == null) {
+            if (instance == null || wanted.remove(entry.task.subject()) == null) {
                 queue.cancel(entry);
+                entry.task.onCancelled();
             } else {
+                entry.task.onRecord(instance);
                 kept.add(entry);
             }
         }
