@@ -8,7 +8,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.adapter.consul.CatalogQueries.Audience;
 import io.fairlead.server.adapter.consul.CatalogQueries.View;
-import io.fairlead.server.adapter.consul.CatalogResponseCache.Document;
+import io.fairlead.server.adapter.consul.CatalogRenderer.Document;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.service.registry.Catalog;
@@ -164,7 +165,7 @@ final class AgentQueryRoutes {
                 .query()
                 .find("format")
                 .map("text"::equals)
-                .orElseGet(() -> CatalogResponseCache.acceptsText(view.request()));
+                .orElseGet(() -> CatalogRenderer.acceptsText(view.request()));
     }
 
     private static Document notFound(View view, String text, String json) {

@@ -6,7 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
-import io.fairlead.server.adapter.consul.CatalogResponseCache.Document;
+import io.fairlead.server.adapter.consul.CatalogRenderer.Document;
 import io.fairlead.server.adapter.shared.WaitGuard.Scope;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebHandler;
@@ -43,7 +43,7 @@ final class CatalogQueries {
     private final BlockingQueries blockingQueries;
     private final CallingHosts hosts;
     private final ConsulNamespaces namespaces;
-    private final CatalogResponseCache cache;
+    private final CatalogRenderer cache;
 
     /**
      * What a response is rendered from.
@@ -94,7 +94,7 @@ final class CatalogQueries {
         this.blockingQueries = blockingQueries;
         this.hosts = hosts;
         this.namespaces = namespaces;
-        this.cache = new CatalogResponseCache(replica.memory());
+        this.cache = new CatalogRenderer(replica.memory());
     }
 
     /** The path parameter {@code name}. */

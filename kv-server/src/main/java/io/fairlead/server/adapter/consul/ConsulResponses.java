@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.auth.Rights;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.OutcomeHeaders;
 import io.fairlead.server.api.http.RoutePolicy;
@@ -53,7 +54,7 @@ final class ConsulResponses {
 
     /** A response that is streamed unless it is short. */
     static WebResponse json(Stream<JsonStream.Part> parts) {
-        return WebResponse.of(200, WebResponse.JSON, new JsonStream(parts).toBody());
+        return JsonStream.of(parts).toResponse();
     }
 
     static WebResponse ofBoolean(boolean value) {

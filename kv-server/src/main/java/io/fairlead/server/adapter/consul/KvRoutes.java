@@ -5,7 +5,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Rights;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.adapter.shared.WaitGuard;
+import io.fairlead.server.api.http.BodyRenderer;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.RequestFields;
 import io.fairlead.server.api.http.WebException;
@@ -114,7 +116,7 @@ final class KvRoutes {
                     .withHeader("x-content-type-options", "nosniff")
                     .withHeader("content-security-policy", "sandbox");
         } else {
-            response = entriesResponse(Stream.of(key), JsonStream::toWholeBody);
+            response = entriesResponse(Stream.of(key), BodyRenderer::toWholeBody);
         }
         return new BlockingReads.IndexedResponse(
                 response, isModifyIndex ? key.modifyIndex : store.lastChange(names.watchedRanges(name, false, rights)));
@@ -133,16 +135,16 @@ final class KvRoutes {
             Stream<String> found = JsonStream.untilNull(() -> tree.nextName(separator));
             response = ConsulResponses.json(JsonStream.array(found, JsonGenerator::writeString));
         } else {
-            response = entriesResponse(JsonStream.untilNull(tree::nextKey), JsonStream::toBody);
+            response = entriesResponse(JsonStream.untilNull(tree::nextKey), BodyRenderer::toBody);
         }
         return new BlockingReads.IndexedResponse(
                 ConsulResponses.markFiltered(!names.mayReadTree(prefix, rights), rights, response),
                 store.lastChange(names.watchedRanges(prefix, true, rights)));
     }
 
-    private static WebResponse entriesResponse(Stream<KeyState> keys, Function<JsonStream, HttpBody> toBody) {
-        JsonStream entries = new JsonStream(JsonStream.array(keys, (json, key) -> writeEntry(json, key, true, 0)));
-        return WebResponse.of(200, WebResponse.JSON, toBody.apply(entries));
+    private static WebResponse entriesResponse(Stream<KeyState> keys, Function<BodyRenderer, HttpBody> toBody) {
+        JsonStream entries = JsonStream.of(JsonStream.array(keys, (json, key) -> writeEntry(json, key, true, 0)));
+        return WebResponse.of(200, WebResponse.JSON, toBody.apply(entries.renderer()));
     }
 
     /** Some clients misspell the parameter, and Consul accepts both spellings. */
@@ -373,7 +375,7 @@ final class KvRoutes {
                                 ? ofKeys
                                 : Stream.concat(ofKeys, others).sorted(Map.Entry.comparingByKey()),
                         (json, result) -> result.getValue().writeTo(json));
-        JsonStream whole = new JsonStream(JsonStream.between(
+        JsonStream whole = JsonStream.of(JsonStream.between(
                 json -> {
                     json.writeStartObject();
                     json.writeFieldName("Results");
@@ -392,7 +394,9 @@ final class KvRoutes {
         WebResponse response = WebResponse.of(
                 errors.isEmpty() ? 200 : 409,
                 WebResponse.JSON,
-                outcome.isReserved() ? whole.toWholeBody() : whole.toBody());
+                outcome.isReserved()
+                        ? whole.renderer().toWholeBody()
+                        : whole.renderer().toBody());
         return meta == null ? response : meta.addTo(response);
     }
 }

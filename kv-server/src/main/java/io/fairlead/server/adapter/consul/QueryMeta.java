@@ -21,7 +21,7 @@ record QueryMeta(boolean knowsLeader, long lastContactMillis) {
     }
 
     WebResponse addTo(WebResponse response) {
-        WebResponse aged = "HIT".equals(response.headers().get(CatalogResponseCache.HEADER))
+        WebResponse aged = "HIT".equals(response.headers().get(CatalogRenderer.HEADER))
                 ? response.withHeader("Age", Long.toString(lastContactMillis / 1000))
                 : response;
         return aged.withHeader("X-Consul-KnownLeader", Boolean.toString(knowsLeader))

@@ -6,6 +6,7 @@ import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.KeyValue;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.replica.RangeCursor;
 import io.fairlead.server.replica.StoreOps;
 import java.util.Optional;

@@ -5,6 +5,7 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.KeyValue;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.adapter.shared.WaitGuard;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;

@@ -6,10 +6,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.server.adapter.shared.RequestScopes;
+import io.fairlead.server.adapter.shared.ResponseCache;
+import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
-import io.fairlead.server.limits.BudgetedCache;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Replica;
@@ -31,7 +32,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 final class EurekaQueryHandler {
 
     private static final long MAP_ENTRY_BYTES = 48;
-    private static final long USER_CACHE_BYTES = 256;
+    private static final long CACHE_KEY_BYTES = 256;
     private static final long SCAN_COST_BYTES = 64 << 10;
 
     /** Heartbeats change no revision, but the full registry shows their times. */
@@ -58,30 +58,30 @@ final class EurekaQueryHandler {
     private final Replica replica;
     private final Registry registry;
     private final Clock clock;
-    private final MemoryBudget memory;
     private final RecentChanges recent;
     private final RenewalTimes renewals;
-    private final Map<CacheKey, SharedResponseCache> sharedCaches = new ConcurrentHashMap<>();
-    private final BudgetedCache<CacheKey, SharedResponseCache> userCaches;
-    private final BudgetedCache<Object, SharedResponseCache.Built> userResponses;
+    private final ResponseCache fullResponses;
+    private final ResponseCache deltaResponses;
 
     /** What a cached response depends on, apart from the registry. The user is empty for those who may read all. */
-    private record CacheKey(
-            RegistryScope scope, boolean isDelta, ResponseFormat format, String user, long authRevision) {
-        Duration maxAge() {
-            return isDelta ? DELTA_MAX_AGE : FULL_MAX_AGE;
+    private record CacheKey(RegistryScope scope, ResponseFormat format, String user, long authRevision) {
+        long heapBytes() {
+            return CACHE_KEY_BYTES
+                    + 2L
+                            * (user.length()
+                                    + scope.namespace().length()
+                                    + scope.group().length());
         }
     }
 
     EurekaQueryHandler(Replica replica, Registry registry, Clock clock, RenewalTimes renewals) {
         this.renewals = renewals;
         this.replica = replica;
-        this.memory = replica.memory();
-        this.userCaches = new BudgetedCache<>(memory);
-        this.userResponses = new BudgetedCache<>(memory);
+        this.fullResponses = new ResponseCache(replica.memory(), FULL_MAX_AGE);
+        this.deltaResponses = new ResponseCache(replica.memory(), DELTA_MAX_AGE);
         this.registry = registry;
         this.clock = clock;
-        this.recent = new RecentChanges(clock, memory);
+        this.recent = new RecentChanges(clock, replica.memory());
         registry.addListener(recent::add);
     }
 
@@ -131,51 +131,40 @@ final class EurekaQueryHandler {
             WebRequest request, boolean isDelta, BiFunction<RegistrySnapshot, RegistryScope, Applications> builder) {
         RegistryScope scope = RequestScopes.of(replica, request);
         ResponseFormat format = ResponseFormat.of(request);
-        return registry.list(request.caller(), scope.range(), Freshness.LOCAL)
-                .thenCompose(directory -> cacheFor(scope, isDelta, format, directory.filteredBy())
-                        .get(directory.revision(), () -> {
-                            Applications applications = builder.apply(directory, scope);
-                            CompletionStage<?> refreshed = refreshRenewals(format, applications.instances());
-                            // A delta carries changes to clients, so it does not wait for the leader.
-                            return (isDelta ? completedFuture(true) : refreshed)
-                                    .thenCompose(any ->
-                                            SharedBody.render(() -> format.source(writer(applications)), memory));
-                        }))
-                .thenApply(body -> format.response(body.forClient(
-                        request.headers().find("accept-encoding").orElse("").contains("gzip"))));
+        return registry.list(request.caller(), scope.range(), Freshness.LOCAL).thenCompose(directory -> {
+            CacheKey key = cacheKey(scope, format, directory.filteredBy());
+            return (isDelta ? deltaResponses : fullResponses)
+                    .get(
+                            request,
+                            key,
+                            key.heapBytes(),
+                            directory.revision(),
+                            () -> completedFuture(directory)
+                                    .thenComposeAsync(
+                                            same -> toSource(builder.apply(same, scope), isDelta, format),
+                                            WorkerPools.RENDER));
+        });
     }
 
-    /** Clients can name any number of scopes, so only the default one has caches that are never dropped. */
-    private SharedResponseCache cacheFor(
-            RegistryScope scope, boolean isDelta, ResponseFormat format, @Nullable Rights filter) {
-        if (filter != null) {
-            return userCache(new CacheKey(scope, isDelta, format, filter.user(), filter.revision()));
-        }
-        CacheKey key = new CacheKey(scope, isDelta, format, "", -1);
-        return scope.isDefault()
-                ? sharedCaches.computeIfAbsent(key, same -> new SharedResponseCache(same.maxAge(), memory))
-                : userCache(key);
+    private CompletionStage<ResponseCache.Source> toSource(
+            Applications applications, boolean isDelta, ResponseFormat format) {
+        ResponseCache.Source source = client -> format.response(HttpBody.streamed(format.source(writer(applications))))
+                .toFuture();
+        CompletionStage<?> refreshed = refreshRenewals(format, applications.instances());
+        // A delta carries changes to clients, so it does not wait for the leader.
+        return isDelta ? completedFuture(source) : refreshed.thenApply(any -> source);
     }
 
     /** The clients of a team have the same user, so they share responses too. */
-    private synchronized SharedResponseCache userCache(CacheKey key) {
-        if (recent.notePermissions(key.authRevision)) {
-            userCaches.clear();
-            userResponses.clear();
+    private CacheKey cacheKey(RegistryScope scope, ResponseFormat format, @Nullable Rights filter) {
+        if (filter == null) {
+            return new CacheKey(scope, format, "", -1);
         }
-        SharedResponseCache cache = userCaches.get(key);
-        if (cache == null) {
-            cache = new SharedResponseCache(key.maxAge(), userResponses, key);
-            userCaches.put(
-                    key,
-                    cache,
-                    USER_CACHE_BYTES
-                            + 2L
-                                    * (key.user.length()
-                                            + key.scope.namespace().length()
-                                            + key.scope.group().length()));
+        if (recent.notePermissions(filter.revision())) {
+            fullResponses.clear();
+            deltaResponses.clear();
         }
-        return cache;
+        return new CacheKey(scope, format, filter.user(), filter.revision());
     }
 
     CompletionStage<WebResponse> application(WebRequest request) {

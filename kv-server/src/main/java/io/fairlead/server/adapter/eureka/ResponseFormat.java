@@ -6,7 +6,6 @@ import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.service.registry.RegisteredInstance;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.function.ToLongFunction;
@@ -21,9 +20,6 @@ record ResponseFormat(boolean isJson, boolean isCompact) {
     static final ResponseFormat JSON = new ResponseFormat(true, false);
 
     private static final String XML = "application/xml";
-
-    /** Longer responses are streamed, off the event loop. */
-    private static final int MAX_INLINE_BYTES = 256 << 10;
 
     /** Writes the body of a response. It may be opened more than once. */
     interface BodyWriter {
@@ -68,18 +64,7 @@ record ResponseFormat(boolean isJson, boolean isCompact) {
 
     /** Builds a response, or streams it if it is large. */
     WebResponse response(BodyWriter body) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try {
-            BodySource.Step step = writer(body).open(bytes);
-            while (step.writeNext()) {
-                if (bytes.size() > MAX_INLINE_BYTES) {
-                    return response(HttpBody.streamed(source(body)));
-                }
-            }
-        } catch (IOException e) {
-            throw new IllegalStateException("cannot serialize the response", e);
-        }
-        return response(HttpBody.of(bytes.toByteArray()));
+        return response(writer(body).renderer().toBody());
     }
 
     WebResponse response(HttpBody content) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.BodySource;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebResponse;
@@ -59,7 +60,7 @@ record ConfigSearch(Replica replica, ConfigCenter center) {
         reserve(
                 request,
                 documents.stream().mapToLong(DocumentSummary::heapBytes).sum());
-        return JsonRenderer.lazy(documents, one -> ConfigJson.of(request).summary(one.id(), one.version()));
+        return JsonStream.lazy(documents, one -> ConfigJson.of(request).summary(one.id(), one.version()));
     }
 
     private static void reserve(NacosHttpRequest request, long keptBytes) {

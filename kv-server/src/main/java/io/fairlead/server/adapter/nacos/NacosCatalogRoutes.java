@@ -1,6 +1,7 @@
 package io.fairlead.server.adapter.nacos;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import java.util.ArrayList;
@@ -93,7 +94,7 @@ record NacosCatalogRoutes(NacosCatalog catalog) {
                             Function<NacosService, Object> view =
                                     one -> withInstances ? withHosts(one, request.version()) : summary(one);
                             return withInstances && request.version() == 1
-                                    ? JsonRenderer.lazy(request.page(found), view)
+                                    ? JsonStream.lazy(request.page(found), view)
                                     : NamingParams.page(request, "serviceList", found, view);
                         },
                         WorkerPools.RENDER);
@@ -122,7 +123,7 @@ record NacosCatalogRoutes(NacosCatalog catalog) {
         service.clusters()
                 .forEach((cluster, instances) -> clusters.putObject(cluster)
                         .put("clusterName", cluster)
-                        .putPOJO("hosts", JsonRenderer.lazy(instances, one -> {
+                        .putPOJO("hosts", JsonStream.lazy(instances, one -> {
                             ObjectNode host = NacosInstanceMapper.toJson(one, service.name());
                             return version == 1
                                     ? host.put("valid", host.path("healthy").asBoolean())
@@ -138,7 +139,7 @@ record NacosCatalogRoutes(NacosCatalog catalog) {
                     Function<RegisteredInstance, Object> view = one -> NacosInstanceMapper.toJson(one, service.name());
                     List<RegisteredInstance> found = select(request, service);
                     return request.version() == 3 && !request.isConsole()
-                            ? JsonRenderer.lazy(found, view)
+                            ? JsonStream.lazy(found, view)
                             : NamingParams.page(request, request.version() == 1 ? "list" : "instances", found, view);
                 }));
     }
@@ -170,7 +171,7 @@ record NacosCatalogRoutes(NacosCatalog catalog) {
                 .thenApply(snapshot -> NacosHttpApi.object()
                         .putPOJO(
                                 "ips",
-                                JsonRenderer.lazy(
+                                JsonStream.lazy(
                                         snapshot.instances(name.key()),
                                         one -> NacosInstanceMapper.address(one.instance()) + "_"
                                                 + NacosInstanceMapper.isAlive(one.instance()))));

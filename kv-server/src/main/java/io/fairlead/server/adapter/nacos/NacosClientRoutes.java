@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.server.adapter.nacos.SubscriptionDirectory.Found;
 import io.fairlead.server.adapter.nacos.SubscriptionDirectory.Subscription;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
@@ -39,7 +40,7 @@ record NacosClientRoutes(Replica replica, NacosCatalog catalog, SubscriptionDire
                 api,
                 "/service/subscriber/list",
                 request -> subscribersOf(request)
-                        .thenApply(all -> JsonRenderer.lazy(
+                        .thenApply(all -> JsonStream.lazy(
                                 all.stream()
                                         .filter(one -> isAt(request, one.ip(), one.port()))
                                         .toList(),
@@ -155,7 +156,7 @@ record NacosClientRoutes(Replica replica, NacosCatalog catalog, SubscriptionDire
     }
 
     private static Object published(NacosHttpRequest request, Clients client) {
-        return JsonRenderer.lazy(
+        return JsonStream.lazy(
                 client.instances,
                 one -> serviceFields(
                                 request,
@@ -177,7 +178,7 @@ record NacosClientRoutes(Replica replica, NacosCatalog catalog, SubscriptionDire
     }
 
     private static Object subscribed(NacosHttpRequest request, Clients client) {
-        return JsonRenderer.lazy(client.subscriptions, one -> {
+        return JsonStream.lazy(client.subscriptions, one -> {
             NacosServiceName service = one.service();
             return serviceFields(request, service.namespace(), service.group(), service.name())
                     .set(
@@ -205,7 +206,7 @@ record NacosClientRoutes(Replica replica, NacosCatalog catalog, SubscriptionDire
                     snapshot.instances(request.service().key());
             return NacosCatalog.scan(
                     all.size(),
-                    () -> JsonRenderer.lazy(
+                    () -> JsonStream.lazy(
                             all.stream()
                                     .filter(one -> isAt(
                                             request,

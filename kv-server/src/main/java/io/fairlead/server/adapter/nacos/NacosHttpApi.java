@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.FormFields;
 import io.fairlead.server.api.http.HttpBody;
@@ -165,7 +166,7 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
     }
 
     static WebResponse jsonResponse(Object json) {
-        return WebResponse.of(200, JSON, JsonRenderer.toBody(json));
+        return WebResponse.of(200, JSON, JsonStream.of(json).renderer().toBody());
     }
 
     static @Nullable String findToken(RequestFields query, RequestFields headers) {

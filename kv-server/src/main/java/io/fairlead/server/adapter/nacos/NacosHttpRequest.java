@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.FormFields;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.RequestFields;
@@ -156,7 +157,7 @@ record NacosHttpRequest(String path, FormFields form, RequestFields headers, Cal
 
     /** The requested page of a list, as Nacos' {@code Page}. */
     <T> ObjectNode pageJson(Collection<T> all, Function<T, Object> view) {
-        return pageHead(all.size()).putPOJO("pageItems", JsonRenderer.lazy(page(all), view));
+        return pageHead(all.size()).putPOJO("pageItems", JsonStream.lazy(page(all), view));
     }
 
     <T> List<T> page(Collection<T> all) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.limits.RequestJson;
 import io.fairlead.server.service.registry.Overrides;
@@ -61,7 +62,7 @@ record NacosMetadataRoutes(NacosCatalog catalog, NacosAccess access) {
                 .thenApply(changed -> NacosHttpApi.object()
                         .putPOJO(
                                 "updated",
-                                JsonRenderer.lazy(
+                                JsonStream.lazy(
                                         changed,
                                         one -> NacosInstanceMapper.address(one.instance()) + ":unknown:"
                                                 + NacosInstanceMapper.cluster(one.instance()) + ":" + typeOf(one))));

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.auth.Rights;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
@@ -78,7 +79,7 @@ record NacosNamespaceRoutes(Replica replica, Registry registry, NamespaceStore n
     }
 
     private CompletionStage<Object> getAll(NacosHttpRequest request) {
-        return list(request.caller()).thenApply(all -> JsonRenderer.lazy(all, one -> toJson(request, one)));
+        return list(request.caller()).thenApply(all -> JsonStream.lazy(all, one -> toJson(request, one)));
     }
 
     private CompletionStage<ObjectNode> getOne(NacosHttpRequest request) {

@@ -3,6 +3,7 @@ package io.fairlead.server.adapter.nacos;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fairlead.server.adapter.nacos.proto.Payload;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.common.Failures;
@@ -173,7 +174,7 @@ final class NacosRpcs {
     }
 
     private CompletionStage<Boolean> send(NacosMessage response, Caller caller, Reply reply) {
-        byte[] small = JsonRenderer.renderIfSmall(response.json());
+        byte[] small = JsonStream.of(response.json()).renderer().renderIfSmall();
         if (small != null) {
             reply.send(NacosMessage.join(List.of(NacosMessage.frame(response.type(), List.of(small)))));
             return completedFuture(true);
@@ -185,7 +186,8 @@ final class NacosRpcs {
                     }
                     byte[] message;
                     try (MemoryBudget.Account account = memory.open(MemoryBudget.Use.RESPONSES)) {
-                        List<byte[]> text = JsonRenderer.render(response.json(), memory, account);
+                        List<byte[]> text =
+                                JsonStream.of(response.json()).renderer().toParts(memory, account);
                         account.reserve(account.bytes());
                         message = NacosMessage.join(List.of(NacosMessage.frame(response.type(), text)));
                     }

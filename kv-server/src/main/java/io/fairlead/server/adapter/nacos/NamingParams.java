@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.limits.RequestJson;
 import java.io.IOException;
@@ -94,6 +95,6 @@ final class NamingParams {
                 ? request.pageJson(all, view)
                 : NacosHttpApi.object()
                         .put("count", all.size())
-                        .putPOJO(field, JsonRenderer.lazy(request.page(all), view));
+                        .putPOJO(field, JsonStream.lazy(request.page(all), view));
     }
 }

@@ -1,6 +1,7 @@
 package io.fairlead.server.adapter.nacos;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistrySnapshot;
@@ -64,7 +65,7 @@ record ServiceQuery(NacosServiceName service, String clusters, boolean onlyHealt
                 : found;
         info.putPOJO(
                 "hosts",
-                JsonRenderer.lazy(
+                JsonStream.lazy(
                         hosts,
                         one -> NacosInstanceMapper.toJson(one, service, weights)
                                 .put("healthy", isProtected || NacosInstanceMapper.isHealthy(one.instance()))));

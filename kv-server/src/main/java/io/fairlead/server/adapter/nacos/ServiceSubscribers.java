@@ -3,6 +3,7 @@ package io.fairlead.server.adapter.nacos;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.raft.spi.Worker;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
@@ -169,7 +170,7 @@ final class ServiceSubscribers {
     private void push(List<Subscriber> receivers, PushedState now, Supplier<ObjectNode> result) {
         try (MemoryBudget.Account account = memory.open(MemoryBudget.Use.RESPONSES)) {
             List<byte[]> info = receivers.stream().anyMatch(Subscriber::isReady)
-                    ? JsonRenderer.render(result.get(), memory, account)
+                    ? JsonStream.of(result.get()).renderer().toParts(memory, account)
                     : null;
             for (Subscriber subscriber : receivers) {
                 subscriber.lastPushed = now;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.Permission;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebHandler;
 import io.fairlead.server.api.http.WebRequest;
@@ -83,7 +84,7 @@ final class AccessRoutes {
 
     private CompletionStage<WebResponse> self(WebRequest request) {
         return Identity.of(replica, request.caller())
-                .thenApply(identity -> new JsonLists(RegistryJson.object()
+                .thenApply(identity -> JsonStream.text(RegistryJson.object()
                                 .put("user", identity.rights().user())
                                 .put("root", identity.rights().isRoot())
                                 .put("anonymous", identity.rights().isAnonymous()))
@@ -104,7 +105,7 @@ final class AccessRoutes {
     private CompletionStage<WebResponse> listGrants(WebRequest request) {
         String role = request.parameter("role");
         return grants.list(request.caller(), role)
-                .thenApply(found -> new JsonLists(RegistryJson.object().put("role", role))
+                .thenApply(found -> JsonStream.text(RegistryJson.object().put("role", role))
                         .add("grants", found::grants, AccessRoutes::json)
                         .add("keyPermissions", found::keyPermissions, AccessRoutes::json)
                         .toResponse());
@@ -164,7 +165,7 @@ final class AccessRoutes {
 
     private CompletionStage<WebResponse> listTokens(WebRequest request) {
         return tokens.list(request.caller())
-                .thenApply(all -> new JsonLists(RegistryJson.object())
+                .thenApply(all -> JsonStream.text(RegistryJson.object())
                         .add("tokens", () -> all, this::json)
                         .toResponse());
     }

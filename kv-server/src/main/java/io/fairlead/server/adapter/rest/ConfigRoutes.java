@@ -3,6 +3,7 @@ package io.fairlead.server.adapter.rest;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.adapter.shared.ConfigErrors;
 import io.fairlead.server.adapter.shared.ConfigRequest;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
@@ -214,7 +215,7 @@ public final class ConfigRoutes {
                                 "no history found for document "
                                         + configRequest.documentId().name());
                     }
-                    return new JsonLists(ConfigJson.of(configRequest.documentId()))
+                    return JsonStream.text(ConfigJson.of(configRequest.documentId()))
                             .add("versions", () -> versions, ConfigJson::of)
                             .toResponse(
                                     memory,

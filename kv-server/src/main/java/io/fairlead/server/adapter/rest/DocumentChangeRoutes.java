@@ -2,6 +2,7 @@ package io.fairlead.server.adapter.rest;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.adapter.shared.ConfigRequest;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
@@ -39,7 +40,7 @@ record DocumentChangeRoutes(ConfigCenter center, ChangeFeed feed, Registry regis
         return new PointInTimeParser(registry)
                 .keptRevision(request, "from")
                 .thenCompose(from -> feed.since(request.caller(), namespace, from.revision(), limit)
-                        .thenCompose(changes -> new JsonLists(from.describe())
+                        .thenCompose(changes -> JsonStream.text(from.describe())
                                 .add("changes", () -> changes, DocumentChangeRoutes::toJson)
                                 .toResponse(
                                         memory,

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.fairlead.server.adapter.shared.ConfigErrors;
 import io.fairlead.server.adapter.shared.ConfigRequest;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.RequestFields;
 import io.fairlead.server.api.http.WebHandler;
@@ -196,7 +197,7 @@ record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
         for (Outcome outcome : Outcome.values()) {
             counts.put(label(outcome), report.with(outcome).size());
         }
-        JsonLists lists = new JsonLists(head)
+        JsonStream lists = JsonStream.text(head)
                 .add("documents", report::steps, EnvironmentRoutes::toJson)
                 .add("ignored", report::ignored, TextNode::valueOf);
         return CostlyWork.render(
@@ -224,7 +225,7 @@ record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
                     if (comparison.same() == 0 && comparison.differences().isEmpty()) {
                         throw ConfigException.notFound("there are no documents that you may read on both sides");
                     }
-                    return new JsonLists(ConfigJson.object().put("same", comparison.same()))
+                    return JsonStream.text(ConfigJson.object().put("same", comparison.same()))
                             .add("documents", comparison::differences, EnvironmentRoutes::toJson)
                             .toResponse(
                                     memory(), 1024L * comparison.differences().size());
@@ -281,7 +282,7 @@ record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
                         any -> true,
                         search::match,
                         TextSearch.Match::heapBytes))
-                .thenCompose(matches -> new JsonLists(ConfigJson.object())
+                .thenCompose(matches -> JsonStream.text(ConfigJson.object())
                         .add("documents", () -> matches, EnvironmentRoutes::toJson)
                         .toResponse(
                                 memory(),

@@ -2,6 +2,7 @@ package io.fairlead.server.adapter.rest;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.BodySource;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebErrors;
@@ -124,7 +125,7 @@ final class EventRoutes {
             long bytes = events.stream()
                     .mapToLong(event -> event.instance().heapBytes())
                     .sum();
-            return new JsonLists(start.describe())
+            return JsonStream.text(start.describe())
                     .add("events", () -> events, RegistryJson::of)
                     .toResponse(memory, bytes);
         });
@@ -217,9 +218,9 @@ final class EventRoutes {
         return snapshot;
     }
 
-    private static JsonLists difference(KeyRange range, RegistrySnapshot before, RegistrySnapshot after) {
+    private static JsonStream difference(KeyRange range, RegistrySnapshot before, RegistrySnapshot after) {
         List<RegisteredInstance> written = differing(range, after, before);
-        return new JsonLists(RegistryJson.object())
+        return JsonStream.text(RegistryJson.object())
                 .add("registered", () -> written, now -> counterpart(now, before) == null ? RegistryJson.of(now) : null)
                 .add("changed", () -> written, now -> {
                     RegisteredInstance then = counterpart(now, before);

@@ -3,6 +3,7 @@ package io.fairlead.server.adapter.rest;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.fairlead.server.adapter.shared.ConfigErrors;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
@@ -33,7 +34,7 @@ record NamespaceRoutes(NamespaceStore namespaces, MemoryBudget memory) {
                 .center()
                 .namespaces(request.caller())
                 .thenCompose(used -> namespaces.list(request.caller(), used))
-                .thenCompose(all -> new JsonLists(ConfigJson.object())
+                .thenCompose(all -> JsonStream.text(ConfigJson.object())
                         .add(
                                 "namespaces",
                                 () -> all.stream().filter(Namespace::exists).toList(),
@@ -69,7 +70,7 @@ record NamespaceRoutes(NamespaceStore namespaces, MemoryBudget memory) {
         TransferOptions options = EnvironmentRoutes.options(request.query(), "deleted with the namespace");
         return namespaces
                 .delete(request.caller(), request.parameter("namespace"), options)
-                .thenCompose(deletion -> new JsonLists(ConfigJson.object()
+                .thenCompose(deletion -> JsonStream.text(ConfigJson.object()
                                 .put("applied", options.applies())
                                 .put("plan", deletion.plan()))
                         .add("documents", deletion::documents, one -> ConfigJson.of(one.id()))

@@ -3,6 +3,10 @@ package io.fairlead.server.adapter.rest;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.server.adapter.shared.JsonStream;
+import io.fairlead.server.adapter.shared.ResponseCache;
+import io.fairlead.server.api.http.BodySource;
+import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
@@ -22,6 +26,7 @@ import io.fairlead.server.service.registry.RegistryLimits;
 import io.fairlead.server.service.registry.RegistrySnapshot;
 import io.fairlead.server.service.registry.Service;
 import io.fairlead.server.service.registry.ServiceKey;
+import java.lang.ref.WeakReference;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -40,11 +45,16 @@ public final class RegistryRoutes {
     private static final String SERVICE = SERVICES + "/{service}";
     private static final String INSTANCE = SERVICE + "/instances/{id}";
 
+    /** A response with at most this many entries is usually as fast to render as to look up. */
+    private static final int MAX_UNCACHED_ENTRIES = 50;
+
     private final Registry registry;
     private final PointInTimeParser pointInTime;
     private final MemoryBudget memory;
     private final QuorumMonitor quorum;
     private final ResponseCache responseCache;
+    private WeakReference<@Nullable RegistrySnapshot> cachedSnapshot = new WeakReference<>(null);
+    private long generation;
     private final RequestBodies bodies;
 
     /** Routes to {@code registry}. */
@@ -121,7 +131,7 @@ public final class RegistryRoutes {
         String namespace = namespaceOf(request);
         String search = request.query().find("q").orElse("").toLowerCase(Locale.ROOT);
         return pointInTime.list(request, InstanceKey.ofNamespace(namespace)).thenCompose(snapshot -> {
-            JsonLists json = new JsonLists(head(snapshot))
+            JsonStream json = JsonStream.text(head(snapshot))
                     .add(
                             "services",
                             snapshot::services,
@@ -150,10 +160,32 @@ public final class RegistryRoutes {
 
     /** A past snapshot serves one request, so it is neither cached nor kept for a slow client. */
     private CompletionStage<WebResponse> respond(
-            WebRequest request, RegistrySnapshot snapshot, List<Object> cacheKey, int entries, JsonLists json) {
-        return PointInTimeParser.isPast(request)
-                ? json.toResponse(memory, RegistryJson.heapBytes(snapshot))
-                : responseCache.get(snapshot, cacheKey, entries, json);
+            WebRequest request, RegistrySnapshot snapshot, List<Object> cacheKey, int entries, JsonStream json) {
+        if (PointInTimeParser.isPast(request)) {
+            return json.toResponse(memory, RegistryJson.heapBytes(snapshot));
+        }
+        byte[] small = entries <= MAX_UNCACHED_ENTRIES ? json.renderer().renderIfSmall() : null;
+        if (small != null) {
+            return RegistryJson.response(HttpBody.of(small)).toFuture();
+        }
+        ResponseCache.Source source = client ->
+                RegistryJson.response(HttpBody.streamed(BodySource.of(json))).toFuture();
+        return responseCache.get(
+                request,
+                cacheKey,
+                2L * cacheKey.toString().length(),
+                generationOf(snapshot),
+                () -> CompletableFuture.completedFuture(source));
+    }
+
+    /** Numbers the snapshots. The revision would not do, because a large revision is published in parts. */
+    private synchronized long generationOf(RegistrySnapshot snapshot) {
+        if (snapshot != cachedSnapshot.get()) {
+            cachedSnapshot = new WeakReference<>(snapshot);
+            generation++;
+            responseCache.clear();
+        }
+        return generation;
     }
 
     private CompletionStage<WebResponse> service(WebRequest request) {
@@ -162,7 +194,7 @@ public final class RegistryRoutes {
         boolean onlyAvailable = request.query().isEnabled("available");
         return pointInTime.snapshot(request, key.range()).thenCompose(snapshot -> {
             Collection<RegisteredInstance> instances = snapshot.instances(key);
-            JsonLists json = new JsonLists(head(snapshot).put("service", name))
+            JsonStream json = JsonStream.text(head(snapshot).put("service", name))
                     .add(
                             "instances",
                             () -> instances,
@@ -190,7 +222,7 @@ public final class RegistryRoutes {
                         "none of the " + service.instances().size() + " instances of '" + key.service()
                                 + "' is available");
             }
-            return new JsonLists(head(snapshot))
+            return JsonStream.text(head(snapshot))
                     .add("instances", () -> chosen, RegistryJson::of)
                     .toResponse();
         });

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.adapter.shared.ConfigErrors;
 import io.fairlead.server.adapter.shared.ConfigRequest;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
@@ -114,7 +115,7 @@ public final class ReleaseRoutes {
                         .put("name", one.id().name())
                         .put("version", one.version().number()))
                 .toList();
-        return new JsonLists(RegistryJson.object().put("revision", result.revision()))
+        return JsonStream.text(RegistryJson.object().put("revision", result.revision()))
                 .add("instances", () -> instances, RegistryJson::of)
                 .add("documents", () -> documents, json -> json)
                 .toResponse();

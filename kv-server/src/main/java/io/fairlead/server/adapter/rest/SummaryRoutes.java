@@ -3,6 +3,7 @@ package io.fairlead.server.adapter.rest;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Rights;
+import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.BodySource;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
@@ -59,7 +60,7 @@ record SummaryRoutes(Registry registry, MemoryBudget memory) {
         return respond(
                 request,
                 range,
-                snapshot -> new JsonLists(RegistryJson.object().put("revision", snapshot.revision()))
+                snapshot -> JsonStream.text(RegistryJson.object().put("revision", snapshot.revision()))
                         .add(
                                 "services",
                                 snapshot::services,
@@ -89,7 +90,7 @@ record SummaryRoutes(Registry registry, MemoryBudget memory) {
                                 json.path("instances").asInt()
                                         + service.instances().size());
             }
-            return new JsonLists(RegistryJson.object()).add("namespaces", all::values, json -> json);
+            return JsonStream.text(RegistryJson.object()).add("namespaces", all::values, json -> json);
         });
     }
 
@@ -99,7 +100,7 @@ record SummaryRoutes(Registry registry, MemoryBudget memory) {
 
     /** Visits every instance, so it runs on the pool for costly work. */
     private CompletionStage<WebResponse> respond(
-            WebRequest request, KeyRange range, Function<RegistrySnapshot, JsonLists> json) {
+            WebRequest request, KeyRange range, Function<RegistrySnapshot, JsonStream> json) {
         return registry.list(request.caller(), range, Freshness.LOCAL)
                 .thenCompose(snapshot -> WorkerPools.costly(
                         BodySource.CHUNK_BYTES,

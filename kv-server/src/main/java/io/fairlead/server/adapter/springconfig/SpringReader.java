@@ -1,9 +1,10 @@
 package io.fairlead.server.adapter.springconfig;
 
 import io.fairlead.kv.auth.Rights;
-import io.fairlead.server.adapter.shared.SharedBodies;
+import io.fairlead.server.adapter.shared.ResponseCache;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.Warnings;
+import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.BudgetedCache;
 import io.fairlead.server.replica.Caller;
@@ -40,7 +41,7 @@ final class SpringReader {
     private final ConfigCenter center;
     private final Replica replica;
     private final KeyFile keyFile;
-    private final SharedBodies bodies;
+    private final ResponseCache bodies;
     private final BudgetedCache<Rendering, Set<DocumentId>> unread;
     private final BudgetedCache<Rendering, Warnings> warningsOfBodies;
 
@@ -53,7 +54,7 @@ final class SpringReader {
         this.center = center;
         this.replica = replica;
         this.keyFile = keyFile;
-        this.bodies = new SharedBodies(replica.memory());
+        this.bodies = new ResponseCache(replica.memory());
         this.warningsOfBodies = new BudgetedCache<>(replica.memory());
         this.unread = new BudgetedCache<>(replica.memory());
     }
@@ -126,11 +127,10 @@ final class SpringReader {
             return read(request, known, attempt + 1);
         }
         long bytes = rendering.cost();
-        return bodies.get(
-                        rendering,
-                        bytes,
-                        () -> CostlyWork.runCharged(replica.memory(), bytes, () -> renderBody(rendering)))
-                .thenApply(body -> {
+        ResponseCache.Source source = client ->
+                CostlyWork.runCharged(replica.memory(), bytes, () -> WebResponse.of(200, "", renderBody(rendering)));
+        return bodies.get(null, rendering, bytes, 0, () -> CompletableFuture.completedFuture(source))
+                .thenApply(response -> {
                     rendering
                             .versions()
                             .forEach((id, version) ->
@@ -139,7 +139,7 @@ final class SpringReader {
                     if (warnings != null) {
                         request.warnings.addAll(warnings);
                     }
-                    return new Result(body, revision);
+                    return new Result(response.content(), revision);
                 })
                 .exceptionallyCompose(failure -> {
                     if (!(Failures.unwrap(failure) instanceof Rendering.Incomplete incomplete)) {

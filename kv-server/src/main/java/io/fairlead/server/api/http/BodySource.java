@@ -1,13 +1,10 @@
 package io.fairlead.server.api.http;
 
 import io.fairlead.server.limits.WorkerPools;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Produces a response body in chunks, as fast as the client reads it, so that a list of any length needs little memory.
@@ -39,34 +36,16 @@ public interface BodySource {
     interface Writer {
         /** Returns the step that writes to {@code out}. */
         Step open(OutputStream out) throws IOException;
+
+        /** Returns a renderer for one body. */
+        default BodyRenderer renderer() {
+            return new BodyRenderer(this);
+        }
     }
 
     /** A source for data that is in memory and immutable. The writer runs on {@link WorkerPools#RENDER}. */
     static BodySource of(Writer writer) {
-        return new BodySource() {
-            private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-            private @Nullable Step step;
-
-            @Override
-            public CompletionStage<Chunk> next() {
-                return CompletableFuture.supplyAsync(this::render, WorkerPools.RENDER);
-            }
-
-            private Chunk render() {
-                try {
-                    Step current = step == null ? writer.open(out) : step;
-                    step = current;
-                    boolean hasMore;
-                    do {
-                        hasMore = current.writeNext();
-                    } while (hasMore && out.size() < CHUNK_BYTES);
-                    Chunk chunk = new Chunk(out.toByteArray(), !hasMore);
-                    out.reset();
-                    return chunk;
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            }
-        };
+        BodyRenderer renderer = writer.renderer();
+        return () -> CompletableFuture.supplyAsync(renderer::nextSlice, WorkerPools.RENDER);
     }
 }

@@ -2,6 +2,7 @@ package io.fairlead.server.api.http;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.Deflater;
@@ -75,11 +76,7 @@ public final class HttpBody {
         byte[] cached = compressed;
         if (cached == null) {
             ByteArrayOutputStream out = new ByteArrayOutputStream(plain.length / 8 + 64);
-            try (GZIPOutputStream zip = new GZIPOutputStream(out) {
-                {
-                    def.setLevel(Deflater.BEST_SPEED);
-                }
-            }) {
+            try (OutputStream zip = gzip(out)) {
                 zip.write(plain);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -88,5 +85,14 @@ public final class HttpBody {
             compressed = cached;
         }
         return cached;
+    }
+
+    /** Returns a stream that compresses into {@code out}, for speed rather than size. */
+    public static OutputStream gzip(OutputStream out) throws IOException {
+        return new GZIPOutputStream(out, 2 << 10) {
+            {
+                def.setLevel(Deflater.BEST_SPEED);
+            }
+        };
     }
 }

@@ -55,6 +55,11 @@ public record WebResponse(
         return new WebResponse(200, Map.of("cache-control", "no-store"), EVENTS, HttpBody.NONE, events);
     }
 
+    /** Returns a copy with another body. */
+    public WebResponse withContent(HttpBody body) {
+        return new WebResponse(status, headers, contentType, body, events);
+    }
+
     /** Returns a copy with the header set. */
     public WebResponse withHeader(String header, String value) {
         Map<String, String> more = new LinkedHashMap<>(headers);
