@@ -5,12 +5,11 @@ import java.time.Duration;
 /**
  * Settings of the service registry. The leader's settings apply to the whole cluster.
  *
- * @param selfPreservation whether expiry is suspended when many instances miss their heartbeats together
- * @param thresholdPercent self-preservation starts when more than this percentage of the instances would expire
- *     within {@code window}
- * @param minInstances the number of instances that can always expire within {@code window}
- * @param window the time over which expiries are counted
- * @param maxDuration the maximum time for which expiry is suspended
+ * @param selfPreservation whether automatic removal is suspended when many instances go missing together
+ * @param thresholdPercent self-preservation starts when more than this percentage of a namespace is lost
+ * @param minInstances the number of lost instances in a namespace that never starts it
+ * @param window the time over which losses are counted together
+ * @param maxDuration the maximum time for which removal is suspended
  * @param overrideRetention how long an operator's overrides are kept after their instance has expired or disconnected
  */
 public record RegistryRules(

@@ -187,6 +187,34 @@ class DiscoveryTeamsTest {
     }
 
     @Test
+    void team_sees_and_ends_self_preservation_only_in_its_namespace() {
+        String team = createRoleAndToken("jobs", "write namespace jobs");
+        for (int i = 1; i <= 20; i++) {
+            String path = SERVICES + "/batch/instances/" + i + "?namespace=" + (i % 2 == 0 ? "jobs" : "other");
+            sendWithToken(root, "PUT", path, "{'host':'192.0.2." + i + "','ttlSeconds':2}");
+        }
+        String brake = "/registry/v1/brake";
+        eventually(() ->
+                assertThat(getJson(root, brake).findValuesAsText("namespace")).containsExactly("jobs", "other"));
+        assertThat(getJson(team, brake).findValuesAsText("namespace")).containsExactly("jobs");
+        assertThat(sendWithToken(root, "GET", "/metrics", "").body())
+                .contains("fairlead_registry_namespace_held_instances{namespace=\"jobs\"}");
+
+        assertThat(sendWithToken(team, "DELETE", brake, "").status()).isEqualTo(403);
+        assertThat(sendWithToken(team, "DELETE", brake + "?namespace=other", "").status())
+                .isEqualTo(403);
+        assertThat(sendWithToken(team, "DELETE", brake + "?namespace=jobs", "").status())
+                .isEqualTo(204);
+        eventually(() -> assertThat(getJson(root, SERVICES + "?namespace=jobs").toString())
+                .doesNotContain("batch"));
+        assertThat(getJson(root, brake).findValuesAsText("namespace")).containsExactly("other");
+
+        sendWithToken(root, "DELETE", brake, "");
+        eventually(() -> assertThat(getJson(root, SERVICES + "?namespace=other").toString())
+                .doesNotContain("batch"));
+    }
+
+    @Test
     void event_stream_applies_permission_changes_and_ends_when_its_token_is_deleted() throws InterruptedException {
         String token = createRoleAndToken("events", "read service a-first", "read service a-second");
         String path = "/registry/v1/events?from=" + (member.replica().revision() + 1);

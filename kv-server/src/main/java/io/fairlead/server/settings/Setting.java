@@ -259,31 +259,31 @@ public enum Setting implements Option {
             OptionGroup.REGISTRY,
             SWITCH,
             "true",
-            "Enable self-preservation: suspend the expiry of service instances when many of them"
-                    + " miss their heartbeats at the same time."),
+            "Enable self-preservation: suspend the automatic removal of service instances when many in a namespace"
+                    + " miss their heartbeats or fail their checks at the same time."),
     REGISTRY_SELF_PRESERVATION_THRESHOLD(
             OptionGroup.REGISTRY,
             NUMBER,
             "15",
             "Percentage of instances, 0 to 99. Self-preservation starts when more than this"
-                    + " percentage would expire within --registry-self-preservation-window."),
+                    + " percentage of a namespace is missing or was recently removed."),
     REGISTRY_SELF_PRESERVATION_MIN_INSTANCES(
             OptionGroup.REGISTRY,
             NUMBER,
             "3",
-            "Self-preservation starts only if more than this number of instances would expire within"
-                    + " --registry-self-preservation-window. This keeps a few failures in a small registry from"
+            "Self-preservation starts only if more than this number of instances in a namespace are missing"
+                    + " or were recently removed. This keeps a few failures in a small namespace from"
                     + " starting it."),
     REGISTRY_SELF_PRESERVATION_WINDOW(
             OptionGroup.REGISTRY,
             DURATION,
             "1m",
-            "Period over which self-preservation counts expired instances. At least 1s."),
+            "Period over which self-preservation counts losses together. At least 1s."),
     REGISTRY_SELF_PRESERVATION_MAX_DURATION(
             OptionGroup.REGISTRY,
             DURATION,
             "10m",
-            "Maximum time for which self-preservation suspends the expiry of instances. At least 1s."),
+            "Maximum time for which self-preservation suspends the removal of instances. At least 1s."),
     REGISTRY_OVERRIDE_RETENTION(
             OptionGroup.REGISTRY,
             DURATION,

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NacosRpcs {
 
-    private static final long PROBE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final long PROBE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** A parsed request up to this size is covered by what the transport charges for a call. */
@@ -52,8 +52,6 @@ final class NacosRpcs {
 
     private final Map<String, NacosConnection> connections = new ConcurrentHashMap<>();
     private volatile boolean isShuttingDown;
-
-    private long lastTickNanos = System.nanoTime();
 
     private interface Handler {
         CompletionStage<NacosMessage> handle(NacosConnection connection, NacosGrpcRequest request);
@@ -321,21 +319,20 @@ final class NacosRpcs {
     void tick() {
 
         long now = System.nanoTime();
-        long sinceTickNanos = now - lastTickNanos;
-        lastTickNanos = now;
-        boolean wasPaused = sinceTickNanos > IDLE_TIMEOUT_NANOS - PROBE_AFTER_NANOS;
+
         for (NacosConnection connection : connections.values()) {
             long idleNanos = now - connection.lastActivityNanos;
-            // If this process was paused, the client is not to blame, and has the rest of its TTL to reconnect.
+            // The network may be at fault, so the instances are left to their leases and to self-preservation.
             if (idleNanos > IDLE_TIMEOUT_NANOS || mustMove(connection)) {
-                connection.isRedirected = wasPaused || idleNanos <= IDLE_TIMEOUT_NANOS;
+                connection.isRedirected = true;
                 connection.end();
                 continue;
             }
             if (idleNanos > PROBE_AFTER_NANOS) {
                 connection.push(connection, NacosMessage.push("ClientDetectionRequest"), () -> {});
+            } else {
+                naming.renew(connection);
             }
-            naming.renew(connection);
             connection.resendUnacknowledged();
             connection.isRedirected = connection.owners().stream().anyMatch(ClientOwner::takeReconnect);
             if (connection.isRedirected) {

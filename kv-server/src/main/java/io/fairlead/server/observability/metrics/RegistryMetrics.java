@@ -55,9 +55,16 @@ public final class RegistryMetrics {
                 .register(registry);
         GaugeWithCallback.builder()
                 .name("fairlead_registry_held_instances")
-                .help("Number of service instances that missed their heartbeats but stay registered because"
-                        + " self-preservation is active. 0 while it is inactive.")
+                .help("Number of service instances that missed their heartbeats or checks but stay registered"
+                        + " because self-preservation is active. 0 while it is inactive.")
                 .callback(callback -> callback.call(selfPreservation.state().held()))
+                .register(registry);
+        GaugeWithCallback.builder()
+                .name("fairlead_registry_namespace_held_instances")
+                .help("Number of instances that self-preservation keeps, for each namespace in which it is active.")
+                .labelNames("namespace")
+                .callback(callback ->
+                        selfPreservation.state().holds().forEach(hold -> callback.call(hold.held(), hold.namespace())))
                 .register(registry);
     }
 }

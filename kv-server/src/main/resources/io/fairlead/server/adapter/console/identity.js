@@ -41,6 +41,13 @@ export const grantedNamespaces = (identity) => [INSTANCES, DOCUMENTS].flatMap((r
   .map(({ key }) => new TextDecoder().decode(fromBase64(key)).slice(root.length).split('/')).filter((names) => names.length > 1)
   .map(([name]) => name.replaceAll('%2F', '/').replaceAll('%25', '%')));
 
+/** Whether the user may write all services of a namespace. */
+export function mayChangeNamespace(identity, namespace) {
+  const prefix = `${INSTANCES}${keyOf(namespace)}/`;
+  return below(identity.writable, prefix)
+    .some((part) => part.key === base64(bytesOf(prefix)) && part.range_end === base64(endOf(bytesOf(prefix))));
+}
+
 export const mayChangeService = (identity, { namespace, group, name }) =>
   below(identity.writable, `${INSTANCES}${keyOf(namespace, group, name.toLowerCase())}/`).length > 0;
 

@@ -1,6 +1,7 @@
 // The state of the cluster, which every page shows in a banner when something is wrong.
 import { html, useState } from 'htm/preact';
 import { json, request } from './api.js';
+import { mayChangeNamespace } from './identity.js';
 import { Badge, Dialog, sortedBy, useData, useEvery } from './parts.js';
 import { link } from './route.js';
 import { number, t } from './text.js';
@@ -46,7 +47,7 @@ const alarmText = (alarm) => ({
 })[alarm] ?? alarm;
 
 export function Banner({ cluster: { data, problem, reload }, identity }) {
-  const [isEnding, setEnding] = useState(false);
+  const [ending, setEnding] = useState(null);
   const line = (kind, text, more = html`<a href=${link(['cluster'])}>${t('Details')}</a>`) =>
     html`<p class="banner ${kind}" role="status">${text} ${more}</p>`;
   if (problem && (problem.status === 0 || problem.status >= 500)) {
@@ -56,15 +57,18 @@ export function Banner({ cluster: { data, problem, reload }, identity }) {
     return null;
   }
   const { members, leader, alarms, brake } = data;
+  // A leader of an earlier release reports no namespaces.
+  const holds = (brake.namespaces?.length ? brake.namespaces : [brake]).filter(({ held }) => held > 0);
   const lost = members.filter(({ answers, name }) => !answers && name).map(nameOf).join(', ');
   return html`
     ${!leader && line('bad', t('No quorum: this member has no leader. Changes fail, and what you see may be out of date.'))}
     ${lost && line(leader ? 'some' : 'bad', t('Unreachable members: {0}.', lost))}
     ${alarms.map((alarm) => line('bad', alarmText(alarm)))}
-    ${brake.held > 0 && line('some',
-      t('Self-preservation is active: {0} of {1} instances missed their heartbeats, but stay registered and keep their last status.', number(brake.held), number(brake.of)),
-      identity.root ? html`<button onClick=${() => setEnding(true)}>${t('End self-preservation')}</button>` : '')}
-    ${isEnding && html`<${Dialog} title=${t('End self-preservation?')} action=${t('End self-preservation')} isDangerous onClose=${() => setEnding(false)}
-      onDone=${() => request('DELETE', '/registry/v1/brake').then(reload)}>
-      <p>${t('The instances that missed their heartbeats are removed, in all namespaces.')}</p><//>`}`;
+    ${holds.map(({ namespace, held, of }) => line('some',
+      t('Self-preservation is active in {2}: {0} of {1} instances missed their heartbeats or failed their checks, but stay registered.', number(held), number(of), namespace ?? '*'),
+      identity.root || (namespace && mayChangeNamespace(identity, namespace))
+        ? html`<button onClick=${() => setEnding({ namespace })}>${t('End self-preservation')}</button>` : ''))}
+    ${ending && html`<${Dialog} title=${t('End self-preservation?')} action=${t('End self-preservation')} isDangerous onClose=${() => setEnding(null)}
+      onDone=${() => request('DELETE', `/registry/v1/brake?${new URLSearchParams(ending.namespace && ending)}`).then(reload)}>
+      <p>${t('The missing instances in {0} are removed.', ending.namespace ?? '*')}</p><//>`}`;
 }

@@ -498,6 +498,12 @@ paths:
     get:
       tags: [Self-preservation]
       summary: Get the self-preservation state
+      parameters:
+        - name: namespace
+          in: query
+          description: Only this namespace. By default, all in which the caller may read a service.
+          schema:
+            type: string
       responses:
         '200':
           description: The current state.
@@ -510,7 +516,13 @@ paths:
     delete:
       tags: [Self-preservation]
       summary: End self-preservation
-      description: The instances whose heartbeats are overdue then expire.
+      description: The instances whose removal is due are then removed.
+      parameters:
+        - name: namespace
+          in: query
+          description: Only this namespace, which requires write permission on all its services. By default, all namespaces.
+          schema:
+            type: string
       responses:
         '204':
           description: The request was accepted. The leader ends self-preservation if it is active.
@@ -2487,17 +2499,22 @@ components:
       properties:
         held:
           type: integer
-          description: The number of instances whose expiry is suspended. 0 while self-preservation is inactive.
+          description: The number of instances whose removal is suspended. 0 while self-preservation is inactive.
         of:
           type: integer
-          description: The total number of instances with a TTL.
+          description: The number of instances in the affected namespaces that can be removed automatically.
         sinceMillis:
           type: integer
           format: int64
           description: When self-preservation started, in Unix milliseconds.
         activeSeconds:
           type: integer
-          description: How long it has been active, rounded down to a multiple of 10 seconds.
+          description: How long it has been active, rounded down by up to 10 seconds.
+        namespaces:
+          type: array
+          description: An object for each affected namespace, with its name in `namespace` and the four fields above.
+          items:
+            type: object
     Subscription:
       type: object
       description: 'What a client follows: 1 to 1000 services and documents in total.'

@@ -59,7 +59,8 @@ class MetricsReferenceTest {
             first request. Metrics about other members appear when the cluster has any.
             - `etcd_server_proposals_committed_total` and `etcd_server_proposals_applied_total` are gauges in etcd. \
             Queries return the same for both types.
-            - `fairlead_registry_held_instances` is meaningful only on the leader.
+            - `fairlead_registry_held_instances` is meaningful only on the leader. During self-preservation, \
+            `fairlead_registry_namespace_held_instances` has the same number for each affected `namespace`.
             - The standard `jvm_*` and `process_*` metrics of the Prometheus Java client are also exported. They \
             cover memory, garbage collection, threads, CPU time and file descriptors, and depend on the JVM and the \
             operating system.
