@@ -186,6 +186,12 @@ public final class Replica implements AutoCloseable {
         return write;
     }
 
+    /** {@return the caller for the reads of a heartbeat, which no rate limit may refuse because the instance would expire} */
+    @Internal
+    public Caller withoutRateLimit(Caller caller) {
+        return authorizer.isRateLimited(caller) ? WritePlan.counted(caller) : caller;
+    }
+
     WriteAdmission admission() {
         return admission;
     }

@@ -235,7 +235,7 @@ final class AgentRoutes {
             WebRequest request, RegistryScope scope, CheckStatus status, String output) {
         String id = request.parameter("id");
         Caller caller = request.caller();
-        return registry.currentSnapshot(caller, scope.range(), Freshness.LINEARIZABLE)
+        return registry.currentSnapshot(replica.withoutRateLimit(caller), scope.range(), Freshness.LINEARIZABLE)
                 .thenCompose(now -> report(
                         caller,
                         holderOf(request, registry.catalog(now.snapshot()).in(scope)),

@@ -346,7 +346,8 @@ final class ConsulSessionStore {
 
     private CompletionStage<TxnResponse> execute(
             Caller caller, ConsulSession session, AtomicWriteRequest.Builder write) {
-        return authorizeAndExecute(caller, session, write.setIgnoresQuota(true));
+        return authorizeAndExecute(
+                caller, session, write.setIgnoresQuota(true).setChangesHealth(caller == Caller.SERVER));
     }
 
     /** If the caller has lost its permissions in the meantime, the store refuses the session's own key. */

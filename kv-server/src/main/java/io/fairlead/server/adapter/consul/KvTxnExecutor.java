@@ -247,6 +247,9 @@ final class KvTxnExecutor {
                         .mergeFrom(catalog.write())
                         .setIgnoresQuota(
                                 keys.getIgnoresQuota() && catalog.write().getIgnoresQuota())
+                        .setChangesHealth(keys.getIgnoresQuota()
+                                && keys.getTxn().getSuccessCount() == 0
+                                && catalog.write().getChangesHealth())
                         .build();
         return AtomicWrites.execute(replica, caller, write)
                 .thenApplyAsync(

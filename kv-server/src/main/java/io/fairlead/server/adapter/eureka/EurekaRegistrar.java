@@ -108,8 +108,9 @@ final class EurekaRegistrar {
      *     is {@code UNKNOWN}
      */
     CompletionStage<Boolean> renew(Caller caller, InstanceKey key, long dirtyMillis) {
+        // The server reads, because no rate limit may refuse a heartbeat.
         return registry.authorizeWrite(caller, key)
-                .thenCompose(allowed -> find(caller, key))
+                .thenCompose(allowed -> find(Caller.SERVER, key))
                 .thenCompose(known -> {
                     if (known != null) {
                         long knownMillis =

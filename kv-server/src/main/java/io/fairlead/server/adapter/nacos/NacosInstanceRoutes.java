@@ -290,7 +290,9 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
                                                 : found.withTimedOut(false))
                                 .thenApply(any -> true))
                 .thenCompose(exists -> registry.snapshot(
-                                request.caller(), request.service().range(), Freshness.LOCAL)
+                                access.replica().withoutRateLimit(request.caller()),
+                                request.service().range(),
+                                Freshness.LOCAL)
                         .thenApply(snapshot -> {
                             RegisteredInstance known = snapshot.find(instance.key());
                             return NacosHttpApi.object()

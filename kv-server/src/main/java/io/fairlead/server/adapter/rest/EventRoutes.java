@@ -104,7 +104,8 @@ final class EventRoutes {
         }
         return pointInTime
                 .keptRevision(request, "from")
-                .thenCompose(from -> isStream ? stream(request, range, from.revision()) : list(request, range, from));
+                .thenCompose(
+                        from -> isStream ? stream(request, range, from.eventRevision()) : list(request, range, from));
     }
 
     private static long revisionAfter(String lastEventId) {
@@ -116,7 +117,7 @@ final class EventRoutes {
     }
 
     private CompletionStage<WebResponse> list(WebRequest request, KeyRange range, PointInTimeParser.Start start) {
-        long from = start.revision();
+        long from = start.eventRevision();
         int limit = (int) request.query().number("limit", 100, 1, RegistryLimits.HISTORY_EVENTS.max());
         CompletionStage<List<RegistryEvent>> found = namesService(request)
                 ? registry.events(request.caller(), range, from, limit)

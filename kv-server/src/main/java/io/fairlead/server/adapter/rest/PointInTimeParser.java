@@ -82,8 +82,12 @@ final class PointInTimeParser {
         return registry.revisionAt(request.caller(), millis);
     }
 
-    /** Where a list of past changes starts. {@code isCut} if that is later than was asked for. */
-    record Start(long revision, boolean isCut) {
+    /**
+     * Where a list of past changes starts. {@code isCut} if that is later than was asked for.
+     *
+     * @param eventRevision where events start; for a time, that is after the compacted revision, which lacks previous values
+     */
+    record Start(long revision, boolean isCut, long eventRevision) {
         ObjectNode describe() {
             return isCut ? RegistryJson.object().put("compactedRevision", revision) : RegistryJson.object();
         }
@@ -92,8 +96,9 @@ final class PointInTimeParser {
     /** A client that names a revision must not miss changes. A person who names a time wants what is left of them. */
     CompletionStage<Start> keptRevision(WebRequest request, String parameter) {
         return revision(request, parameter).thenCombine(registry.oldestRevision(), (wanted, oldest) -> {
-            long from = isRevision(request.query().find(parameter).orElseThrow()) ? wanted : Math.max(wanted, oldest);
-            return new Start(from, from > wanted);
+            return isRevision(request.query().find(parameter).orElseThrow())
+                    ? new Start(wanted, false, wanted)
+                    : new Start(Math.max(wanted, oldest), oldest > wanted, Math.max(wanted, oldest + 1));
         });
     }
 

@@ -2,6 +2,7 @@ package io.fairlead.server.service.registry;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.Event;
@@ -128,8 +129,13 @@ final class InstanceLoader {
      * Converts a store event to a registry event; null if it is not about a valid instance.
      *
      * @param timeOf returns the time of a revision
+     * @throws RefusedException if the event is at the compacted revision, and needs the value that was compacted
      */
     static @Nullable RegistryEvent toRegistryEvent(Event event, LongUnaryOperator timeOf) {
+        if (!event.hasPrevKv()
+                && (event.getType() == Event.EventType.DELETE || event.getKv().getVersion() > 1)) {
+            throw RefusedException.of(KvError.COMPACTED);
+        }
         RegisteredInstance before = event.hasPrevKv() ? readOrSkip(event.getPrevKv()) : null;
         RegisteredInstance after = event.getType() == Event.EventType.DELETE ? null : readOrSkip(event.getKv());
         RegistryEvent converted = RegistryEvent.of(

@@ -82,6 +82,9 @@ public final class RegistryEventStream implements AutoCloseable {
     }
 
     private final class WatchForwarder implements WatchListener {
+        /** Closing is asynchronous, and a later event would let the client resume beyond the one that it has missed. */
+        private boolean hasEnded;
+
         @Override
         public boolean isReady() {
             return listener.isReady();
@@ -89,12 +92,20 @@ public final class RegistryEventStream implements AutoCloseable {
 
         @Override
         public void changed(long watchId, WatchEvents events) {
+            if (hasEnded) {
+                return;
+            }
             List<RegistryEvent> registryEvents = events.equals(lastBatch.source.get()) ? lastBatch.parsed.get() : null;
             if (registryEvents == null) {
-                registryEvents = events.events().stream()
-                        .map(event -> InstanceLoader.toRegistryEvent(event, RegistryEventStream.this::timeOf))
-                        .filter(Objects::nonNull)
-                        .toList();
+                try {
+                    registryEvents = events.events().stream()
+                            .map(event -> InstanceLoader.toRegistryEvent(event, RegistryEventStream.this::timeOf))
+                            .filter(Objects::nonNull)
+                            .toList();
+                } catch (RefusedException compacted) {
+                    end(compacted);
+                    return;
+                }
                 lastBatch.source = new WeakReference<>(events);
                 lastBatch.parsed = new WeakReference<>(registryEvents);
             }
@@ -135,6 +146,7 @@ public final class RegistryEventStream implements AutoCloseable {
         }
 
         private void end(RefusedException reason) {
+            hasEnded = true;
             stream.close();
             listener.onError(reason);
         }

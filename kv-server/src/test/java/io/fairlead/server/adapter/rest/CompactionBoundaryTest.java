@@ -52,6 +52,24 @@ class CompactionBoundaryTest {
     }
 
     @Test
+    void removal_at_compacted_revision_is_reported_as_compacted_instead_of_being_skipped() throws InterruptedException {
+        registerInstance("a");
+        http.send("DELETE", "/registry/v1/services/orders/instances/a");
+        long removal = member.replica().revision();
+        registerInstance("b");
+        compact(removal);
+
+        try (HttpTester.EventStream stream =
+                http.openEventStream("/registry/v1/events", "Last-Event-ID", Long.toString(removal - 1))) {
+            assertThat(stream.next().json().toString()).contains("compacted");
+        }
+        assertThat(http.send("GET", "/registry/v1/events?from=" + removal).status())
+                .isEqualTo(410);
+        assertThat(http.send("GET", "/registry/v1/events?from=1h").json().findValuesAsText("id"))
+                .containsExactly("b");
+    }
+
+    @Test
     void config_stream_replays_every_version_from_compacted_revision() throws InterruptedException {
         publishDocument("first");
         long compacted = publishDocument("second");
