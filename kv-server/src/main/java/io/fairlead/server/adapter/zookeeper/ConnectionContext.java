@@ -13,6 +13,7 @@ record ConnectionContext(
         TreeCache treeCache,
         SessionTracker sessions,
         SessionOwners owners,
+        ChrootOpener chroots,
         WatchTable watches,
         TurnQueue turns,
         FloodGate.Lane burstLane,

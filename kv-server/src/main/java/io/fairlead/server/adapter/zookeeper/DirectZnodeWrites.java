@@ -9,7 +9,7 @@ import io.fairlead.server.replica.DirectWriteCheck;
 import java.util.Optional;
 
 /** Keeps a client of the etcd API from claiming another user's name or session. <b>Threads:</b> any. */
-record DirectZnodeWrites(ServiceNodeCodec services) implements DirectWriteCheck {
+record DirectZnodeWrites(ServiceTree services) implements DirectWriteCheck {
     @Override
     public Optional<String> refusal(Rights rights, PutRequest put) {
         String key = put.getKey().toStringUtf8();

@@ -26,14 +26,14 @@ import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.RegistryScope;
 import io.fairlead.server.service.registry.RegistrySnapshot;
+import io.fairlead.server.service.registry.Service;
 import io.fairlead.server.service.registry.ServiceKey;
 import io.fairlead.server.service.registry.ServiceWeights;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +45,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,8 +62,6 @@ final class RegistryBridge {
     static final String LOG_NAME = "registry-synchronization";
 
     private static final int MAX_REGISTRATIONS = 200;
-    private static final int MAX_TREE_UPDATES = 10_000;
-    private static final int MAX_TREE_UPDATE_BYTES = 2 << 20;
 
     /** A node's state and its entries in the maps of a round. The names in its key are about as long as its path. */
     private static final int STATE_BYTES = 256;
@@ -76,7 +75,7 @@ final class RegistryBridge {
     private final Replica replica;
     private final TreeCache treeCache;
     private final Registry registry;
-    private final ServiceNodeCodec codec;
+    private final ServiceTree services;
     private final SpringPayload springPayload;
     private final Executor loop;
     private final ExecutorService thread = WorkerPools.single("zookeeper-registry-sync");
@@ -92,6 +91,7 @@ final class RegistryBridge {
     /** What is known about one version of a znode. The parsed instance is not kept, as it can be many times larger. */
     private static final class NodeState {
         final String path;
+        final Chroot chroot;
         final Znode node;
         boolean isParsed;
 
@@ -113,7 +113,8 @@ final class RegistryBridge {
         long retryDelayNanos;
         long retryAtNanos;
 
-        NodeState(String path, Znode node) {
+        NodeState(String path, Chroot chroot, Znode node) {
+            this.chroot = chroot;
             this.path = path;
             this.node = node;
         }
@@ -123,14 +124,14 @@ final class RegistryBridge {
             Replica replica,
             TreeCache treeCache,
             Registry registry,
-            ServiceNodeCodec codec,
+            ServiceTree services,
             SpringPayload springPayload,
             Executor loop) {
         this.springPayload = springPayload;
         this.replica = replica;
         this.treeCache = treeCache;
         this.registry = registry;
-        this.codec = codec;
+        this.services = services;
         this.loop = loop;
     }
 
@@ -198,18 +199,25 @@ final class RegistryBridge {
         long heapBytes = 0;
         // This order is stable, so the same node wins each time if several describe one instance.
         List<NodeState> nodes = new ArrayList<>();
+        Set<Chroot> chroots = new LinkedHashSet<>(List.of(Chroot.ROOT));
         for (Map.Entry<String, Znode> entry : tree.nodes().entrySet()) {
-            if (codec.isInstancePath(entry.getKey())) {
+            if (services.isInstancePath(entry.getKey())) {
                 NodeState known = states.get(entry.getValue());
-                NodeState state = known == null ? new NodeState(entry.getKey(), entry.getValue()) : known;
+                NodeState state = known == null
+                        ? new NodeState(entry.getKey(), services.chrootOf(entry.getKey()), entry.getValue())
+                        : known;
                 current.put(state.node, state);
                 nodes.add(state);
-                heapBytes += STATE_BYTES + IndexAllowance.sizeOf(state.path);
+                heapBytes +=
+                        STATE_BYTES + IndexAllowance.sizeOf(state.path) + (state.chroot.isRoot() ? 0 : STATE_BYTES);
+            } else if (entry.getKey().startsWith(Chroot.MARKERS)) {
+                chroots.add(services.chrootOfMarker(entry.getKey()));
             }
         }
         remember(current, heapBytes);
+        nodes.removeIf(state -> !state.node.getOfRegistry() && !chroots.contains(state.chroot));
         return syncToRegistry(snapshot, tree, nodes, term)
-                .thenCombine(write(term, treeUpdates(snapshot, tree, nodes)), (one, other) -> true);
+                .thenCombine(write(term, treeUpdates(snapshot, tree, nodes, chroots)), (one, other) -> true);
     }
 
     /**
@@ -247,7 +255,7 @@ final class RegistryBridge {
             if (!state.isParsed) {
                 unparsed.add(state.path);
             } else if (state.key != null
-                    && new ZnodeRights(used.computeIfAbsent(state.node.getWriter(), this::rightsOf), codec)
+                    && new ZnodeRights(used.computeIfAbsent(state.node.getWriter(), this::rightsOf), services)
                             .mayPublish(state.path, state.key)) {
                 wanted.put(state.key, state);
             }
@@ -294,7 +302,7 @@ final class RegistryBridge {
 
     private Optional<Instance> parse(NodeState state) {
         long start = System.nanoTime();
-        Optional<Instance> instance = codec.toInstance(state.path, state.node);
+        Optional<Instance> instance = services.toInstance(state.path, state.node);
         parseNanosLeft -= System.nanoTime() - start;
         return instance;
     }
@@ -315,7 +323,7 @@ final class RegistryBridge {
     private CompletionStage<?> register(NodeState state, FencingToken token, Instance instance) {
         String writer = state.node.getWriter();
         // The store does not know that a permission on the znodes of one service counts as one on the service.
-        Caller caller = new ZnodeRights(rightsOf(writer), codec).mayPublishOnlyByPath(state.path, instance.key())
+        Caller caller = new ZnodeRights(rightsOf(writer), services).mayPublishOnlyByPath(state.path, instance.key())
                 ? Caller.SERVER
                 : ownerOf(writer);
         return CompletableFuture.completedFuture(instance)
@@ -371,66 +379,65 @@ final class RegistryBridge {
     }
 
     /** Keeps no copy of the nodes' data: a node that matches its instance only refers to it. */
-    private List<TreeOp> treeUpdates(RegistrySnapshot snapshot, DataTree tree, List<NodeState> nodes) {
+    private List<TreeOp> treeUpdates(
+            RegistrySnapshot snapshot, DataTree tree, List<NodeState> nodes, Set<Chroot> chroots) {
         Map<String, NodeState> unclaimed = new HashMap<>();
         Function<Instance, NodeFormat> formats = formats(snapshot, nodes);
-        IdentityHashMap<Instance, String> matching = new IdentityHashMap<>();
+        Map<Chroot, IdentityHashMap<Instance, String>> matching = new HashMap<>();
         for (NodeState state : nodes) {
             if (state.node.getOfRegistry()) {
                 unclaimed.put(state.path, state);
             }
             if (state.source != null && formats.apply(state.source).equals(state.format)) {
-                matching.put(state.source, state.path);
+                matching.computeIfAbsent(state.chroot, any -> new IdentityHashMap<>())
+                        .put(state.source, state.path);
             }
         }
-        Map<String, TreeOp> ops = new LinkedHashMap<>();
-        long bytes = 0;
-        for (Iterator<RegisteredInstance> all = snapshot.instances().iterator(); all.hasNext(); ) {
-            Instance instance = all.next().instance();
-            if (isFromTree(instance) || unclaimed.remove(matching.get(instance)) != null) {
-                continue;
-            }
-            NodeFormat format = formats.apply(instance);
-            ServiceNode wanted = codec.toNode(instance, format).orElse(null);
-            NodeState existing = wanted == null ? null : unclaimed.remove(wanted.path());
-            if (wanted == null || ops.size() >= MAX_TREE_UPDATES || bytes >= MAX_TREE_UPDATE_BYTES) {
-                continue;
-            }
-            String path = wanted.path();
-            if (existing != null) {
-                ByteString data = wanted.data().get();
-                existing.source = data.equals(existing.node.getData()) ? instance : null;
-                existing.format = format;
-                if (existing.source == null) {
-                    ops.put(
-                            path,
-                            TreeOps.setData(path, data)
-                                    .setMzxid(existing.node.getMzxid())
-                                    .build());
-                    bytes += path.length() + data.size();
+        Map<RegistryScope, List<Service>> byScope =
+                snapshot.services().stream().collect(Collectors.groupingBy(service -> RegistryScope.of(service.key())));
+        TreeUpdates updates = new TreeUpdates(tree, services);
+        for (Chroot chroot : chroots) {
+            IdentityHashMap<Instance, String> matched = matching.getOrDefault(chroot, new IdentityHashMap<>());
+            for (Service service : byScope.getOrDefault(chroot.scope(), List.of())) {
+                for (RegisteredInstance registered : service.instances()) {
+                    Instance instance = registered.instance();
+                    if (!isFrom(chroot, instance) && unclaimed.remove(matched.get(instance)) == null) {
+                        NodeFormat format = formats.apply(instance);
+                        services.toNode(chroot, instance, format)
+                                .ifPresent(wanted ->
+                                        update(updates, instance, format, wanted, unclaimed.remove(wanted.path())));
+                    }
                 }
-            } else if (tree.find(path) == null) {
-                // Dubbo needs persistent parents; Curator itself creates containers.
-                TreeOps.ancestors(path).stream()
-                        .filter(ancestor -> tree.find(ancestor) == null)
-                        .forEach(ancestor -> ops.putIfAbsent(
-                                ancestor,
-                                TreeOps.create(
-                                        ancestor,
-                                        TreePaths.UNWRITTEN.toBuilder()
-                                                .setOfRegistry(ancestor.length()
-                                                        > codec.baseOf(path).length())
-                                                .setContainer(TreePaths.parent(ancestor)
-                                                        .equals(codec.servicesPath())))));
-                ByteString data = wanted.data().get();
-                ops.putIfAbsent(
-                        path,
-                        TreeOps.create(path, Znode.newBuilder().setData(data).setOfRegistry(true)));
-                bytes += path.length() + data.size();
             }
+            updates.markReady(chroot);
         }
-        unclaimed.forEach((path, state) -> ops.put(
-                path, TreeOps.delete(path).setMzxid(state.node.getMzxid()).build()));
-        return List.copyOf(ops.values());
+        unclaimed.forEach((path, state) -> updates.delete(path, state.node));
+        return updates.ops();
+    }
+
+    private boolean isFrom(Chroot chroot, Instance instance) {
+        String path = instance.extras().get(ServiceNodeCodec.PATH_EXTRA);
+        return path != null && services.chrootOf(path).equals(chroot);
+    }
+
+    private static void update(
+            TreeUpdates updates,
+            Instance instance,
+            NodeFormat format,
+            ServiceNode wanted,
+            @Nullable NodeState existing) {
+        if (updates.isFull()) {
+            return;
+        }
+        if (existing == null) {
+            updates.createIfAbsent(wanted);
+            return;
+        }
+        ByteString data = wanted.data().get();
+        existing.source = data.equals(existing.node.getData()) ? instance : null;
+        existing.format = format;
+        if (existing.source == null) {
+            updates.setData(existing.path, existing.node, data);
+        }
     }
 }

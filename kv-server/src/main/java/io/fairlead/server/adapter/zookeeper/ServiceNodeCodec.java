@@ -16,7 +16,6 @@ import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.RequestJson;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceBuilder;
-import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.InstanceMapping;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.ServiceWeights;
@@ -195,13 +194,11 @@ record ServiceNodeCodec(String servicesPath) {
     }
 
     /**
-     * Converts an instance to a node. The result is empty if the instance is unavailable or outside the default
-     * namespace and group, because the tree cannot express health, namespaces or groups.
+     * Converts an instance to a node. The result is empty if the instance is unavailable, because the tree
+     * cannot express health.
      */
     Optional<ServiceNode> toNode(Instance instance, NodeFormat format) {
-        if (!instance.isAvailable()
-                || !instance.namespace().equals(InstanceKey.DEFAULT_NAMESPACE)
-                || !instance.group().equals(InstanceKey.DEFAULT_GROUP)) {
+        if (!instance.isAvailable()) {
             return Optional.empty();
         }
         boolean isDubbo = InstanceMapping.isDubboInterface(instance);

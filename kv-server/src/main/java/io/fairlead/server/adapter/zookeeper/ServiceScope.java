@@ -1,7 +1,9 @@
 package io.fairlead.server.adapter.zookeeper;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.server.service.registry.InstanceKey;
+import io.fairlead.server.service.registry.RegistryScope;
 import java.util.List;
 import java.util.Locale;
 
@@ -17,6 +19,17 @@ record ServiceScope(Level level, KeyRange keys) {
         /** A node that belongs to a service and is not an instance, such as {@code /services/NAME}. */
         SERVICE,
         INSTANCE
+    }
+
+    /** The same services in another namespace and group than the default ones. */
+    ServiceScope movedTo(RegistryScope scope) {
+        ByteString service = ByteString.copyFrom(keys.from())
+                .substring(RegistryScope.DEFAULT.range().from().length);
+        return new ServiceScope(
+                level,
+                KeyRange.ofPrefix(ByteString.copyFrom(scope.range().from())
+                        .concat(service)
+                        .toByteArray()));
     }
 
     /** The scope of one service in the default namespace and group. */

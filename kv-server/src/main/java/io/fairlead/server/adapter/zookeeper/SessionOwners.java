@@ -15,7 +15,7 @@ import java.util.List;
  *
  * <p><b>Threads:</b> the adapter's event loop.
  */
-record SessionOwners(Replica replica, TreeCache treeCache, ServiceNodeCodec services) {
+record SessionOwners(Replica replica, TreeCache treeCache, ServiceTree services) {
     Accounts accounts() {
         return replica.accounts();
     }

@@ -23,9 +23,9 @@ import java.util.stream.Stream;
  *
  * <p><b>Threads:</b> any.
  */
-record ZnodeRights(Rights rights, ServiceNodeCodec services) {
+record ZnodeRights(Rights rights, ServiceTree services) {
     /** The requirement for a read, which is audited with the node's key. */
-    static Need need(ServiceNodeCodec services, String path, BiPredicate<ZnodeRights, String> permission) {
+    static Need need(ServiceTree services, String path, BiPredicate<ZnodeRights, String> permission) {
         return new Need.OnRange(
                 keyOf(path), (rights, attached) -> permission.test(new ZnodeRights(rights, services), path));
     }
@@ -58,7 +58,7 @@ record ZnodeRights(Rights rights, ServiceNodeCodec services) {
 
     /** Spring Cloud caches the tree from the base of the services on, which begins with reading that node. */
     boolean mayReadIfEmpty(String path) {
-        return mayRead(path) || (path.equals(services.servicesPath()) && leadsToService(path));
+        return mayRead(path) || (services.isServicesPath(path) && leadsToService(path));
     }
 
     private boolean leadsToService(String path) {

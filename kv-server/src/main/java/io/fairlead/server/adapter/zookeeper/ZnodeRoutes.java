@@ -46,7 +46,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** HTTP routes for znodes, with the paths and parameters of ZooKeeper's REST gateway. <b>Threads:</b> any. */
-record ZnodeRoutes(Replica replica, TreeCache treeCache, ServiceNodeCodec services, Executor loop) {
+record ZnodeRoutes(Replica replica, TreeCache treeCache, ServiceTree services, Executor loop) {
     void addTo(WebRoutes routes) {
         String nodes = "/znodes/v1/{path*}";
         routes.add("GET", nodes, withPath(this::get))

@@ -48,7 +48,7 @@ public final class ZooKeeperAdapter {
             () -> TimeUnit.MILLISECONDS.toNanos(nodeClock.confirmedMillis()), System::currentTimeMillis);
     private final ConnectionContext shared;
     private final FourLetterWords fourLetterWords;
-    private final ServiceNodeCodec services;
+    private final ServiceTree services;
     private final RegistryBridge bridge;
     private final BasicAuthenticator authenticator;
     private final Authenticator saslAuthenticator;
@@ -74,7 +74,7 @@ public final class ZooKeeperAdapter {
         TreeCache treeCache = new TreeCache(replica, loop, new TreeObserver(), this::onTreeUnloaded);
         saslAuthenticator = context.authenticator();
         authenticator = new BasicAuthenticator(saslAuthenticator);
-        services = new ServiceNodeCodec(rules.servicesPath());
+        services = new ServiceTree(rules.servicesPath());
         replica.checkDirectWrites(TreePaths.ROOT, new DirectZnodeWrites(services));
         SessionOwners owners = new SessionOwners(replica, treeCache, services);
         shared = new ConnectionContext(
@@ -84,6 +84,7 @@ public final class ZooKeeperAdapter {
                 treeCache,
                 new SessionTracker(replica, treeCache, owners),
                 owners,
+                new ChrootOpener(replica, treeCache, services),
                 new WatchTable(replica.memory()),
                 new TurnQueue(eventLoop),
                 new FloodGate.Lane(),
@@ -127,6 +128,7 @@ public final class ZooKeeperAdapter {
 
     private void tick() {
         shared.treeCache().tick();
+        shared.chroots().tick();
         List.copyOf(connections).forEach(ZooKeeperConnection::tick);
         checkSessionOwners();
         long term = shared.replica().leaderTerm();

@@ -439,6 +439,11 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
 
     private void processNext() {
         ByteBuf in = queued.first();
+        CompletionStage<Boolean> opened = shared.chroots().openFor(in, credentials);
+        if (opened != null) {
+            await(opened, any -> {});
+            return;
+        }
         boolean isLarge = in.readableBytes() > ZooKeeperLimits.ANONYMOUS_REQUEST.max();
         int xid = in.readInt();
         int code = in.readInt();

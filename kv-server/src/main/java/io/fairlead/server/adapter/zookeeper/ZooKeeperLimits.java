@@ -43,6 +43,12 @@ final class ZooKeeperLimits {
             "Session timeout",
             "`--zookeeper-max-session-timeout`; 40 s by default",
             "The maximum is used. The minimum is `--zookeeper-min-session-timeout`.");
+    static final Limit CHROOTS = GROUP.number(
+            "zookeeper_chroots",
+            "Number of chroots of namespaces and groups, when a user who may only read needs a new one",
+            1_000,
+            "",
+            CLOSED);
     static final Limit PATH_LENGTH = GROUP.number(
             "zookeeper_path_characters", "Length of a path that is created or watched", 32_768, "characters");
     static final Limit PATH_DEPTH =
