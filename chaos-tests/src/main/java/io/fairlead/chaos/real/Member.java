@@ -81,11 +81,6 @@ public final class Member {
         return "127.0.0.1:" + zooKeeperPort;
     }
 
-    /** Disables the registry's self-preservation from the member's next start. */
-    public synchronized void disableSelfPreservation() {
-        addOption("--registry-self-preservation=false");
-    }
-
     /** Adds a command-line option for the member's next starts. */
     public synchronized void addOption(String option) {
         if (!options.contains(option)) {

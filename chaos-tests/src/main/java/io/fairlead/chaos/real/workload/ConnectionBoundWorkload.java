@@ -123,7 +123,11 @@ abstract class ConnectionBoundWorkload implements Workload {
                     fetchServiceInstances(session).map(instances -> instances.contains('"' + host + '"'));
             if (isListed.isPresent() && isListed.get() == shouldBeListed) {
                 return;
-            } else if (isListed.isPresent() && isLate && shouldBeListed) {
+            }
+            if (!shouldBeListed && System.nanoTime() - startNanos > MAX_EXPIRY.toNanos()) {
+                HttpCalls.endSelfPreservation(session);
+            }
+            if (isListed.isPresent() && isLate && shouldBeListed) {
                 anomalies.add(host + " is missing although its client is connected");
                 return;
             } else if (isListed.isPresent() && isLate) {
@@ -150,9 +154,12 @@ abstract class ConnectionBoundWorkload implements Workload {
 
     @Override
     public void readFinalState(ClientSession session) throws Exception {
-        Condition isEmpty = () -> fetchServiceInstances(session)
-                .filter(body -> !body.contains(".invalid"))
-                .isPresent();
+        Condition isEmpty = () -> {
+            HttpCalls.endSelfPreservation(session);
+            return fetchServiceInstances(session)
+                    .filter(body -> !body.contains(".invalid"))
+                    .isPresent();
+        };
         if (!isEmpty.awaitTrue(MAX_DELAY)) {
             anomalies.add("an instance remains after all clients have closed");
         }

@@ -1,8 +1,6 @@
 package io.fairlead.chaos.real.workload;
 
 import io.fairlead.chaos.real.ClientSession;
-import io.fairlead.chaos.real.Cluster;
-import io.fairlead.chaos.real.Member;
 import java.util.concurrent.CompletableFuture;
 
 /** Registers service instances with a TTL check through Consul's agent API. */
@@ -11,17 +9,6 @@ final class ConsulRegistrationWorkload extends TtlWorkload {
     @Override
     long lifetimeSeconds() {
         return 60;
-    }
-
-    /** Disables the registry's self-preservation, which would keep abandoned instances for 10 minutes. */
-    @Override
-    public void configureMembers(Cluster cluster) {
-        cluster.members().forEach(Member::disableSelfPreservation);
-    }
-
-    @Override
-    public void readFinalState(ClientSession session) throws Exception {
-        awaitAllExpired(session);
     }
 
     @Override

@@ -72,6 +72,17 @@ final class HttpCalls {
         }
     }
 
+    /**
+     * Ends self-preservation, as an operator does who knows that the instances are dead. This has no effect unless the
+     * registry reports it as active, so an instance that stays for another reason is still detected. A failure is
+     * ignored, because callers repeat this.
+     */
+    static void endSelfPreservation(ClientSession session) {
+        var unused = send(session, "DELETE", "/registry/v1/brake", "")
+                .handle((response, failure) -> true)
+                .join();
+    }
+
     /** Returns false for the status 404, and throws for other errors. */
     static boolean isFound(HttpResponse<String> response) {
         if (response.statusCode() >= 300 && response.statusCode() != 404) {

@@ -27,8 +27,7 @@ final class LeaseWorkload extends TtlWorkload {
                 .thenApply(response -> response.path("grantedTTL").asLong() > 0);
     }
 
+    /** Does nothing, because self-preservation must not keep a plain lease. */
     @Override
-    public void readFinalState(ClientSession session) throws Exception {
-        awaitAllExpired(session);
-    }
+    void endSelfPreservation(ClientSession session) {}
 }

@@ -5,7 +5,6 @@ import com.alibaba.nacos.api.PropertyKeyConst;
 import com.alibaba.nacos.api.exception.NacosException;
 import com.alibaba.nacos.api.naming.NamingService;
 import io.fairlead.chaos.real.ClientSession;
-import io.fairlead.chaos.real.Cluster;
 import io.fairlead.chaos.real.Member;
 import java.util.Properties;
 import java.util.concurrent.Callable;
@@ -30,15 +29,6 @@ final class NacosClientRegistrationWorkload extends ConnectionBoundWorkload {
 
     NacosClientRegistrationWorkload() {
         super(SERVICE);
-    }
-
-    /**
-     * Disables self-preservation, so that the instances of a failed member expire. Other workloads abandon enough
-     * instances to trigger it for 10 minutes.
-     */
-    @Override
-    public void configureMembers(Cluster cluster) {
-        cluster.members().forEach(Member::disableSelfPreservation);
     }
 
     /** Configures the Nacos client settings that can only be set for the whole JVM. */

@@ -1,8 +1,6 @@
 package io.fairlead.chaos.real.workload;
 
 import io.fairlead.chaos.real.ClientSession;
-import io.fairlead.chaos.real.Cluster;
-import io.fairlead.chaos.real.Member;
 import java.util.concurrent.CompletableFuture;
 
 /** Ephemeral instances of a service that use Nacos' HTTP API. They expire after Nacos' default of 30 seconds. */
@@ -13,17 +11,6 @@ final class NacosRegistrationWorkload extends TtlWorkload {
     @Override
     long lifetimeSeconds() {
         return 30;
-    }
-
-    /** Disables the registry's self-preservation, which would keep abandoned instances for 10 minutes. */
-    @Override
-    public void configureMembers(Cluster cluster) {
-        cluster.members().forEach(Member::disableSelfPreservation);
-    }
-
-    @Override
-    public void readFinalState(ClientSession session) throws Exception {
-        awaitAllExpired(session);
     }
 
     @Override

@@ -6,13 +6,17 @@ import io.fairlead.chaos.real.ClientSession;
 import io.fairlead.chaos.real.HistoryRecorder;
 import io.fairlead.chaos.real.Workload;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 
 /**
  * The base class of workloads for leases and registrations with a TTL. Clients create, renew, revoke or abandon them,
@@ -23,10 +27,7 @@ abstract class TtlWorkload implements Workload {
 
     private static final long SECOND = 1_000_000_000;
 
-    /**
-     * The number of additional TTLs for which a lease may survive during faults, because each new leader may restart
-     * its TTL.
-     */
+    /** The number of additional TTLs for which a lease may survive, however often the leader changes. */
     private static final long GRACE_LIFETIMES = 20;
 
     /** How long a lease may outlive its TTL after all faults are healed. */
@@ -36,7 +37,9 @@ abstract class TtlWorkload implements Workload {
     private static final int ID_STRIDE = 1_000;
 
     private final Set<Long> createdIds = ConcurrentHashMap.newKeySet();
-    private boolean haveAllExpired = true;
+    private final Set<Long> lateIds = ConcurrentHashMap.newKeySet();
+
+    private record Abandoned(long id, ExpiryDeadline deadline) {}
 
     /** Returns how long a lease or instance exists without a renewal. */
     long lifetimeSeconds() {
@@ -54,11 +57,22 @@ abstract class TtlWorkload implements Workload {
     /** Checks with a linearizable read whether a lease or instance exists. */
     abstract CompletableFuture<Boolean> isAlive(ClientSession session, long id);
 
+    /** Ends self-preservation, which abandoned instances start and which would keep them for 10 minutes. */
+    void endSelfPreservation(ClientSession session) {
+        HttpCalls.endSelfPreservation(session);
+    }
+
     @Override
     public void runClient(ClientSession session) throws Exception {
         List<Long> known = new ArrayList<>();
         long newest = session.clientIndex() + 1L;
+        Queue<Abandoned> abandoned = new ArrayDeque<>();
+        long nextCheck = System.nanoTime();
         while (session.awaitNextCall()) {
+            if (System.nanoTime() - nextCheck > 0) {
+                checkExpiry(session, abandoned);
+                nextCheck = System.nanoTime() + SECOND / 2;
+            }
             if (known.size() < LEASES_PER_CLIENT) {
                 newest += ID_STRIDE;
                 long id = newest;
@@ -75,7 +89,10 @@ abstract class TtlWorkload implements Workload {
                             requestHistoryFields("revoke", id), () -> revoke(session, id), done -> Map.of());
                     known.remove(index);
                 }
-                case 1 -> known.remove(index); // Abandon the lease, so that it expires.
+                case 1 ->
+                    abandoned.add(new Abandoned(
+                            known.remove(index),
+                            new ExpiryDeadline(Duration.ofSeconds(lifetimeSeconds()), System.nanoTime())));
                 case 2, 3, 4, 5 ->
                     session.callAndRecord(
                             requestHistoryFields("renew", id), () -> renew(session, id), done -> Map.of("done", done));
@@ -88,15 +105,38 @@ abstract class TtlWorkload implements Workload {
         }
     }
 
-    /**
-     * Waits until all leases or instances have expired. Call it after the faults, when the clients have stopped
-     * renewing.
-     */
-    final void awaitAllExpired(ClientSession session) throws Exception {
+    /** Drops the oldest abandoned leases that have expired, and checks the deadline of the first one that has not. */
+    private void checkExpiry(ClientSession session, Queue<Abandoned> abandoned) throws InterruptedException {
+        try {
+            while (!abandoned.isEmpty()
+                    && !isAlive(session, abandoned.element().id).get()) {
+                abandoned.remove();
+            }
+        } catch (ExecutionException unavailable) {
+            return;
+        }
+        Abandoned oldest = abandoned.peek();
+        if (oldest == null) {
+            return;
+        }
+        long now = System.nanoTime();
+        long term = session.assignedMember().fetchStatus().path("raftTerm").asLong();
+        abandoned.forEach(each -> each.deadline.onFound(term, now));
+        if (oldest.deadline.isMissed()) {
+            lateIds.add(abandoned.remove().id);
+        } else if (oldest.deadline.isOverdue(now)) {
+            endSelfPreservation(session);
+        }
+    }
+
+    /** Waits until all leases or instances have expired. */
+    @Override
+    public void readFinalState(ClientSession session) throws Exception {
         long deadline = System.nanoTime() + (lifetimeSeconds() + FINAL_GRACE_SECONDS) * SECOND;
         boolean isOver = false;
         while (!createdIds.isEmpty() && !isOver) {
             isOver = System.nanoTime() > deadline;
+            endSelfPreservation(session);
             for (long id : List.copyOf(createdIds)) {
                 Optional<Boolean> alive = session.callAndRecord(
                         requestHistoryFields("get", id),
@@ -107,7 +147,7 @@ abstract class TtlWorkload implements Workload {
                 }
             }
         }
-        haveAllExpired = createdIds.isEmpty();
+        lateIds.addAll(createdIds);
     }
 
     private static Map<String, ?> requestHistoryFields(String function, long id) {
@@ -127,8 +167,8 @@ abstract class TtlWorkload implements Workload {
 
     @Override
     public Verdict checkHistory(HistoryRecorder recorder) throws IOException {
-        return haveAllExpired
+        return lateIds.isEmpty()
                 ? recorder.checkHistory(HistoryModel.LEASES)
-                : new Verdict.NotLinearizable("these IDs did not expire after the faults: " + createdIds);
+                : new Verdict.NotLinearizable("these IDs did not expire in time: " + lateIds);
     }
 }
