@@ -1,5 +1,7 @@
 package io.fairlead.chaos.registry;
 
+import io.fairlead.server.service.registry.InstanceKey;
+
 /** The APIs through which instances register and send heartbeats, and the requests of each. */
 enum Api {
     NATIVE,
@@ -33,6 +35,19 @@ enum Api {
     Identity createInstanceIdentity(String service, int incarnation, String host, int port) {
         return new Identity(
                 service, this == NACOS ? host + "#" + port + "#DEFAULT" : service + "-" + incarnation, host, port);
+    }
+
+    /** Directs a request of this API to a namespace. */
+    Request inNamespace(String namespace, Request request) {
+        if (namespace.equals(InstanceKey.DEFAULT_NAMESPACE)) {
+            return request;
+        }
+        String target = switch (this) {
+            case NATIVE -> request.target() + "?namespace=" + namespace;
+            case NACOS -> request.target() + "&namespaceId=" + namespace;
+            case EUREKA, CONSUL -> "/ns/" + namespace + request.target();
+        };
+        return new Request(request.method(), target, request.body());
     }
 
     /** After how many seconds without a heartbeat an instance is removed; 0 for never. */

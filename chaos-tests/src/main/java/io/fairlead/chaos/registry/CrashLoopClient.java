@@ -3,6 +3,7 @@ package io.fairlead.chaos.registry;
 import static io.fairlead.chaos.registry.RunContext.MILLIS;
 
 import io.fairlead.chaos.sim.Randomness;
+import io.fairlead.server.service.registry.InstanceKey;
 
 /**
  * A process that repeatedly registers under a new ID and crashes. Self-preservation must count it as one lost instance.
@@ -45,7 +46,9 @@ final class CrashLoopClient {
                 new OperatorSettings(clients, identity));
         clients.instanceTracker().addChecker(identity.id(), checker);
         checker.onRequestSent();
-        clients.calls().send(api.registrationRequest(identity, ttlSeconds), response -> {
+        // In a namespace of its own, no other loss can justify self-preservation.
+        String namespace = api == Api.NATIVE ? SERVICE : InstanceKey.DEFAULT_NAMESPACE;
+        clients.calls().send(api.inNamespace(namespace, api.registrationRequest(identity, ttlSeconds)), response -> {
             checker.onResponse(response, response.isOk(), false);
             start();
         });

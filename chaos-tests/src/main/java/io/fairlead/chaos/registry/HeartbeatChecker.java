@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks an instance that sends heartbeats. After a heartbeat is acknowledged, the record must exist and be healthy
- * until the TTL has passed since the heartbeat was sent. After the last heartbeat, the instance must be marked
- * unhealthy or removed within a time limit.
+ * until the TTL has passed since the heartbeat was sent. Time without a quorum does not count toward its removal. After
+ * the last heartbeat, the instance must be marked unhealthy or removed within a time limit.
  */
 final class HeartbeatChecker implements InstanceTracker.Checker {
     private final RunContext run;
@@ -21,10 +21,12 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
     private final long unhealthyTimeout;
     private final Supplier<String> process;
     private final OperatorSettings settings;
+    private long registeredAt;
     private long presentUntil;
     private long healthyUntil;
     private long acknowledgedSentAt;
     private long lastPossibleRenewal;
+    private long earlierTimeWithoutQuorum;
     private int inFlight;
 
     /**
@@ -67,6 +69,7 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
         lastPossibleRenewal = Math.max(lastPossibleRenewal, run.now() + maxExecutionDelay);
         if (isAcknowledged) {
             acknowledgedSentAt = response.sentAt();
+            earlierTimeWithoutQuorum = stability.timeWithoutQuorum();
             presentUntil = removalTimeout == 0
                     ? Long.MAX_VALUE
                     : acknowledgedSentAt + run.minDurationWithClockDrift(removalTimeout);
@@ -77,6 +80,11 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
         }
     }
 
+    /** Whether a heartbeat was acknowledged that was sent less than half of the TTL before {@code time}. */
+    boolean wasRenewedAt(long time) {
+        return presentUntil - removalTimeout / 2 > time;
+    }
+
     /** Records that the client is deregistering, so the instance no longer has to be present or healthy. */
     void onDeregistrationSent() {
         presentUntil = 0;
@@ -84,8 +92,9 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
     }
 
     @Override
-    public void onCommitted(@Nullable Instance before, @Nullable Instance after, long term) {
+    public void onCommitted(@Nullable Instance before, @Nullable Instance after) {
         if (before == null) {
+            registeredAt = run.now();
             lastPossibleRenewal = Math.max(lastPossibleRenewal, run.now());
         }
         checkNotExpiredEarly(after);
@@ -93,7 +102,8 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
     }
 
     private void checkNotExpiredEarly(@Nullable Instance record) {
-        if (record == null && run.now() < presentUntil) {
+        long outage = stability.timeWithoutQuorum() - earlierTimeWithoutQuorum;
+        if (record == null && run.now() - outage < presentUntil) {
             run.reportViolation(
                     Rule.R1, id + " is gone; its heartbeat of " + formatTime(acknowledgedSentAt) + " was acknowledged");
         } else if (record != null && record.isHeartbeatOverdue() && run.now() < healthyUntil) {
@@ -110,8 +120,13 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
             return;
         }
         long now = run.now();
+        LossTracker losses = instanceTracker.lossesOf(record.namespace());
         if (removalTimeout != 0 && now > presentUntil) {
-            instanceTracker.recordOverdueInstance(process.get());
+            losses.recordDue(
+                    process.get(),
+                    Math.max(presentUntil, registeredAt + run.minDurationWithClockDrift(removalTimeout)));
+        } else if (now > presentUntil - removalTimeout / 2) {
+            losses.recordMissing(process.get());
         }
         if (inFlight > 0) {
             return;
@@ -121,13 +136,9 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
                 && now > stability.failureDetectionDeadline(lastPossibleRenewal, unhealthyTimeout)) {
             reportMissedDeadline("is still healthy");
         }
-        long deadline = stability.failureDetectionDeadline(lastPossibleRenewal, removalTimeout);
-        if (removalTimeout != 0 && now > deadline) {
-            if (!instanceTracker.maySelfPreserve()) {
-                reportMissedDeadline("is still registered");
-            } else if (now > deadline + run.maxDurationWithClockDrift(InstanceTracker.MAX_SELF_PRESERVATION)) {
-                reportMissedDeadline("is held for longer than self-preservation may last");
-            }
+        if (removalTimeout != 0) {
+            losses.checkRemovalDeadline(
+                    id, acknowledgedSentAt, stability.failureDetectionDeadline(lastPossibleRenewal, removalTimeout));
         }
     }
 

@@ -7,7 +7,7 @@ import io.fairlead.chaos.sim.Randomness;
 import java.util.List;
 
 /** A service instance with one request at a time. It sends heartbeats early or late, re-registers, shuts down, dies and returns. */
-final class HeartbeatClient {
+final class HeartbeatClient implements Fleet.Application {
     private static final double REREGISTERS = 0.15;
     private static final double DEREGISTERS = 0.03;
     private static final int FIRST_PORT = 8000;
@@ -17,27 +17,44 @@ final class HeartbeatClient {
     private final Randomness random;
     private final String service;
     private final String host;
+    private final String namespace;
     private final Api api;
     private final int ttlSeconds;
-    private final boolean isLate;
-    private final double mortality;
+    private final Behavior behavior;
     private Incarnation current;
     private long disconnectedUntil;
 
     private record Incarnation(
             int number, Api.Identity identity, HeartbeatChecker checker, OperatorSettings operatorSettings) {}
 
-    /** Creates a client. {@code mortality} is the probability that it crashes instead of sending its next heartbeat. */
-    HeartbeatClient(ClientContext clients, int number, double mortality) {
+    /**
+     * How a client behaves.
+     *
+     * @param isLate whether it sends heartbeats just before its TTL ends
+     * @param crashes the probability that it crashes instead of sending its next heartbeat
+     * @param deregisters the probability that it deregisters instead
+     */
+    record Behavior(Api api, int ttlSeconds, boolean isLate, double crashes, double deregisters) {
+        static Behavior random(Randomness random, double crashes) {
+            return new Behavior(
+                    random.pick(List.of(Api.values())), random.between(3, 9), random.chance(0.4), crashes, DEREGISTERS);
+        }
+
+        static Behavior reliable(Api api, int ttlSeconds) {
+            return new Behavior(api, ttlSeconds, false, 0, 0);
+        }
+    }
+
+    HeartbeatClient(ClientContext clients, String namespace, int number, Behavior behavior) {
         this.clients = clients;
-        this.mortality = mortality;
+        this.namespace = namespace;
+        this.behavior = behavior;
         run = clients.run();
         service = "service" + number;
         host = "10.0.0." + number;
         random = run.newRandomStream(service);
-        api = random.pick(List.of(Api.values()));
-        ttlSeconds = random.between(3, 9);
-        isLate = random.chance(0.4);
+        api = behavior.api;
+        ttlSeconds = behavior.ttlSeconds;
         current = newIncarnation(0);
     }
 
@@ -63,22 +80,33 @@ final class HeartbeatClient {
         return current.operatorSettings;
     }
 
-    void start() {
+    @Override
+    public String id() {
+        return current.identity.id();
+    }
+
+    @Override
+    public boolean wasLostAt(long time) {
+        return current.checker.wasRenewedAt(time);
+    }
+
+    @Override
+    public void start() {
         run.scheduleUnlessStopped(random.below(3 * SECONDS), () -> sendRegistrationOrHeartbeat(true));
     }
 
-    /** Suspends the instance's requests until {@code time}, as if its network had failed. */
-    void disconnectUntil(long time) {
+    @Override
+    public void disconnectUntil(long time) {
         disconnectedUntil = time;
     }
 
     private void performNextAction() {
         if (run.now() < disconnectedUntil) {
             run.scheduleUnlessStopped(disconnectedUntil - run.now(), this::performNextAction);
-        } else if (random.chance(mortality)) {
+        } else if (random.chance(behavior.crashes)) {
             run.scheduleUnlessStopped(
                     random.between(1, 20) * SECONDS, () -> sendRegistrationOrHeartbeat(random.chance(0.5)));
-        } else if (random.chance(DEREGISTERS)) {
+        } else if (random.chance(behavior.deregisters)) {
             deregister();
         } else {
             sendRegistrationOrHeartbeat(random.chance(REREGISTERS));
@@ -86,17 +114,21 @@ final class HeartbeatClient {
     }
 
     private void sendRegistrationOrHeartbeat(boolean registers) {
+        if (run.now() < disconnectedUntil) {
+            performNextAction();
+            return;
+        }
         // As in Consul, registering again restarts the time of a TTL check, but keeps its status.
         boolean promisesHealth = run.hasAtomicWrites() && !(registers && api == Api.CONSUL);
         current.checker.onRequestSent();
         Request request = registers
                 ? api.registrationRequest(current.identity, ttlSeconds)
                 : api.heartbeatRequest(current.identity);
-        clients.calls().send(request, response -> {
+        clients.calls().send(api.inNamespace(namespace, request), response -> {
             boolean isAcknowledged = registers ? response.isOk() : api.acknowledgesHeartbeat(response);
             current.checker.onResponse(response, isAcknowledged, promisesHealth);
             if (isAcknowledged) {
-                double share = isLate ? 0.85 + 0.12 * random.unit() : 0.1 + 0.3 * random.unit();
+                double share = behavior.isLate ? 0.85 + 0.12 * random.unit() : 0.1 + 0.3 * random.unit();
                 run.scheduleUnlessStopped(
                         response.sentAt() + (long) (share * ttlSeconds * SECONDS) - run.now(), this::performNextAction);
             } else {
@@ -112,7 +144,7 @@ final class HeartbeatClient {
         boolean wasAtomic = run.hasAtomicWrites();
         leaving.checker.onDeregistrationSent();
         leaving.operatorSettings.onDeregistrationSent(api.deregistrationClearsSettings());
-        clients.calls().send(api.deregistrationRequest(leaving.identity), response -> {
+        clients.calls().send(api.inNamespace(namespace, api.deregistrationRequest(leaving.identity)), response -> {
             if (response.isOk() && wasAtomic) {
                 leaving.operatorSettings.onDeregistered();
             } else {

@@ -1,6 +1,5 @@
 package io.fairlead.chaos.registry;
 
-import static io.fairlead.chaos.registry.RunContext.SECONDS;
 import static java.util.Objects.requireNonNull;
 
 import io.fairlead.kv.FeatureLevel;
@@ -14,7 +13,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,32 +20,18 @@ import org.jspecify.annotations.Nullable;
  * applies it.
  */
 final class InstanceTracker {
-    /**
-     * The number of lost instances that does not yet trigger self-preservation. The durations below are short, so that
-     * they end within a run.
-     */
-    static final int TOLERATED_LOSSES = 3;
-
-    static final long LOSS_WINDOW = 10 * SECONDS;
-    static final long MAX_SELF_PRESERVATION = 8 * SECONDS;
-
-    /** The time that the leader may take to notice that a lost instance has left the self-preservation window. */
-    private static final long REACTION = 3 * SECONDS;
-
     private final RunContext run;
+    private final StabilityTracker stability;
     private final Map<String, Checker> checkers = new LinkedHashMap<>();
-    private final Map<String, ProbedClient> probed = new HashMap<>();
+    private final Map<String, ProbeChecker> probed = new HashMap<>();
     private final Map<String, Instance> records = new HashMap<>();
-    private final Map<String, Long> lossesByProcess = new HashMap<>();
+    private final Map<String, LossTracker> lossesByNamespace = new HashMap<>();
     private long revision = 1;
 
     /** Checks the rules for one instance. */
     interface Checker {
-        /**
-         * Called when a change of the instance's record is committed in {@code term}. Null means that the record does
-         * not exist.
-         */
-        void onCommitted(@Nullable Instance before, @Nullable Instance after, long term);
+        /** Called when a change of the instance's record is committed. Null means that the record does not exist. */
+        void onCommitted(@Nullable Instance before, @Nullable Instance after);
 
         /** Checks that the registry has not missed a failure detection deadline. Called several times a second. */
         void checkDeadlines();
@@ -56,7 +40,8 @@ final class InstanceTracker {
         boolean isAwaitingFailureDetection();
     }
 
-    InstanceTracker(RunContext run) {
+    InstanceTracker(RunContext run, StabilityTracker stability) {
+        this.stability = stability;
         this.run = run;
     }
 
@@ -64,9 +49,9 @@ final class InstanceTracker {
         checkers.put(id, checker);
     }
 
-    void addProbedClient(String id, ProbedClient client) {
-        addChecker(id, client);
-        probed.put(id, client);
+    void addProbeChecker(String id, ProbeChecker checker) {
+        addChecker(id, checker);
+        probed.put(id, checker);
     }
 
     /** The committed record of an instance; null if there is none. */
@@ -74,11 +59,8 @@ final class InstanceTracker {
         return records.get(id);
     }
 
-    /**
-     * Passes newly applied instance changes to their checkers. {@code termsUpToRevision} gives a revision's term as its
-     * ceiling entry.
-     */
-    void onEntriesApplied(KvStore store, NavigableMap<Long, Long> termsUpToRevision) {
+    /** Passes newly applied instance changes to their checkers. */
+    void onEntriesApplied(KvStore store) {
         if (store.featureLevel() >= FeatureLevel.ATOMIC_WRITES) {
             run.onAtomicWritesEnabled();
         }
@@ -96,26 +78,16 @@ final class InstanceTracker {
                     : InstanceJson.read(event.getKv().getValue().toByteArray());
             Instance before = after == null ? records.remove(id) : records.put(id, after);
             run.cluster().trace().recordEvent(0, after == null ? "removed: " + id : "committed:", after);
-            var term =
-                    requireNonNull(termsUpToRevision.ceilingEntry(event.getKv().getModRevision()));
-            requireNonNull(checkers.get(id)).onCommitted(before, after, term.getValue());
+            requireNonNull(checkers.get(id)).onCommitted(before, after);
         }
     }
 
-    /** Simulates a health probe by a member's process, and returns whether the probe succeeds. */
-    boolean simulateHealthProbe(String id, String process) {
-        return requireNonNull(probed.get(id)).handleProbe(process);
+    ProbeChecker probeCheckerOf(String id) {
+        return requireNonNull(probed.get(id));
     }
 
-    /** Records that the leader may now consider an instance of this process overdue. */
-    void recordOverdueInstance(String process) {
-        lossesByProcess.put(process, run.now());
-    }
-
-    /** Whether enough processes were lost lately to justify self-preservation. */
-    boolean maySelfPreserve() {
-        long from = run.now() - run.maxDurationWithClockDrift(LOSS_WINDOW) - REACTION;
-        return lossesByProcess.values().stream().filter(at -> at >= from).count() > TOLERATED_LOSSES;
+    LossTracker lossesOf(String namespace) {
+        return lossesByNamespace.computeIfAbsent(namespace, any -> new LossTracker(run, stability));
     }
 
     void checkDeadlines() {

@@ -9,9 +9,7 @@ import io.fairlead.raft.spi.Command;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** The real store of one process, which reports what it has applied. */
 final class ObservedStore extends ForwardingMachine<KvStateMachine, KvResult> {
@@ -37,16 +35,9 @@ final class ObservedStore extends ForwardingMachine<KvStateMachine, KvResult> {
     @Override
     public void applyAll(List<Command> commands, Results<KvResult> results) {
         KvResult[] applied = new KvResult[commands.size()];
-        NavigableMap<Long, Long> termsUpToRevision = new TreeMap<>();
-        super.applyAll(commands, (position, result) -> {
-            applied[position] = result;
-            if (!result.isError()) {
-                termsUpToRevision.putIfAbsent(
-                        result.revision(), commands.get(position).term());
-            }
-        });
+        super.applyAll(commands, (position, result) -> applied[position] = result);
         // The checker must see a change before any client receives its result.
-        instanceTracker.onEntriesApplied(delegate().store(), termsUpToRevision);
+        instanceTracker.onEntriesApplied(delegate().store());
         for (int position = 0; position < applied.length; position++) {
             results.complete(position, applied[position]);
         }

@@ -2,6 +2,7 @@ package io.fairlead.chaos.registry;
 
 import static io.fairlead.chaos.registry.RunContext.MILLIS;
 import static io.fairlead.chaos.registry.RunContext.SECONDS;
+import static io.fairlead.server.service.registry.InstanceKey.DEFAULT_NAMESPACE;
 
 import io.fairlead.chaos.Scenario;
 import io.fairlead.chaos.cluster.SimCluster;
@@ -22,6 +23,8 @@ import java.util.List;
  * removed when self-preservation ends.
  */
 final class RegistryWorkload implements Workload<KvResult> {
+    static final String FLEET_NAMESPACE = "prod";
+
     private static final long CHECK_INTERVAL = 100 * MILLIS;
 
     private final RunContext run;
@@ -31,17 +34,18 @@ final class RegistryWorkload implements Workload<KvResult> {
     private final long duration;
     private final List<HeartbeatClient> instances = new ArrayList<>();
     private final LockContenders locks;
+    private final SelfPreservationOperator operator;
+    private final int featureLevel;
 
     RegistryWorkload(Scenario scenario, SimCluster<KvResult> cluster, Servers servers) {
         this.servers = servers;
         duration = scenario.faultyTime();
         run = new RunContext(cluster, scenario.maxDrift());
         random = run.newRandomStream("registry workload");
-        clients = new ClientContext(
-                run,
-                new HttpCalls(run, servers),
-                new InstanceTracker(run),
-                new StabilityTracker(run, scenario.plan().faults()));
+        StabilityTracker stability = new StabilityTracker(run, scenario.plan().faults());
+        clients = new ClientContext(run, new HttpCalls(run, servers), new InstanceTracker(run, stability), stability);
+        operator = new SelfPreservationOperator(clients);
+        featureLevel = random.chance(0.2) ? FeatureLevel.ATOMIC_WRITES : FeatureLevel.SUPPORTED;
         locks = new LockContenders(clients);
         servers.attachToRun(run, clients.instanceTracker());
     }
@@ -49,12 +53,21 @@ final class RegistryWorkload implements Workload<KvResult> {
     @Override
     public void start() {
         double mortality = random.pick(List.of(0.0, 0.02, 0.1));
-        for (int number = random.between(6, 10); number > 0; number--) {
-            instances.add(new HeartbeatClient(clients, number, mortality));
+        for (int number = random.between(4, 8); number > 0; number--) {
+            instances.add(new HeartbeatClient(
+                    clients, DEFAULT_NAMESPACE, number, HeartbeatClient.Behavior.random(random, mortality)));
         }
         instances.forEach(HeartbeatClient::start);
-        new ProbedClient(clients, 1).start();
-        new ProbedClient(clients, 2).start();
+        for (int number = 1; number <= 2; number++) {
+            ProbedClient probed =
+                    new ProbedClient(clients, DEFAULT_NAMESPACE, number, random.between(1, 2), random.between(2, 4));
+            probed.start();
+            probed.failRepeatedly(run.newRandomStream(probed.id()));
+        }
+        if (random.chance(0.6)) {
+            startFleets();
+        }
+        operator.start();
         if (random.chance(0.4)) {
             new CrashLoopClient(clients).start();
         }
@@ -68,22 +81,41 @@ final class RegistryWorkload implements Workload<KvResult> {
         checkDeadlines();
     }
 
-    /**
-     * Raises the feature level to 2, and then starts the operator and the Consul clients, which rely on that level's
-     * guarantees.
-     */
+    /** Cuts off many applications in one namespace, and at about the same time too few for self-preservation in another. */
+    private void startFleets() {
+        // Only in a large fleet is the percentage a higher threshold than the minimum number.
+        int size = random.chance(0.05) ? 30 : random.between(5, 7);
+        long from = random.between(5_000, 15_000) * MILLIS;
+        long until = from + random.between(6, 35) * SECONDS;
+        new Fleet(clients, FLEET_NAMESPACE, 100, size)
+                .start(random.between(LossTracker.TOLERATED_LOSSES + 1, Math.min(size, 8)), from, until);
+        new Fleet(clients, "test", 200, 1).start(1, from + random.below(3 * SECONDS), duration);
+    }
+
+    /** Lets all probes of one member fail for a while. */
+    private void failProbesOfOneMember() {
+        run.failProbesOf(random.between(1, run.cluster().initialVoterCount()));
+        run.schedule(random.between(3, 25) * SECONDS, () -> run.failProbesOf(0));
+    }
+
+    /** Raises the feature level, and then starts the clients and faults that rely on the guarantees of level 2. */
     private void raiseFeatureLevel() {
         if (run.hasAtomicWrites()) {
             changeOperatorSetting();
             locks.start();
             new TransactionClient(clients).start();
+            if (random.chance(0.4) && featureLevel == FeatureLevel.SUPPORTED) {
+                new LockDelayClient(clients).start();
+            }
+            if (random.chance(0.5) && run.cluster().initialVoterCount() > 1) {
+                run.scheduleUnlessStopped(random.between(4, 15) * SECONDS, this::failProbesOfOneMember);
+            }
             return;
         }
         List<SimulatedServer> running = servers.runningServers();
         if (!running.isEmpty()) {
-            RaiseFeatureLevelRequest raise = RaiseFeatureLevelRequest.newBuilder()
-                    .setLevel(FeatureLevel.ATOMIC_WRITES)
-                    .build();
+            RaiseFeatureLevelRequest raise =
+                    RaiseFeatureLevelRequest.newBuilder().setLevel(featureLevel).build();
             var unused = random.pick(running).replica().write(Caller.SERVER, KvCommand.Kind.RAISE_FEATURE_LEVEL, raise);
         }
         run.scheduleUnlessStopped(300 * MILLIS, this::raiseFeatureLevel);
@@ -104,6 +136,9 @@ final class RegistryWorkload implements Workload<KvResult> {
     @Override
     public void stop() {
         run.stop();
+        if (random.chance(0.7)) {
+            operator.endFromNowOn();
+        }
     }
 
     @Override

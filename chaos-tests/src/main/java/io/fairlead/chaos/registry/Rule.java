@@ -11,7 +11,11 @@ enum Rule {
     R6("a lock has one holder"),
     R7("a session that has ended holds no lock"),
     R8("transactions are atomic"),
-    R9("every member lists the committed instances");
+    R9("every member lists the committed instances"),
+    R10("self-preservation keeps instances that are cut off together"),
+    R11("self-preservation ends at its maximum duration"),
+    R12("an instance that a member can reach is not removed"),
+    R13("the whole lock delay follows the release of a lock");
 
     private final String text;
 

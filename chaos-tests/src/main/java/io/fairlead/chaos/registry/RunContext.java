@@ -17,6 +17,7 @@ final class RunContext {
     private final SimCluster<KvResult> cluster;
     private final double maxDrift;
     private boolean isStopped;
+    private long memberWithoutProbes;
     private long atomicWritesSince = Long.MAX_VALUE;
 
     RunContext(SimCluster<KvResult> cluster, double maxDrift) {
@@ -49,8 +50,22 @@ final class RunContext {
         });
     }
 
+    boolean isStopped() {
+        return isStopped;
+    }
+
     void stop() {
         isStopped = true;
+    }
+
+    /** Makes all probes of one member fail, as a routing or DNS fault does. The ID 0 ends the fault. */
+    void failProbesOf(long member) {
+        cluster.trace().recordEvent(0, "member that reaches no probe target:", member);
+        memberWithoutProbes = member;
+    }
+
+    boolean failsProbesOf(long member) {
+        return member == memberWithoutProbes && !isStopped;
     }
 
     /** Whether feature level 2 is committed. Some rules only hold from then on. */

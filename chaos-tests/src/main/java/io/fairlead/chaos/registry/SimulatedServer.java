@@ -81,9 +81,9 @@ final class SimulatedServer {
         RegistryRules rules = new RegistryRules(
                 true,
                 RegistryRules.DEFAULTS.thresholdPercent(),
-                InstanceTracker.TOLERATED_LOSSES,
-                Duration.ofNanos(InstanceTracker.LOSS_WINDOW),
-                Duration.ofNanos(InstanceTracker.MAX_SELF_PRESERVATION),
+                LossTracker.TOLERATED_LOSSES,
+                Duration.ofNanos(LossTracker.WINDOW),
+                Duration.ofNanos(LossTracker.MAX_DURATION),
                 RegistryRules.DEFAULTS.overrideRetention());
         SelfPreservation selfPreservation = new SelfPreservation(rules, member.clock(), kv);
         Tokens tokens = Tokens.of("simple", TOKEN_TTL, clock);
@@ -107,7 +107,7 @@ final class SimulatedServer {
                 MIN_TTL_SECONDS,
                 rules,
                 selfPreservation,
-                (instance, check) -> simulateHealthProbe(instance),
+                (instance, check) -> simulateHealthProbe(instance, run.failsProbesOf(member.id())),
                 TaskStatistics.ofProbes());
         addRoutes(services.registry(), services.worker(), tokens, clock);
     }
@@ -130,12 +130,11 @@ final class SimulatedServer {
         return worker;
     }
 
-    private CompletionStage<ProbeResult> simulateHealthProbe(Instance instance) {
-        boolean succeeds = instanceTracker.simulateHealthProbe(instance.id(), member.id() + "/" + member.processRun());
+    private CompletionStage<ProbeResult> simulateHealthProbe(Instance instance, boolean isCutOff) {
+        ProbeResult outcome =
+                instanceTracker.probeCheckerOf(instance.id()).probe(member.id() + "/" + member.processRun(), isCutOff);
         CompletableFuture<ProbeResult> result = new CompletableFuture<>();
-        eventLoop.schedule(
-                random.logUniform(RunContext.MILLIS, ProbedClient.TIMEOUT),
-                () -> result.complete(succeeds ? ProbeResult.passing("connected") : ProbeResult.critical("refused")));
+        eventLoop.schedule(random.logUniform(RunContext.MILLIS, ProbeChecker.TIMEOUT), () -> result.complete(outcome));
         return result;
     }
 

@@ -4,6 +4,7 @@ import static io.fairlead.chaos.registry.RunContext.SECONDS;
 
 import io.fairlead.chaos.cluster.SimMember;
 import io.fairlead.chaos.faults.Fault;
+import io.fairlead.chaos.sim.SimWorkers;
 import io.fairlead.raft.core.RaftServer;
 import java.util.List;
 
@@ -18,10 +19,18 @@ final class StabilityTracker {
     /** The time that is added to a fault's duration before a gracefully stopped member is restarted. */
     private static final long STOP_TIME = 3 * SECONDS;
 
+    /** The time that the leader may take to notice that it has no quorum. */
+    private static final long QUORUM_DETECTION = SECONDS;
+
     private final RunContext run;
     private final List<Fault> faults;
     private long term;
     private long stableSince;
+    private long sampledAt;
+    private long stableTime;
+    private int disruptions;
+    private long lastQuorum;
+    private long timeWithoutQuorum;
 
     StabilityTracker(RunContext run, List<Fault> faults) {
         this.run = run;
@@ -31,6 +40,7 @@ final class StabilityTracker {
     /** Samples the leader and the active faults. Must be called several times per election timeout. */
     void updateStableSince() {
         long now = run.now();
+        boolean wasStable = stableSince < sampledAt;
         long currentTerm = run.cluster()
                 .leader()
                 .map(SimMember::server)
@@ -46,6 +56,48 @@ final class StabilityTracker {
                 stableSince = Math.max(stableSince, Math.min(now, disruptionEndTime(fault)));
             }
         }
+        if (stableSince <= sampledAt) {
+            stableTime += now - sampledAt;
+        } else if (wasStable) {
+            disruptions++;
+        }
+        if (run.cluster().members().values().stream().anyMatch(this::leadsQuorum)) {
+            lastQuorum = now;
+        } else if (sampledAt - lastQuorum > QUORUM_DETECTION) {
+            timeWithoutQuorum += now - sampledAt;
+        }
+        sampledAt = now;
+    }
+
+    private boolean leadsQuorum(SimMember<?> leader) {
+        if (!leader.isLeader() || !isRunning(leader)) {
+            return false;
+        }
+        long responding = run.cluster().members().values().stream()
+                .filter(member -> member == leader
+                        || (isRunning(member) && !run.cluster().network().linkFaults(member.id(), leader.id()).blocked))
+                .count();
+        return 2 * responding > run.cluster().initialVoterCount();
+    }
+
+    private boolean isRunning(SimMember<?> member) {
+        SimWorkers workers = member.workers();
+        return member.isUp() && workers != null && workers.pausedUntil() <= run.now();
+    }
+
+    /** Returns the total time for which the cluster has been stable. */
+    long stableTime() {
+        return stableTime;
+    }
+
+    /** Returns how often a fault or a leader change has ended a stable period. */
+    int disruptions() {
+        return disruptions;
+    }
+
+    /** Returns a lower bound of the total time in which no leader had a quorum. It must not count toward a TTL. */
+    long timeWithoutQuorum() {
+        return timeWithoutQuorum;
     }
 
     /**

@@ -27,8 +27,9 @@ class LaggingMemberTest {
                     RaftConfig.builder().electionTimeout(Duration.ofSeconds(1)).build();
             SimCluster<KvResult> cluster = new SimCluster<>(1, config, 3, 0, 0, servers::openStoreAndScheduleServer);
             RunContext run = new RunContext(cluster, 0);
-            ClientContext clients = new ClientContext(
-                    run, new HttpCalls(run, servers), new InstanceTracker(run), new StabilityTracker(run, List.of()));
+            StabilityTracker stability = new StabilityTracker(run, List.of());
+            ClientContext clients =
+                    new ClientContext(run, new HttpCalls(run, servers), new InstanceTracker(run, stability), stability);
             Api.Identity identity = Api.NATIVE.createInstanceIdentity("orders", 1, "10.0.0.1", 80);
             OperatorSettings unchecked = new OperatorSettings(clients, identity);
             unchecked.onDeregistrationSent(false);

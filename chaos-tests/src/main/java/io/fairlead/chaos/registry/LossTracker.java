@@ -1,0 +1,87 @@
+package io.fairlead.chaos.registry;
+
+import static io.fairlead.chaos.registry.RunContext.SECONDS;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Tracks which processes of one namespace the leader may consider lost, and thus when self-preservation is justified.
+ * It uses only what the clients know.
+ */
+final class LossTracker {
+    /** The number of lost processes that does not yet trigger self-preservation. */
+    static final int TOLERATED_LOSSES = 3;
+
+    /** The window of self-preservation. It is shorter than the maximum duration, as it is by default. */
+    static final long WINDOW = 5 * SECONDS;
+
+    /** The maximum duration of self-preservation. It is short, so that it ends within a run. */
+    static final long MAX_DURATION = 10 * SECONDS;
+
+    /** The time that the leader may take to notice that a lost instance has left the window. */
+    private static final long REACTION = 3 * SECONDS;
+
+    private final RunContext run;
+    private final StabilityTracker stability;
+    private final Map<String, Long> lostUntil = new HashMap<>();
+    private long lastMassLoss = Long.MIN_VALUE;
+    private long firstDue = Long.MAX_VALUE / 2;
+
+    LossTracker(RunContext run, StabilityTracker stability) {
+        this.run = run;
+        this.stability = stability;
+    }
+
+    /** Records that an instance of the process has a critical check, or has sent no heartbeat for half of its TTL. */
+    void recordMissing(String process) {
+        recordLoss(process, SECONDS);
+    }
+
+    /** Records that an instance of the process may be removed since {@code time}. It then counts for a window. */
+    void recordDue(String process, long time) {
+        firstDue = Math.min(firstDue, time);
+        recordLoss(process, run.maxDurationWithClockDrift(WINDOW) + REACTION);
+    }
+
+    private void recordLoss(String process, long duration) {
+        lostUntil.merge(process, stability.stableTime() + duration, Math::max);
+        lostUntil.values().removeIf(until -> until < stability.stableTime());
+        if (lostUntil.size() > TOLERATED_LOSSES) {
+            lastMassLoss = run.now();
+        }
+    }
+
+    /** Returns the earliest time at which self-preservation can reach its maximum duration. */
+    long earliestLimit() {
+        return firstDue + run.minDurationWithClockDrift(MAX_DURATION);
+    }
+
+    /**
+     * Checks a dead instance that is still registered.
+     *
+     * @param deadline the time by which it is removed without self-preservation
+     */
+    void checkRemovalDeadline(String id, long deadSince, long deadline) {
+        if (run.now() <= deadline) {
+            return;
+        }
+        // A new leader that continues self-preservation also keeps the instances that it finds missing.
+        if (lastMassLoss < deadSince && !mayHaveBeenInherited(deadSince)) {
+            report(Rule.R3, id + " is still registered, although its namespace has lost few instances", deadSince);
+        } else if (run.now() > deadline + run.maxDurationWithClockDrift(WINDOW + MAX_DURATION)) {
+            report(Rule.R11, id + " is still registered", deadSince);
+        }
+    }
+
+    private boolean mayHaveBeenInherited(long deadSince) {
+        return lastMassLoss > deadSince - MAX_DURATION && stability.stableSince() > deadSince - MAX_DURATION;
+    }
+
+    private void report(Rule rule, String description, long deadSince) {
+        run.reportViolation(
+                rule,
+                description + "; dead since " + RunContext.formatTime(deadSince) + ", stable since "
+                        + RunContext.formatTime(stability.stableSince()));
+    }
+}
