@@ -3,7 +3,6 @@ package io.fairlead.chaos.registry;
 import static io.fairlead.chaos.registry.RunContext.MILLIS;
 
 import io.fairlead.chaos.sim.Randomness;
-import io.fairlead.server.service.registry.InstanceKey;
 
 /**
  * A process that repeatedly registers under a new ID and crashes. Self-preservation must count it as one lost instance.
@@ -47,8 +46,7 @@ final class CrashLoopClient {
         clients.instanceTracker().addChecker(identity.id(), checker);
         checker.onRequestSent();
         // In a namespace of its own, no other loss can justify self-preservation.
-        String namespace = api == Api.NATIVE ? SERVICE : InstanceKey.DEFAULT_NAMESPACE;
-        clients.calls().send(api.inNamespace(namespace, api.registrationRequest(identity, ttlSeconds)), response -> {
+        clients.calls().send(api.inNamespace(SERVICE, api.registrationRequest(identity, ttlSeconds)), response -> {
             checker.onResponse(response, response.isOk(), false);
             start();
         });

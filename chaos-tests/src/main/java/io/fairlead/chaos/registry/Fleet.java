@@ -42,7 +42,7 @@ final class Fleet {
         Randomness random = run.newRandomStream("fleet " + namespace);
         boolean isProbed = random.chance(0.3);
         int seconds = random.between(4, 5);
-        Api api = random.pick(List.of(Api.NATIVE, Api.NACOS));
+        Api api = random.pick(List.of(Api.NATIVE, Api.EUREKA, Api.NACOS));
         for (int number = firstNumber; number < firstNumber + size; number++) {
             applications.add(
                     isProbed

@@ -28,6 +28,7 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
     private long lastPossibleRenewal;
     private long earlierTimeWithoutQuorum;
     private int inFlight;
+    private boolean hasRenewedLate;
 
     /**
      * Creates a checker. Timeouts are in seconds; 0 means none.
@@ -62,6 +63,7 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
      */
     void onResponse(Response response, boolean isAcknowledged, boolean promisesHealth) {
         inFlight--;
+        hasRenewedLate |= presentUntil != 0 && run.now() > presentUntil - removalTimeout / 3;
         // A server may still execute a request after its client has timed out.
         long maxExecutionDelay = response.isOutcomeUnknown()
                 ? run.cluster().config().requestTimeout().toNanos()
@@ -138,7 +140,10 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
         }
         if (removalTimeout != 0) {
             losses.checkRemovalDeadline(
-                    id, acknowledgedSentAt, stability.failureDetectionDeadline(lastPossibleRenewal, removalTimeout));
+                    id,
+                    acknowledgedSentAt,
+                    stability.failureDetectionDeadline(lastPossibleRenewal, removalTimeout),
+                    hasRenewedLate);
         }
     }
 

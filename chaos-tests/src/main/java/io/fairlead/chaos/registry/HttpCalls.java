@@ -7,6 +7,7 @@ import io.fairlead.chaos.sim.Randomness;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.RequestFields;
+import io.fairlead.server.api.http.ScopePrefix;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
@@ -104,12 +105,14 @@ final class HttpCalls {
 
         private CompletionStage<WebResponse> invokeRouteHandler(WebRoutes routes) {
             String[] target = request.target().split("\\?", 2);
-            WebRoutes.Match found = routes.find(request.method(), target[0]).orElseThrow();
+            String path = ScopePrefix.strip(target[0]);
+            WebRoutes.Match found =
+                    ScopePrefix.addTo(routes.find(request.method(), path).orElseThrow(), target[0]);
             return found.route()
                     .handler()
                     .handle(new WebRequest(
                             request.method(),
-                            target[0],
+                            path,
                             found.parameters(),
                             FieldList.parseQueryString(target.length == 1 ? "" : target[1]),
                             HEADERS,

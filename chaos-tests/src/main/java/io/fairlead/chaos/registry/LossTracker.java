@@ -26,6 +26,7 @@ final class LossTracker {
     private final StabilityTracker stability;
     private final Map<String, Long> lostUntil = new HashMap<>();
     private long lastMassLoss = Long.MIN_VALUE;
+    private long lastSeveralLosses = Long.MIN_VALUE;
     private long firstDue = Long.MAX_VALUE / 2;
 
     LossTracker(RunContext run, StabilityTracker stability) {
@@ -47,6 +48,9 @@ final class LossTracker {
     private void recordLoss(String process, long duration) {
         lostUntil.merge(process, stability.stableTime() + duration, Math::max);
         lostUntil.values().removeIf(until -> until < stability.stableTime());
+        if (lostUntil.size() > 1) {
+            lastSeveralLosses = run.now();
+        }
         if (lostUntil.size() > TOLERATED_LOSSES) {
             lastMassLoss = run.now();
         }
@@ -61,9 +65,12 @@ final class LossTracker {
      * Checks a dead instance that is still registered.
      *
      * @param deadline the time by which it is removed without self-preservation
+     * @param renewedLate whether it has used most of its TTL between two heartbeats. If it is not the only loss, the
+     *     leader may then wait one window for the heartbeats of others
      */
-    void checkRemovalDeadline(String id, long deadSince, long deadline) {
-        if (run.now() <= deadline) {
+    void checkRemovalDeadline(String id, long deadSince, long deadline, boolean renewedLate) {
+        long wait = renewedLate && lastSeveralLosses >= deadSince ? run.maxDurationWithClockDrift(WINDOW) : 0;
+        if (run.now() <= deadline + wait) {
             return;
         }
         // A new leader that continues self-preservation also keeps the instances that it finds missing.

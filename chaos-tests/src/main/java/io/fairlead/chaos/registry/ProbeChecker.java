@@ -164,7 +164,10 @@ final class ProbeChecker implements InstanceTracker.Checker {
             report(Rule.R4, "is still healthy");
         } else {
             losses.checkRemovalDeadline(
-                    id, Math.min(since, criticalSince), deadline(since, untilMarked + leaveAfter + CONFIRMATION));
+                    id,
+                    Math.min(since, criticalSince),
+                    deadline(since, untilMarked + leaveAfter + CONFIRMATION),
+                    false);
         }
     }
 

@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongFunction;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The simulation of the registry finds the bugs in {@code registry.bugs}, each through a rule that its {@code breaks} line names. */
+/** The simulation of the registry finds the bugs in {@code registry.bugs}, each through a rule that its {@code breaks} line names. {@code -Dbug=REGEX} selects bugs. */
 @Tag("extended")
 class RegistryMutantsTest {
     private static final int MAX_SEEDS = 100;
@@ -18,7 +17,9 @@ class RegistryMutantsTest {
             ProductionSources.readModules(List.of(Path.of("../kv-statemachine"), Path.of("../kv-server")));
 
     static List<Bug> bugs() {
-        return BugFile.read(List.of("registry"));
+        return BugFile.read(List.of("registry")).stream()
+                .filter(bug -> bug.id().matches(System.getProperty("bug", ".*")))
+                .toList();
     }
 
     @ParameterizedTest(name = "{0}")
@@ -28,11 +29,15 @@ class RegistryMutantsTest {
                 MutantClassLoader.fromSources(SOURCES.applyBug(bug), System.getProperty("java.class.path"));
         LongFunction<String> runner = SeedRunner.loadRunner(library, RegistryRunner.class);
 
-        String firstFailure = LongStream.range(0, MAX_SEEDS)
-                .mapToObj(runner)
-                .filter(report -> !report.isEmpty())
-                .findFirst()
-                .orElse("none");
+        long firstSeed = Long.parseLong(bug.profile().orElse("0"));
+        long seed = firstSeed;
+        String firstFailure = runner.apply(seed);
+        while (firstFailure.isEmpty() && seed < firstSeed + MAX_SEEDS) {
+            firstFailure = runner.apply(++seed);
+        }
+        if (seed != firstSeed && !firstFailure.isEmpty()) {
+            System.out.printf("%s: record 'hunt %d' to shorten this test%n", bug.id(), seed);
+        }
 
         assertThat(firstFailure.split(" ", 2)[0])
                 .as("the rule of the first failure, %s", firstFailure)
