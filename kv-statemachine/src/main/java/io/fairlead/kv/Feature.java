@@ -82,6 +82,8 @@ public enum Feature {
     ZNODE_IMPORT(2),
     /** {@link KvCommand.Kind#SET_TOKEN_KEY}, which gives restored members one key for login tokens. */
     SHARED_TOKEN_KEY(3),
+    /** An atomic write can end leases that it leaves without keys. {@code AtomicWrites} handles lower feature levels. */
+    LEASE_RELEASES(3),
     /** Enables {@link KvCommand.Kind#ADD}. */
     COUNTERS(3),
     /** An API token can have a namespace and group, and ZooKeeper clients get a chroot for each. */

@@ -1,5 +1,7 @@
 package io.fairlead.server.replica;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import io.fairlead.kv.KvStore;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fairlead.kv.Feature;
@@ -35,6 +37,9 @@ public final class AtomicWrites {
      * @return the transaction's response; its header has the last revision that was made
      */
     public static CompletionStage<TxnResponse> execute(Replica replica, Caller caller, AtomicWriteRequest write) {
+if (write.getReleasesCount() > 0 && !replica.supports(Feature.LEASE_RELEASES)) {
+return execute(replica, caller, write.toBuilder().clearReleases().build()).thenCompose(response -> response.getSucceeded() ? revokeUnused(replica, write.getReleasesList()).thenApply(any -> response) : completedFuture(response));
+}
         return replica.supports(Feature.ATOMIC_WRITES)
                 ? replica.write(caller, KvCommand.Kind.ATOMIC_WRITE, write).thenApply(AtomicWrites::response)
                 : executeInSteps(replica, stepCaller(replica, caller, write), write);
@@ -125,7 +130,19 @@ public final class AtomicWrites {
                 .thenApply(any -> response));
     }
 
-    /** A failure is ignored: the write has its result already, and the lease expires by itself. */
+    /** Unlike a release in the log entry, this would delete a key that is attached just after the read. */
+private static CompletionStage<?> revokeUnused(Replica replica, List<Long> leases) {
+return replica.read(Caller.SERVER, Need.NOTHING, Replica.Freshness.LOCAL, Replica.Length.SHORT, store -> leases.stream().filter(lease -> !hasKeys(store, lease)).toList())
+.exceptionally(unreadable -> List.of()).thenCompose(unused -> revoke(replica, unused));
+}
+
+private static boolean hasKeys(KvStore store, long lease) {
+AtomicBoolean isFound = new AtomicBoolean();
+store.leaseKeys(lease, key -> { isFound.set(true); return false; });
+return isFound.get();
+}
+
+/** A failure is ignored: the write has its result already, and the lease expires by itself. */
     private static CompletionStage<?> revoke(Replica replica, List<Long> leases) {
         CompletionStage<?> revoked = completedFuture(true);
         for (long lease : leases) {

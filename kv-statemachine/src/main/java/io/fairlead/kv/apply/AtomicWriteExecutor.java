@@ -67,17 +67,19 @@ public final class AtomicWriteExecutor {
         }
         boolean endsEntryLeases = write.getEndsEntryLeases()
                 && Feature.ENTRY_LEASES.isAvailableAt(featureLevel.current().number());
-        if (!isWellFormed(write, endsEntryLeases)) {
+        List<Long> releases = write.getReleasesCount() > 0 && Feature.LEASE_RELEASES.isAvailableAt(featureLevel.current().number()) ? write.getReleasesList() : List.of();
+if (!isWellFormed(write, endsEntryLeases, releases)) {
             return KvResult.failed(KvError.MALFORMED_COMMAND);
         }
         if (!Txns.comparesSucceed(keys, txn)) {
             return keyExecutor.executeTxn(txn, maxResponseBytes);
         }
         Map<Long, List<byte[]>> revoked = collectKeysOfRevocableLeases(write.getRevokesList());
-        Exemption exemption = limitExemptionOf(write);
+        Map<Long, List<byte[]>> released = collectKeysOfRevocableLeases(releases);
+Exemption exemption = limitExemptionOf(write);
         List<Long> granted = new ArrayList<>();
         for (LeaseGrantRequest grant : write.getGrantsList()) {
-            KvResult result = leaseExecutor.grant(grant, user, exemption, granted.size() < revoked.size());
+            KvResult result = leaseExecutor.grant(grant, user, exemption, granted.size() < revoked.size() + released.size());
             if (result.isError()) {
                 granted.forEach(leases::remove);
                 return result;
@@ -91,11 +93,14 @@ public final class AtomicWriteExecutor {
             granted.forEach(leases::remove);
             return result;
         }
-        if (write.getRemovalsCount() == 0 && revoked.isEmpty()) {
+        if (write.getRemovalsCount() == 0 && revoked.isEmpty() && released.isEmpty()) {
             return result;
         }
         writeValuesBeforeRemoval(write.getRemovalsList());
         removeKeysAndLeases(write.getRemovalsList(), revoked);
+released.forEach((lease, attached) -> {
+if (!revoked.containsKey(lease) && attached.stream().noneMatch(key -> isAttached(key, lease))) { leases.remove(lease); }
+});
         return result.isError() ? KvResult.unanswered(keys.revision()) : KvResult.of(keys.revision(), result.body());
     }
 
@@ -113,15 +118,14 @@ public final class AtomicWriteExecutor {
         return write.getRemovalsCount() > 0 ? Exemption.ALL : Exemption.STATUS;
     }
 
-    private static boolean isWellFormed(AtomicWriteRequest write, boolean endsEntryLeases) {
+    private static boolean isWellFormed(AtomicWriteRequest write, boolean endsEntryLeases, List<Long> releases) {
         boolean writesBatchFirst = Txns.mayBeLargeWrite(write.getTxn()) || Txns.readsPastRevision(write.getTxn());
         if (endsEntryLeases) {
-            return !writesBatchFirst && write.getRevokesCount() == 0 && write.getRemovalsCount() == 0;
+            return !writesBatchFirst && write.getRevokesCount() == 0 && releases.isEmpty() && write.getRemovalsCount() == 0;
         }
         return !(writesBatchFirst && write.getGrantsCount() > 0)
                 && !attachesKeyToAnyLease(write.getTxn().getSuccessList(), write.getRevokesList())
-                && write.getRemovalsList().stream()
-                        .noneMatch(removal -> removal.getKey().isEmpty())
+                && !attachesKeyToAnyLease(write.getTxn().getSuccessList(), releases) && write.getRemovalsList().stream().noneMatch(removal -> removal.getKey().isEmpty())
                 && write.getRemovalsList().stream()
                                 .map(Removal::getKey)
                                 .distinct()
@@ -163,7 +167,11 @@ public final class AtomicWriteExecutor {
         return attached;
     }
 
-    private void writeValuesBeforeRemoval(List<Removal> removals) {
+    private boolean isAttached(byte[] key, long lease) {
+return keys.get(key, 0, false, found) && found.lease() == lease;
+}
+
+private void writeValuesBeforeRemoval(List<Removal> removals) {
         keys.beginWrite();
         for (Removal removal : removals) {
             byte[] key = removal.getKey().toByteArray();
@@ -179,7 +187,7 @@ public final class AtomicWriteExecutor {
         removals.forEach(removal -> keys.delete(KeyRange.of(removal.getKey().toByteArray())));
         List<byte[]> deletedKeys = new ArrayList<>();
         revoked.forEach((lease, attached) -> attached.stream()
-                .filter(key -> keys.get(key, 0, false, found) && found.lease() == lease)
+                .filter(key -> isAttached(key, lease))
                 .forEach(deletedKeys::add));
         keys.deleteExistingKeys(deletedKeys);
         tree.onLeaseKeysDeleted(deletedKeys);

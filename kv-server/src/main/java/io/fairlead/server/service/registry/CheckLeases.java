@@ -63,11 +63,15 @@ public final class CheckLeases {
         });
     }
 
-    /** Adds the grants and revocations for a change from {@code old} to {@code after}; null means that there is none. */
+    /** Adds the grants and releases for a change from {@code old} to {@code after}; null means that there is none. */
     static void addTo(AtomicWriteRequest.Builder write, @Nullable Instance old, @Nullable Instance after) {
         List<Long> before = ownLeases(old);
         List<Long> now = ownLeases(after);
-        before.stream().filter(lease -> !now.contains(lease)).forEach(write::addRevokes);
+        for (long lease : before) {
+            if (!now.contains(lease)) {
+                write.addReleases(lease).getTxnBuilder().addSuccess(StoreOps.delete(keyOf(lease)));
+            }
+        }
         if (after == null) {
             return;
         }
@@ -76,15 +80,18 @@ public final class CheckLeases {
             if (lease != 0 && !before.contains(lease)) {
                 write.addGrantsBuilder().setID(lease).setTTL(check.definition().ttlMillis() / 1000 + MARGIN_SECONDS);
                 write.getTxnBuilder()
-                        .addSuccess(StoreOps.put(KEY_PREFIX + Long.toHexString(lease), ByteString.EMPTY, lease));
+                        .addSuccess(StoreOps.put(keyOf(lease), ByteString.EMPTY, lease));
             }
         }
     }
 
-    /** The leases of an instance's checks, without its own; none for null. */
+    private static String keyOf(long lease) {
+return KEY_PREFIX + Long.toHexString(lease);
+}
+
+/** The leases of an instance's checks, without its own; none for null. */
     static List<Long> ownLeases(@Nullable Instance instance) {
-        return instance == null
-                ? List.of()
+        return instance == null || instance.checks().isEmpty() ? List.of()
                 : instance.checks().stream()
                         .filter(check -> check.timer() > 0)
                         .map(check -> ownLease(instance, check))

@@ -4,94 +4,229 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.server.replica.StoreOps;
+import io.fairlead.server.service.registry.InstanceWriter.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of an instance that is ready to be added to an atomic write, alone or with others. The write has no effect if what the
- * change was computed from has changed.
+ * Translates a change of one instance into the operations on its keys and leases. They can be part of a larger atomic
+ * write, which has no effect if what the change was computed from has changed.
  */
 public final class InstanceChange {
+    /** A re-registration is accepted by a full store if it is larger by no more than a new timestamp or connection id. */
+    private static final int SAME_SIZE_BYTES = 256;
+
+    private final Kind kind;
     private final StoredInstance before;
-    private final Instance after;
+    private final InstanceKey permission;
+    private final Rules rules;
+    private final @Nullable Instance value;
     private final CheckSecrets secrets;
+    private final Overrides retained;
     private final long lease;
-    private final boolean hasOverridesKey;
+    private final boolean isEmpty;
 
     /**
-     * A change from {@code before} to {@code after}.
+     * How a member writes instances.
      *
-     * @param lease the lease of the new record; 0 for none
      * @param hasOverridesKey false below feature level 2, where overrides are merged into the reported values
      */
-    InstanceChange(StoredInstance before, Instance after, long lease, boolean hasOverridesKey) {
+    record Rules(boolean hasOverridesKey, long minTtlSeconds, LongSupplier randomId) {}
+
+    /**
+     * Computes a change.
+     *
+     * @param wanted the new record, or for a removal the last value in its history; null to leave the record
+     * @param permission the key on which the caller needs write permission
+     */
+    InstanceChange(Kind kind, StoredInstance before, @Nullable Instance wanted, InstanceKey permission, Rules rules) {
+        this.kind = kind;
         this.before = before;
-        this.secrets = before.secrets().updatedFrom(after);
-        this.after =
-                hasOverridesKey || (after.overrides() == null && after.checks().isEmpty())
-                        ? after.withEachCheck(
-                                check -> check.withDefinition(check.definition().withoutSecrets()))
-                        : InstanceJson.read(InstanceJson.writeMerged(after).toByteArray());
-        this.lease = lease;
-        this.hasOverridesKey = hasOverridesKey;
+        this.permission = permission;
+        this.rules = rules;
+        if (wanted == null) {
+            value = null;
+            secrets = before.secrets();
+            lease = before.lease();
+            retained = kind == Kind.DEREGISTRATION && before.registered() == null ? Overrides.NONE : before.retained();
+            isEmpty = retained.equals(before.retained());
+        } else if (kind.removes()) {
+            value = asStored(wanted, rules);
+            secrets = CheckSecrets.NONE;
+            lease = 0;
+            retained = kind == Kind.DEREGISTRATION ? Overrides.NONE : wanted.overridesOrNone();
+            isEmpty = false;
+        } else {
+            Instance old = before.instance();
+            Instance after = asStored(CheckLeases.assign(old, wanted, rules.randomId), rules);
+            value = after;
+            secrets = before.secrets().updatedFrom(wanted);
+            lease = leaseFor(kind, before, after, rules);
+            retained = rules.hasOverridesKey ? after.overridesOrNone() : before.retained();
+            isEmpty = old != null
+                    && lease == before.lease()
+                    && secrets.equals(before.secrets())
+                    && retained.equals(before.retained())
+                    && old.equals(after.toBuilder().change(old.change()).build());
+        }
+    }
+
+    private static Instance asStored(Instance instance, Rules rules) {
+        return rules.hasOverridesKey || (instance.overrides() == null && instance.checks().isEmpty())
+                ? instance.withEachCheck(check -> check.withDefinition(check.definition().withoutSecrets()))
+                : InstanceJson.read(InstanceJson.writeMerged(instance).toByteArray());
+    }
+
+    /** None, the present lease, or the ID for a new one. */
+    private static long leaseFor(Kind kind, StoredInstance before, Instance after, Rules rules) {
+        Instance old = before.instance();
+        if (old != null && old.ttlSeconds() == after.ttlSeconds()) {
+            // An etcd client may have chosen a lease, or none, regardless of the TTL in its record.
+            boolean keepsChoice = kind != Kind.REGISTRATION && needsLease(old) == needsLease(after);
+            if (keepsChoice || (needsLease(after) && before.lease() != 0)) {
+                return before.lease();
+            }
+        }
+        return needsLease(after) ? InstanceLeases.idFor(before.key(), rules.randomId.getAsLong()) : 0;
+    }
+
+    private static boolean needsLease(Instance instance) {
+        return instance.ttlSeconds() != 0 || instance.silence() != null;
+    }
+
+    StoredInstance before() {
+        return before;
+    }
+
+    /** The new record; null if the record is removed or left as it is. */
+    @Nullable Instance after() {
+        return kind.removes() ? null : value;
+    }
+
+    InstanceKey permission() {
+        return permission;
     }
 
     /** Whether the store already has all of it, apart from the time and reason of the change. */
     boolean isEmpty() {
-        Instance old = before.instance();
-        return old != null
-                && lease == before.lease()
-                && secrets.equals(before.secrets())
-                && (!hasOverridesKey || before.retained().equals(after.overridesOrNone()))
-                && old.equals(after.toBuilder().change(old.change()).build());
+        return isEmpty;
+    }
+
+    /** Whether the change counts as a heartbeat for the lease that the instance has. */
+    boolean renewsLease() {
+        return after() != null && kind != Kind.CHANGE && lease != 0 && lease == before.lease();
+    }
+
+    /** A registration restarts the time of every TTL check. Returns the leases that have to be renewed for that. */
+    List<Long> checkLeasesToRenew() {
+        if (kind != Kind.REGISTRATION || value == null || value.checks().isEmpty()) {
+            return List.of();
+        }
+        List<Long> kept = new ArrayList<>(CheckLeases.ownLeases(before.instance()));
+        kept.retainAll(CheckLeases.ownLeases(value));
+        return kept;
+    }
+
+    /** The write that makes all of these changes. */
+    static AtomicWriteRequest.Builder toWrite(List<InstanceChange> changes) {
+        AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder();
+        boolean ignoresQuota = true;
+        for (InstanceChange change : changes) {
+            change.addTo(write);
+            ignoresQuota &= change.isQuotaExempt();
+        }
+        return write.setIgnoresQuota(ignoresQuota);
     }
 
     /** Adds the compares and operations. Permission on the record's key is sufficient for all of them. */
     public void addTo(AtomicWriteRequest.Builder write) {
-        addConditions(write, before, hasOverridesKey ? after.overridesOrNone() : null);
-        if (!isEmpty()) {
-            write.getTxnBuilder().addSuccess(StoreOps.put(before.recordKey().toStringUtf8(), serialize(), lease));
-            CheckLeases.addTo(write, before.instance(), after);
-            String secretsKey = CheckSecrets.keyOf(before.key());
-            if (!secrets.requests().isEmpty()) {
-                write.getTxnBuilder().addSuccess(StoreOps.put(secretsKey, InstanceJson.write(secrets), lease));
-            } else if (!before.secrets().requests().isEmpty()) {
-                write.getTxnBuilder().addSuccess(StoreOps.delete(secretsKey));
-            }
+        ByteString recordKey = before.recordKey();
+        TxnRequest.Builder txn = write.addPermissionKeys(permission.storeKey()).getTxnBuilder();
+        txn.addCompare(StoreOps.unchanged(recordKey.toStringUtf8(), before.revision()));
+        if (rules.hasOverridesKey) {
+            addRetainedOverrides(txn);
         }
-    }
-
-    /** Whether there are headers or bodies that the store does not have. */
-    boolean addsSecrets() {
-        return !before.secrets()
-                .requests()
-                .entrySet()
-                .containsAll(secrets.requests().entrySet());
-    }
-
-    ByteString serialize() {
-        return hasOverridesKey ? InstanceJson.write(after) : InstanceJson.writeMerged(after);
-    }
-
-    /** Makes a write depend on {@code read}, and has it store {@code retained} unless that is null. */
-    static void addConditions(AtomicWriteRequest.Builder write, StoredInstance read, @Nullable Overrides retained) {
-        TxnRequest.Builder txn = write.addPermissionKeys(read.recordKey()).getTxnBuilder();
-        txn.addCompare(StoreOps.unchanged(read.recordKey().toStringUtf8(), read.revision()));
-        if (retained == null) {
+        if (isEmpty || value == null) {
             return;
         }
-        String name = StoredInstance.OVERRIDES_PREFIX + read.key().path();
-        txn.addCompare(StoreOps.unchanged(name, read.retainedRevision()));
-        if (!retained.equals(read.retained())) {
+        ByteString json = rules.hasOverridesKey ? InstanceJson.write(value) : InstanceJson.writeMerged(value);
+        if (kind.removes()) {
+            write.addRemovalsBuilder().setKey(recordKey).setLastValue(json);
+            write.addRemovalsBuilder().setKey(ConnectionCountStore.keyOf(before.key()));
+        } else {
+            txn.addSuccess(StoreOps.put(recordKey.toStringUtf8(), json, lease));
+        }
+        if (!secrets.requests().isEmpty()) {
+            txn.addSuccess(StoreOps.put(CheckSecrets.keyOf(before.key()), InstanceJson.write(secrets), lease));
+        } else if (!before.secrets().requests().isEmpty() || before.isMalformed()) {
+            txn.addSuccess(StoreOps.delete(CheckSecrets.keyOf(before.key())));
+        }
+        CheckLeases.addTo(write, before.instance(), after());
+        if (lease != before.lease()) {
+            replaceLease(write, value.ttlSeconds());
+        }
+    }
+
+    private void addRetainedOverrides(TxnRequest.Builder txn) {
+        String name = StoredInstance.OVERRIDES_PREFIX + before.key().path();
+        txn.addCompare(StoreOps.unchanged(name, before.retainedRevision()));
+        if (!retained.equals(before.retained())) {
             txn.addSuccess(
                     retained.isEmpty() ? StoreOps.delete(name) : StoreOps.put(name, InstanceJson.write(retained), 0));
         }
     }
 
-    /** The instance after the write was applied at {@code revision}. */
+    private void replaceLease(AtomicWriteRequest.Builder write, long ttlSeconds) {
+        if (lease != 0) {
+            write.addGrantsBuilder()
+                    .setID(lease)
+                    .setTTL(ttlSeconds == 0 ? InstanceLeases.FOREVER_SECONDS : Math.max(ttlSeconds, rules.minTtlSeconds));
+        }
+        if (!kind.removes() && before.registered() != null) {
+            // The connection count is attached to the previous lease.
+            write.getTxnBuilder().addSuccess(StoreOps.delete(ConnectionCountStore.keyOf(before.key()).toStringUtf8()));
+        }
+        if (before.ownsLease()) {
+            write.addReleases(before.lease());
+        }
+    }
+
+    /**
+     * Whether a full store still accepts the change. It must record health, status and reconnects of its instances, or
+     * it would list dead ones and drop live ones.
+     */
+    private boolean isQuotaExempt() {
+        Instance old = before.instance();
+        Instance after = after();
+        if (isEmpty || after == null) {
+            return true;
+        }
+        if (old == null || !old.metadata().equals(after.metadata()) || addsSecrets()) {
+            return false;
+        }
+        return (kind != Kind.REGISTRATION && withoutResults(old).equals(withoutResults(after)))
+                || InstanceJson.write(after).size() <= InstanceJson.write(old).size() + SAME_SIZE_BYTES;
+    }
+
+    private boolean addsSecrets() {
+        return !before.secrets().requests().entrySet().containsAll(secrets.requests().entrySet());
+    }
+
+    private static List<Check> withoutResults(Instance instance) {
+        return instance.checks().stream()
+                .map(check -> check.withResult(CheckStatus.PASSING, "").withTimer(0))
+                .toList();
+    }
+
+    /** The instance after the write was applied at {@code revision}, or as it was last if it is removed. */
     public RegisteredInstance resultAt(long revision) {
         RegisteredInstance old = before.registered();
-        return old != null && isEmpty()
-                ? old
+        Instance after = after();
+        return isEmpty || after == null
+                ? Objects.requireNonNull(old)
                 : new RegisteredInstance(after, lease, revision, old == null ? revision : old.createRevision());
     }
 }

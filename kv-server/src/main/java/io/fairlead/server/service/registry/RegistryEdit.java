@@ -1,5 +1,6 @@
 package io.fairlead.server.service.registry;
 
+import java.util.Objects;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Rights;
 import java.util.Collection;
@@ -42,13 +43,17 @@ public final class RegistryEdit {
         /** The key on which the caller needs write permission. */
         InstanceKey permission;
 
-        String removalReason = "";
+        /** For the history, if the record is removed. */
+@Nullable Instance lastValue;
 
         private Entry(StoredInstance stored) {
             this.stored = stored;
             value = stored.instance();
-            permission = stored.key();
-        }
+            permission = stored.key(); }
+
+InstanceChange toChange(InstanceWriter writer) {
+return writer.change(Objects.requireNonNull(kind), stored, value == null ? lastValue : value, permission);
+}
     }
 
     RegistryEdit(KvStore store, Catalog catalog, Rights rights, Function<String, ChangeInfo> changeInfo) {
@@ -96,17 +101,8 @@ public final class RegistryEdit {
     /** Registers an instance, as {@link Registry#register} does. */
     public void register(Instance reported) {
         Entry entry = entry(reported.key());
-        // Many hosts use a service's name as its id, so what is retained for that id may be meant for another host.
-        boolean isSharedId = reported.node() != null && reported.id().equalsIgnoreCase(reported.service());
-        Instance merged = RegistrationMerger.merge(
-                entry.value,
-                isSharedId ? Overrides.NONE : entry.stored.retained(),
-                reported,
-                changeInfo.apply(ChangeInfo.REGISTERED));
-        set(
-                entry,
-                InstanceWriter.Kind.REGISTRATION,
-                NodeFollower.follow(merged, catalog().snapshot()));
+        Instance merged = RegistrationMerger.merge(entry.value, entry.stored.retained(), reported, changeInfo.apply(ChangeInfo.REGISTERED), catalog().snapshot());
+set(entry, InstanceWriter.Kind.REGISTRATION, merged);
     }
 
     /** Replaces a record without counting that as a heartbeat, or creates it. */
@@ -136,9 +132,11 @@ public final class RegistryEdit {
     /** Removes a record, if there is one, together with its overrides. */
     public void remove(InstanceKey key, String reason) {
         Entry entry = entry(key);
-        entry.removalReason = reason;
-        set(entry, InstanceWriter.Kind.CHANGE, null);
-    }
+        entry.lastValue = entry.stored.lastValue(changeInfo.apply(RegistryEvent.DEREGISTRATION_PREFIX + reason));
+set(entry, InstanceWriter.Kind.DEREGISTRATION, null); }
+
+/** Removes an instance together with its node. Permission on either is enough. */
+public void removeWithNode(InstanceKey key, InstanceKey node, String reason) { remove(key, reason); entry(key).permission = mayWrite(key) || !mayWrite(node) ? key : node; }
 
     /** Removes a node with its instances. A caller who may not write the node needs permission on each of its parts. */
     public void removeNode(String name, String reason) {
@@ -149,9 +147,7 @@ public final class RegistryEdit {
             remove(node, reason);
         }
         for (RegisteredInstance registered : instances) {
-            InstanceKey key = registered.instance().key();
-            remove(key, reason);
-            entry(key).permission = mayWrite(key) || !mayWrite(node) ? key : node;
+            removeWithNode(registered.instance().key(), node, reason);
         }
     }
 
@@ -187,11 +183,5 @@ public final class RegistryEdit {
         return entries.values();
     }
 
-    /** The last value of a record that is removed, for the history. */
-    Instance lastValue(Instance removed, String reason) {
-        return removed.toBuilder()
-                .status(InstanceStatus.DOWN)
-                .change(changeInfo.apply(RegistryEvent.DEREGISTRATION_PREFIX + reason))
-                .build();
-    }
+    
 }

@@ -22,8 +22,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Runs {@link RegistryEdit}s. Each is computed from a linearizable snapshot, and becomes one conditional log entry, or
- * none if it changes nothing.
+ * Computes {@link RegistryEdit}s from a linearizable snapshot, and has the {@link InstanceWriter} write them.
  *
  * <p><b>Threads:</b> any; nothing blocks.
  */
@@ -32,7 +31,7 @@ public final class RegistryEditor {
     private final Registry registry;
     private final InstanceWriter writer;
     private final BiFunction<Caller, String, ChangeInfo> changeInfo;
-    private final UpdateQueues<String> queues;
+    
 
     /**
      * An edit that is authorized, and ready to be written alone or with other operations.
@@ -54,13 +53,12 @@ public final class RegistryEditor {
             Replica replica,
             Registry registry,
             InstanceWriter writer,
-            BiFunction<Caller, String, ChangeInfo> changeInfo,
-            Executor executor) {
+            BiFunction<Caller, String, ChangeInfo> changeInfo) {
         this.replica = replica;
         this.registry = registry;
         this.writer = writer;
         this.changeInfo = changeInfo;
-        this.queues = new UpdateQueues<>(executor);
+        
     }
 
     /**
@@ -71,12 +69,7 @@ public final class RegistryEditor {
      * @param change may be called more than once; if it throws, nothing is changed
      */
     public <T> CompletionStage<T> run(Caller caller, String subject, Length length, Function<RegistryEdit, T> change) {
-        CompletionStage<Optional<T>> first =
-                queues.isBusy(subject) ? completedFuture(Optional.empty()) : attempt(caller, length, change);
-        return first.thenCompose(result -> result.isPresent()
-                ? completedFuture(result.get())
-                : queues.run(
-                        subject, () -> OptimisticUpdate.run("the catalog", number -> attempt(caller, length, change))));
+        return writer.retry(subject, () -> attempt(caller, length, change));
     }
 
     private <T> CompletionStage<Optional<T>> attempt(Caller caller, Length length, Function<RegistryEdit, T> change) {
@@ -108,7 +101,7 @@ public final class RegistryEditor {
     /** Computes an edit. The result is empty if a concurrent write has already made it outdated. */
     public <T> CompletionStage<Optional<Prepared<T>>> prepare(
             Caller caller, Length length, Function<RegistryEdit, T> change) {
-        return registry.currentSnapshot(caller, Catalog.INSTANCES, Freshness.LINEARIZABLE)
+        return registry.currentSnapshot(caller, InstanceKey.all(), Freshness.LINEARIZABLE)
                 .thenCompose(now -> replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, length, store -> {
                     RegistryEdit edit = new RegistryEdit(
                             store,
@@ -123,58 +116,21 @@ public final class RegistryEditor {
 
     private <T> CompletionStage<Optional<Prepared<T>>> toWrite(Caller caller, Draft<T> draft) {
         RegistryEdit edit = draft.edit;
-        AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder();
-        boolean ignoresQuota = true;
-        CompletionStage<Boolean> isReady = completedFuture(true);
-        for (Entry entry : edit.entries()) {
-            if (entry.kind != null && !edit.mayWrite(entry.permission)) {
-                return registry.authorizeWrite(caller, entry.permission).thenApply(grantedSince -> Optional.empty());
-            }
-        }
-        for (Entry entry : edit.entries()) {
-            AtomicWriteRequest.Builder part = toWrite(edit, entry);
-            boolean writes = part.getTxn().getSuccessCount() > 0 || part.getRemovalsCount() > 0;
-            ignoresQuota &= !writes || part.getIgnoresQuota();
-            write.mergeFrom(part.clearPermissionKeys().build());
-            if (entry.kind != null) {
-                write.addPermissionKeys(ByteString.copyFrom(entry.permission.storeKeyBytes()));
-            }
-            Instance after = entry.value;
-            if (entry.kind == Kind.REGISTRATION && after != null) {
-                boolean keepsLease =
-                        entry.stored.lease() != 0 && !part.getRevokesList().contains(entry.stored.lease());
-                isReady = isReady.thenCompose(ready -> writer.authorizeAliases(caller, entry.stored, after)
-                        .thenCompose(allowed -> ready && keepsLease ? renew(caller, entry) : completedFuture(ready)));
-            }
-        }
-        List<String> nodes = edit.entries().stream()
-                .filter(entry -> entry.kind != null && entry.stored.key().isNode())
-                .map(entry -> entry.stored.key().service())
-                .toList();
-        Prepared<T> prepared =
-                new Prepared<>(draft.result, write.setIgnoresQuota(ignoresQuota).build(), nodes);
-        return isReady.thenApply(ready -> ready ? Optional.of(prepared) : Optional.empty());
-    }
-
-    private AtomicWriteRequest.Builder toWrite(RegistryEdit edit, Entry entry) {
-        StoredInstance stored = entry.stored;
-        Instance old = stored.instance();
-        if (entry.kind != null && entry.value != null) {
-            return writer.toWrite(entry.kind, stored, entry.value);
-        }
-        if (entry.kind != null && old != null) {
-            return writer.toRemoval(stored, edit.lastValue(old, entry.removalReason), false);
-        }
-        AtomicWriteRequest.Builder read = AtomicWriteRequest.newBuilder();
-        read.getTxnBuilder().addCompare(StoreOps.unchanged(stored.recordKey().toStringUtf8(), stored.revision()));
-        return read;
-    }
-
-    /** A registration is also a heartbeat. The result is false if the instance has timed out or expired before it. */
-    private CompletionStage<Boolean> renew(Caller caller, Entry entry) {
-        InstanceKey key = entry.stored.key();
-        return replica.renew(caller, Need.writing(key.range()), entry.stored.lease())
-                .thenCompose(seconds -> writer.read(caller, key)
-                        .thenApply(now -> seconds > 0 && now.revision() == entry.stored.revision()));
-    }
+        List<Entry> written = edit.entries().stream().filter(entry -> entry.kind != null).toList();
+for (Entry entry : written) {
+if (!edit.mayWrite(entry.permission)) {
+return registry.authorizeWrite(caller, entry.permission).thenApply(grantedSince -> Optional.empty());
+}
+}
+List<InstanceChange> changes = written.stream().map(entry -> entry.toChange(writer)).toList();
+AtomicWriteRequest.Builder write = InstanceChange.toWrite(changes);
+for (Entry entry : edit.entries()) {
+if (entry.kind == null) {
+write.getTxnBuilder().addCompare(StoreOps.unchanged(entry.stored.recordKey().toStringUtf8(), entry.stored.revision()));
+}
+}
+List<String> nodes = written.stream().map(entry -> entry.stored.key()).filter(InstanceKey::isNode).map(InstanceKey::service).toList();
+Prepared<T> prepared = new Prepared<>(draft.result, write.build(), nodes);
+return writer.prepare(caller, changes).thenApply(isCurrent -> isCurrent ? Optional.of(prepared) : Optional.empty());
+}
 }

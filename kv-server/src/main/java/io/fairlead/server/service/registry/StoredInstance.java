@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param key which instance
  * @param registered its record; null if there is none
  * @param isMalformed whether that is only a placeholder, because an etcd client has put something else there
+ * @param ownsLease whether the record has a lease that the registry has granted
  * @param retained the copy of its overrides
  * @param retainedRevision when that copy was written; 0 if there is none
  * @param secrets the headers and bodies of its checks
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 record StoredInstance(
         InstanceKey key,
         @Nullable RegisteredInstance registered,
-        boolean isMalformed,
+        boolean isMalformed, boolean ownsLease,
         Overrides retained,
         long retainedRevision,
         CheckSecrets secrets) {
@@ -36,7 +37,7 @@ record StoredInstance(
         return new StoredInstance(
                 key,
                 record == null || valid != null ? valid : placeholder(key, record),
-                record != null && valid == null,
+                record != null && valid == null, record != null && InstanceLeases.isOwn(store, key, record.getLease()),
                 retained == null ? Overrides.NONE : InstanceJson.readOverrides(retained),
                 retained == null ? 0 : retained.getModRevision(),
                 valid != null
@@ -48,8 +49,16 @@ record StoredInstance(
 
     /** The revision of an instance's record; 0 if there is none. */
     static long revisionIn(KvStore store, InstanceKey key) {
-        RangeResponse found = StoreOps.read(
-                store, StoreOps.key(InstanceKey.KEY_PREFIX + key.path()).setKeysOnly(true));
+        return revisionOf(store, InstanceKey.KEY_PREFIX + key.path());
+}
+
+/** Whether neither key has changed since it was read. */
+boolean isCurrentIn(KvStore store) {
+return revisionIn(store, key) == revision() && revisionOf(store, OVERRIDES_PREFIX + key.path()) == retainedRevision;
+}
+
+private static long revisionOf(KvStore store, String name) {
+RangeResponse found = StoreOps.read(store, StoreOps.key(name).setKeysOnly(true));
         return found.getKvsCount() == 0 ? 0 : found.getKvs(0).getModRevision();
     }
 
@@ -74,7 +83,12 @@ record StoredInstance(
         return registered == null || isMalformed ? null : registered.instance();
     }
 
-    long revision() {
+    /** The last value for the history if the record is removed; null if there is none. A malformed one has one too. */
+@Nullable Instance lastValue(ChangeInfo removal) {
+return registered == null ? null : registered.instance().toBuilder().status(InstanceStatus.DOWN).change(removal).build();
+}
+
+long revision() {
         return registered == null ? 0 : registered.revision();
     }
 
