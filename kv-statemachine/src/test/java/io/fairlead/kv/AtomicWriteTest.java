@@ -100,22 +100,27 @@ class AtomicWriteTest {
     }
 
     @Test
-void released_lease_ends_only_if_the_write_leaves_it_without_keys() {
-store.apply(Kind.RAISE_FEATURE_LEVEL, FeatureLevelTest.raiseLevelRequest(Feature.LEASE_RELEASES.level()));
-long first = applyAtomicWrite(putWithNewLeaseRequest("a", 0, 1)).revision();
-long second = applyAtomicWrite(putWithNewLeaseRequest("b", 0, 2)).revision();
-assertThat(tryApply(putWithNewLeaseRequest("lock", 0, 2).clearGrants())).isTrue();
+    void released_lease_ends_only_if_the_write_leaves_it_without_keys() {
+        store.apply(Kind.RAISE_FEATURE_LEVEL, FeatureLevelTest.raiseLevelRequest(Feature.LEASE_RELEASES.level()));
+        long first = applyAtomicWrite(putWithNewLeaseRequest("a", 0, 1)).revision();
+        long second = applyAtomicWrite(putWithNewLeaseRequest("b", 0, 2)).revision();
+        assertThat(tryApply(putWithNewLeaseRequest("lock", 0, 2).clearGrants())).isTrue();
 
-assertThat(tryApply(removalRequest("a", first, 1).clearRevokes().addReleases(1))).isTrue();
-assertThat(tryApply(removalRequest("b", second, 2).clearRevokes().addReleases(2))).isTrue();
+        assertThat(tryApply(removalRequest("a", first, 1).clearRevokes().addReleases(1)))
+                .isTrue();
+        assertThat(tryApply(removalRequest("b", second, 2).clearRevokes().addReleases(2)))
+                .isTrue();
 
-assertThat(store.store().lease(1)).isEmpty();
-assertThat(store.store().lease(2)).isPresent();
-assertThat(store.get("lock").getCount()).isOne();
-assertThat(applyAtomicWrite(putWithNewLeaseRequest("c", 0, 2).clearGrants().addReleases(2)).error()).isEqualTo(KvError.MALFORMED_COMMAND);
-}
+        assertThat(store.store().lease(1)).isEmpty();
+        assertThat(store.store().lease(2)).isPresent();
+        assertThat(store.get("lock").getCount()).isOne();
+        assertThat(applyAtomicWrite(
+                                putWithNewLeaseRequest("c", 0, 2).clearGrants().addReleases(2))
+                        .error())
+                .isEqualTo(KvError.MALFORMED_COMMAND);
+    }
 
-private void rewriteWithLease(long lease, boolean endsEntryLeases) {
+    private void rewriteWithLease(long lease, boolean endsEntryLeases) {
         AtomicWriteRequest.Builder write = putWithNewLeaseRequest("a", 0, lease).setEndsEntryLeases(endsEntryLeases);
         write.getTxnBuilder().clearCompare();
         assertThat(tryApply(write)).isTrue();

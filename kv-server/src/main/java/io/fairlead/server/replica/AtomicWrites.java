@@ -1,13 +1,12 @@
 package io.fairlead.server.replica;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.fairlead.kv.KvStore;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
+import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.LeaseGrantRequest;
@@ -19,6 +18,7 @@ import io.fairlead.kv.proto.TxnResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Executes an {@link AtomicWriteRequest}: as one log entry, or as several during a rolling upgrade from a release that does not know
@@ -37,9 +37,12 @@ public final class AtomicWrites {
      * @return the transaction's response; its header has the last revision that was made
      */
     public static CompletionStage<TxnResponse> execute(Replica replica, Caller caller, AtomicWriteRequest write) {
-if (write.getReleasesCount() > 0 && !replica.supports(Feature.LEASE_RELEASES)) {
-return execute(replica, caller, write.toBuilder().clearReleases().build()).thenCompose(response -> response.getSucceeded() ? revokeUnused(replica, write.getReleasesList()).thenApply(any -> response) : completedFuture(response));
-}
+        if (write.getReleasesCount() > 0 && !replica.supports(Feature.LEASE_RELEASES)) {
+            return execute(replica, caller, write.toBuilder().clearReleases().build())
+                    .thenCompose(response -> response.getSucceeded()
+                            ? revokeUnused(replica, write.getReleasesList()).thenApply(any -> response)
+                            : completedFuture(response));
+        }
         return replica.supports(Feature.ATOMIC_WRITES)
                 ? replica.write(caller, KvCommand.Kind.ATOMIC_WRITE, write).thenApply(AtomicWrites::response)
                 : executeInSteps(replica, stepCaller(replica, caller, write), write);
@@ -131,18 +134,29 @@ return execute(replica, caller, write.toBuilder().clearReleases().build()).thenC
     }
 
     /** Unlike a release in the log entry, this would delete a key that is attached just after the read. */
-private static CompletionStage<?> revokeUnused(Replica replica, List<Long> leases) {
-return replica.read(Caller.SERVER, Need.NOTHING, Replica.Freshness.LOCAL, Replica.Length.SHORT, store -> leases.stream().filter(lease -> !hasKeys(store, lease)).toList())
-.exceptionally(unreadable -> List.of()).thenCompose(unused -> revoke(replica, unused));
-}
+    private static CompletionStage<?> revokeUnused(Replica replica, List<Long> leases) {
+        return replica.read(
+                        Caller.SERVER,
+                        Need.NOTHING,
+                        Replica.Freshness.LOCAL,
+                        Replica.Length.SHORT,
+                        store -> leases.stream()
+                                .filter(lease -> !hasKeys(store, lease))
+                                .toList())
+                .exceptionally(unreadable -> List.of())
+                .thenCompose(unused -> revoke(replica, unused));
+    }
 
-private static boolean hasKeys(KvStore store, long lease) {
-AtomicBoolean isFound = new AtomicBoolean();
-store.leaseKeys(lease, key -> { isFound.set(true); return false; });
-return isFound.get();
-}
+    private static boolean hasKeys(KvStore store, long lease) {
+        AtomicBoolean isFound = new AtomicBoolean();
+        store.leaseKeys(lease, key -> {
+            isFound.set(true);
+            return false;
+        });
+        return isFound.get();
+    }
 
-/** A failure is ignored: the write has its result already, and the lease expires by itself. */
+    /** A failure is ignored: the write has its result already, and the lease expires by itself. */
     private static CompletionStage<?> revoke(Replica replica, List<Long> leases) {
         CompletionStage<?> revoked = completedFuture(true);
         for (long lease : leases) {

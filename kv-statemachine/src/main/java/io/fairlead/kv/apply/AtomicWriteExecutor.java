@@ -67,8 +67,12 @@ public final class AtomicWriteExecutor {
         }
         boolean endsEntryLeases = write.getEndsEntryLeases()
                 && Feature.ENTRY_LEASES.isAvailableAt(featureLevel.current().number());
-        List<Long> releases = write.getReleasesCount() > 0 && Feature.LEASE_RELEASES.isAvailableAt(featureLevel.current().number()) ? write.getReleasesList() : List.of();
-if (!isWellFormed(write, endsEntryLeases, releases)) {
+        List<Long> releases = write.getReleasesCount() > 0
+                        && Feature.LEASE_RELEASES.isAvailableAt(
+                                featureLevel.current().number())
+                ? write.getReleasesList()
+                : List.of();
+        if (!isWellFormed(write, endsEntryLeases, releases)) {
             return KvResult.failed(KvError.MALFORMED_COMMAND);
         }
         if (!Txns.comparesSucceed(keys, txn)) {
@@ -76,10 +80,11 @@ if (!isWellFormed(write, endsEntryLeases, releases)) {
         }
         Map<Long, List<byte[]>> revoked = collectKeysOfRevocableLeases(write.getRevokesList());
         Map<Long, List<byte[]>> released = collectKeysOfRevocableLeases(releases);
-Exemption exemption = limitExemptionOf(write);
+        Exemption exemption = limitExemptionOf(write);
         List<Long> granted = new ArrayList<>();
         for (LeaseGrantRequest grant : write.getGrantsList()) {
-            KvResult result = leaseExecutor.grant(grant, user, exemption, granted.size() < revoked.size() + released.size());
+            KvResult result =
+                    leaseExecutor.grant(grant, user, exemption, granted.size() < revoked.size() + released.size());
             if (result.isError()) {
                 granted.forEach(leases::remove);
                 return result;
@@ -98,9 +103,11 @@ Exemption exemption = limitExemptionOf(write);
         }
         writeValuesBeforeRemoval(write.getRemovalsList());
         removeKeysAndLeases(write.getRemovalsList(), revoked);
-released.forEach((lease, attached) -> {
-if (!revoked.containsKey(lease) && attached.stream().noneMatch(key -> isAttached(key, lease))) { leases.remove(lease); }
-});
+        released.forEach((lease, attached) -> {
+            if (!revoked.containsKey(lease) && attached.stream().noneMatch(key -> isAttached(key, lease))) {
+                leases.remove(lease);
+            }
+        });
         return result.isError() ? KvResult.unanswered(keys.revision()) : KvResult.of(keys.revision(), result.body());
     }
 
@@ -121,11 +128,16 @@ if (!revoked.containsKey(lease) && attached.stream().noneMatch(key -> isAttached
     private static boolean isWellFormed(AtomicWriteRequest write, boolean endsEntryLeases, List<Long> releases) {
         boolean writesBatchFirst = Txns.mayBeLargeWrite(write.getTxn()) || Txns.readsPastRevision(write.getTxn());
         if (endsEntryLeases) {
-            return !writesBatchFirst && write.getRevokesCount() == 0 && releases.isEmpty() && write.getRemovalsCount() == 0;
+            return !writesBatchFirst
+                    && write.getRevokesCount() == 0
+                    && releases.isEmpty()
+                    && write.getRemovalsCount() == 0;
         }
         return !(writesBatchFirst && write.getGrantsCount() > 0)
                 && !attachesKeyToAnyLease(write.getTxn().getSuccessList(), write.getRevokesList())
-                && !attachesKeyToAnyLease(write.getTxn().getSuccessList(), releases) && write.getRemovalsList().stream().noneMatch(removal -> removal.getKey().isEmpty())
+                && !attachesKeyToAnyLease(write.getTxn().getSuccessList(), releases)
+                && write.getRemovalsList().stream()
+                        .noneMatch(removal -> removal.getKey().isEmpty())
                 && write.getRemovalsList().stream()
                                 .map(Removal::getKey)
                                 .distinct()
@@ -168,10 +180,10 @@ if (!revoked.containsKey(lease) && attached.stream().noneMatch(key -> isAttached
     }
 
     private boolean isAttached(byte[] key, long lease) {
-return keys.get(key, 0, false, found) && found.lease() == lease;
-}
+        return keys.get(key, 0, false, found) && found.lease() == lease;
+    }
 
-private void writeValuesBeforeRemoval(List<Removal> removals) {
+    private void writeValuesBeforeRemoval(List<Removal> removals) {
         keys.beginWrite();
         for (Removal removal : removals) {
             byte[] key = removal.getKey().toByteArray();
@@ -186,9 +198,8 @@ private void writeValuesBeforeRemoval(List<Removal> removals) {
         keys.beginWrite();
         removals.forEach(removal -> keys.delete(KeyRange.of(removal.getKey().toByteArray())));
         List<byte[]> deletedKeys = new ArrayList<>();
-        revoked.forEach((lease, attached) -> attached.stream()
-                .filter(key -> isAttached(key, lease))
-                .forEach(deletedKeys::add));
+        revoked.forEach((lease, attached) ->
+                attached.stream().filter(key -> isAttached(key, lease)).forEach(deletedKeys::add));
         keys.deleteExistingKeys(deletedKeys);
         tree.onLeaseKeysDeleted(deletedKeys);
         keys.endWrite();

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.chaos.input.Decoder;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebException;
-import io.fairlead.server.common.Json;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceBuilder;
 import io.fairlead.server.service.registry.InstanceJson;
@@ -23,7 +22,7 @@ public final class RestInput {
                 Decoder.withTextSamples(
                         "registry: registrations",
                         IllegalArgumentException.class,
-                        input -> Json.MAPPER.writeValueAsBytes(InstanceJson.read(input)),
+                        input -> InstanceJson.write(InstanceJson.read(input)).toByteArray(),
                         "{\"service\":\"orders\",\"id\":\"i-1\",\"host\":\"10.0.0.1\",\"port\":8080,\"weight\":1.5,"
                                 + "\"status\":\"UP\",\"metadata\":{\"a\":\"b\"},\"ttlSeconds\":30}"),
                 Decoder.withTextSamples(

@@ -20,6 +20,7 @@ import io.fairlead.server.service.registry.Node;
 import io.fairlead.server.service.registry.NodeLink;
 import io.fairlead.server.service.registry.Overrides;
 import io.fairlead.server.service.registry.RegisteredInstance;
+import io.fairlead.server.service.registry.RegistrationApi;
 import io.fairlead.server.service.registry.RegistryEdit;
 import io.fairlead.server.service.registry.RegistryScope;
 import java.util.HashMap;
@@ -195,6 +196,7 @@ final class CatalogChanges {
         boolean inherits = service.address().isEmpty()
                 && (scope.isAgent() || scope.address().equals(scope.node().address()));
         Instance instance = new InstanceBuilder()
+                .api(RegistrationApi.CONSUL)
                 .namespace(key.namespace())
                 .group(key.group())
                 .service(service.name())

@@ -1,6 +1,7 @@
 package io.fairlead.server.adapter.eureka;
 
 import io.fairlead.server.service.registry.Instance;
+import io.fairlead.server.service.registry.RegistrationApi;
 import java.util.List;
 
 /**
@@ -35,9 +36,9 @@ final class EurekaMetadata {
         return PREFIX + name;
     }
 
-    /** Whether an instance has any Eureka attribute, as all instances registered by Eureka clients do. */
-    static boolean hasAny(Instance instance) {
-        return instance.extras().keySet().stream().anyMatch(name -> name.startsWith(PREFIX));
+    /** Whether an instance has registered through Eureka. A status change can add attributes to any instance. */
+    static boolean isOfEureka(Instance instance) {
+        return instance.reported().api() == RegistrationApi.EUREKA;
     }
 
     /** Returns an attribute, or the default if it is absent. */

@@ -72,7 +72,7 @@ final class EurekaRegistrar {
                         return instance;
                     }
                     Instance renewed = known.withTimedOut(false);
-                    return dirty == knownDirty && EurekaMetadata.hasAny(known)
+                    return dirty == knownDirty && EurekaMetadata.isOfEureka(known)
                             ? renewed.withoutOverrides().toBuilder()
                                     .metadata(instance.metadata())
                                     .zone(instance.zone())
@@ -157,7 +157,7 @@ final class EurekaRegistrar {
                 caller,
                 key,
                 "status override removed",
-                old -> status == InstanceStatus.UNKNOWN && (old.override() == null || !EurekaMetadata.hasAny(old))
+                old -> status == InstanceStatus.UNKNOWN && (old.override() == null || !EurekaMetadata.isOfEureka(old))
                         ? old.undrained().withOverrides(set -> set.withStatus(null))
                         : withDirtyTimestamp(old.undrained(), dirtyMillis).toBuilder()
                                 .override(null)

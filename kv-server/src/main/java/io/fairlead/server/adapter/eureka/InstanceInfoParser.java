@@ -6,6 +6,7 @@ import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceBuilder;
 import io.fairlead.server.service.registry.InstanceMapping;
 import io.fairlead.server.service.registry.InstanceStatus;
+import io.fairlead.server.service.registry.RegistrationApi;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -79,6 +80,7 @@ final class InstanceInfoParser {
             putExtra(EurekaMetadata.DATA_CENTER, MY_OWN); // Any attribute shows that it has registered through Eureka.
         }
         return new InstanceBuilder()
+                .api(RegistrationApi.EUREKA)
                 .service(name)
                 .id(id)
                 .host(address)

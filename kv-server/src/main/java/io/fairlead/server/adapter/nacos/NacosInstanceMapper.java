@@ -12,6 +12,7 @@ import io.fairlead.server.service.registry.InstanceBuilder;
 import io.fairlead.server.service.registry.InstanceMapping;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.RegisteredInstance;
+import io.fairlead.server.service.registry.RegistrationApi;
 import io.fairlead.server.service.registry.ServiceWeights;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,6 +37,7 @@ final class NacosInstanceMapper {
         String ownId = NacosLimits.checkField(input.path("instanceId").asText(""));
         InstanceStatus health = input.path("healthy").asBoolean(true) ? InstanceStatus.UP : InstanceStatus.DOWN;
         return new InstanceBuilder()
+                .api(RegistrationApi.NACOS)
                 .namespace(service.namespace())
                 .group(service.group())
                 .service(service.name())

@@ -56,7 +56,7 @@ final class CheckJson {
                 .filter(one ->
                         summary == null || HealthCheck.of(one.definition()).isEmpty())
                 .forEach(checks::add);
-        return instance.toBuilder().checks(checks).build();
+        return instance.withChecks(checks);
     }
 
     /** Whether {@code json} has another definition for a check that stands for the instance's field {@code check}. */

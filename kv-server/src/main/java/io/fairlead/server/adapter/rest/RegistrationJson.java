@@ -11,6 +11,7 @@ import io.fairlead.server.service.registry.InstanceBuilder;
 import io.fairlead.server.service.registry.InstanceJson;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.NodeLink;
+import io.fairlead.server.service.registry.RegistrationApi;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -103,7 +104,9 @@ final class RegistrationJson {
             splitHost(json);
             request.warnings().add("the field 'host' should have no scheme or port");
         }
-        described = InstanceJson.read(RegistryJson.text(json).getBytes(StandardCharsets.UTF_8));
+        described = InstanceJson.read(RegistryJson.text(json).getBytes(StandardCharsets.UTF_8)).toBuilder()
+                .api(RegistrationApi.HTTP)
+                .build();
         fresh = CheckJson.withChecks(described, checks, isResponse, null);
         if (checks != null
                 && checks.isArray()
@@ -158,7 +161,8 @@ final class RegistrationJson {
                 extras.put(ConsulAttributes.TAGS, RegistryJson.text(texts));
             }
             NodeLink node = stored.node();
-            kept.extras(extras)
+            kept.api(RegistrationApi.CONSUL)
+                    .extras(extras)
                     .node(
                             node == null || stored.host().equals(described.host())
                                     ? node

@@ -61,12 +61,12 @@ final class RegistryJson {
     /** An instance with its derived fields. */
     static ObjectNode of(RegisteredInstance registered) {
         Instance instance = registered.instance();
-        ObjectNode json = Json.MAPPER.valueToTree(instance);
+        ObjectNode json = InstanceJson.toTree(instance);
         json.remove("extras");
         json.path("checks").forEach(check -> ((ObjectNode) check).remove("timer"));
         HealthCheck summary = instance.check() == null ? HealthCheck.summarizing(instance.checks()) : null;
         if (summary != null) {
-            json.set("check", Json.MAPPER.valueToTree(summary));
+            json.set("check", InstanceJson.toTree(summary));
         }
         int securePort = InstanceMapping.securePort(instance);
         json.put("service", InstanceMapping.serviceName(instance))

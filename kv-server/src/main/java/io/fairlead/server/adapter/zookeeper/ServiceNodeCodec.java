@@ -18,6 +18,7 @@ import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceBuilder;
 import io.fairlead.server.service.registry.InstanceMapping;
 import io.fairlead.server.service.registry.InstanceStatus;
+import io.fairlead.server.service.registry.RegistrationApi;
 import io.fairlead.server.service.registry.ServiceWeights;
 import java.io.IOException;
 import java.net.URI;
@@ -136,6 +137,7 @@ record ServiceNodeCodec(String servicesPath) {
         boolean isUp = json.path("enabled").asBoolean(true)
                 && metadata.getOrDefault("instance_status", "UP").equalsIgnoreCase("UP");
         return new InstanceBuilder()
+                .api(RegistrationApi.ZOOKEEPER)
                 .service(TreePaths.lastSegment(TreePaths.parent(path)))
                 .id(TreePaths.lastSegment(path))
                 .host(json.path("address").asText(""))
@@ -160,6 +162,7 @@ record ServiceNodeCodec(String servicesPath) {
                 url.getPath().replaceFirst("^/", "")));
         dubboParameters(path).forEach(metadata::putIfAbsent);
         return new InstanceBuilder()
+                .api(RegistrationApi.ZOOKEEPER)
                 .service(dubboService(path))
                 .id(url.getScheme() + "@" + url.getAuthority())
                 .host(url.getHost())

@@ -290,6 +290,7 @@ public final class Catalog {
 
     private static RegisteredInstance memberInstance(Node member) {
         Instance instance = new InstanceBuilder()
+                .api(RegistrationApi.CONSUL)
                 .service(MEMBER_SERVICE)
                 .id(MEMBER_SERVICE + "@" + member.name())
                 .host(member.address())

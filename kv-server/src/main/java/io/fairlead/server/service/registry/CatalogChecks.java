@@ -78,7 +78,7 @@ public final class CatalogChecks {
 
     /** The native field {@code check} has the same id in every instance, but ids must be unique on a node. */
     private static Check presented(Instance instance, Check check) {
-        if (instance.check() == null || !LegacyChecks.isOfField(check.id())) {
+        if (instance.check() == null || !HealthCheck.isPart(check.id())) {
             return check;
         }
         int colon = check.id().indexOf(':');

@@ -2,12 +2,8 @@ package io.fairlead.server.service.registry;
 
 import static java.util.Objects.requireNonNullElse;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonInclude;
-
 /**
- * One health check of an instance, with its latest result. The component names are part of the storage format and of
- * the native API.
+ * One health check of an instance, with its latest result.
  *
  * @param id unique within the instance
  * @param name a display name
@@ -18,7 +14,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
  * @param expired whether a TTL check is critical because its time has passed
  * @param timer which lease measures the time since the last report of a TTL check, see {@link CheckLeases}
  */
-@JsonInclude(JsonInclude.Include.NON_DEFAULT)
 public record Check(
         String id,
         String name,
@@ -65,7 +60,6 @@ public record Check(
     }
 
     /** Where the status comes from. */
-    @JsonIgnore
     public CheckKind kind() {
         return definition.kind();
     }

@@ -79,19 +79,19 @@ public final class CheckLeases {
             long lease = ownLease(after, check);
             if (lease != 0 && !before.contains(lease)) {
                 write.addGrantsBuilder().setID(lease).setTTL(check.definition().ttlMillis() / 1000 + MARGIN_SECONDS);
-                write.getTxnBuilder()
-                        .addSuccess(StoreOps.put(keyOf(lease), ByteString.EMPTY, lease));
+                write.getTxnBuilder().addSuccess(StoreOps.put(keyOf(lease), ByteString.EMPTY, lease));
             }
         }
     }
 
     private static String keyOf(long lease) {
-return KEY_PREFIX + Long.toHexString(lease);
-}
+        return KEY_PREFIX + Long.toHexString(lease);
+    }
 
-/** The leases of an instance's checks, without its own; none for null. */
+    /** The leases of an instance's checks, without its own; none for null. */
     static List<Long> ownLeases(@Nullable Instance instance) {
-        return instance == null || instance.checks().isEmpty() ? List.of()
+        return instance == null || instance.checks().isEmpty()
+                ? List.of()
                 : instance.checks().stream()
                         .filter(check -> check.timer() > 0)
                         .map(check -> ownLease(instance, check))

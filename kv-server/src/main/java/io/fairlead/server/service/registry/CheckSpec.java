@@ -2,12 +2,11 @@ package io.fairlead.server.service.registry;
 
 import static java.util.Objects.requireNonNullElse;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Map;
 
 /**
- * The definition of a health check. The component names are part of the storage format and of the native API.
+ * The definition of a health check. The component names are part of the native API.
  *
  * @param kind where the status comes from
  * @param target a URL for HTTP, {@code HOST:PORT} for TCP, {@code HOST:PORT[/SERVICE]} for gRPC
@@ -29,13 +28,12 @@ import java.util.Map;
  * @param failuresBeforeCritical how many probes in a row must fail to make the check critical
  * @param deregisterAfterMillis how long the instance stays registered while the check is critical; 0 for no limit
  */
-@JsonInclude(JsonInclude.Include.NON_DEFAULT)
 public record CheckSpec(
         CheckKind kind,
         String target,
         String localHost,
         String method,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, List<String>> headers,
+        Map<String, List<String>> headers,
         String body,
         boolean confidential,
         boolean disableRedirects,

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 public final class CheckSpecBuilder {
     private static final Pattern TOKEN = Pattern.compile("[!#$%&'*+.^_`|~0-9A-Za-z-]+");
 
-    private final CheckKind kind;
+    private CheckKind kind;
     private String target = "";
     private String localHost = "";
     private String method = "";
@@ -34,6 +34,11 @@ public final class CheckSpecBuilder {
 
     CheckSpecBuilder(CheckKind kind) {
         this.kind = kind;
+    }
+
+    CheckSpecBuilder kind(CheckKind value) {
+        kind = value;
+        return this;
     }
 
     /** See {@link CheckSpec#target}. */

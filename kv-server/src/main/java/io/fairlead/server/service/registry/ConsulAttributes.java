@@ -24,6 +24,11 @@ public final class ConsulAttributes {
 
     private ConsulAttributes() {}
 
+    /** The node of an instance without a {@link NodeLink}: the one that it named at feature level 1, or its host. */
+    static String unlinkedNodeName(Instance instance) {
+        return instance.extras().getOrDefault(NODE, instance.host());
+    }
+
     /** An instance's tags. */
     public static List<String> tags(RegisteredInstance registered) {
         return read(registered, TAGS, List.of(), text -> List.of(fromJson(text, String[].class)));

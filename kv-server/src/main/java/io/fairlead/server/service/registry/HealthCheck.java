@@ -1,6 +1,6 @@
 package io.fairlead.server.service.registry;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param leaveAfterSeconds how long an unhealthy instance stays registered; 0 for no limit
  * @param further additional checks that run together with this one; all must succeed
  */
-@JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record HealthCheck(
         String kind,
         int port,
@@ -30,6 +29,7 @@ public record HealthCheck(
         int failures,
         long leaveAfterSeconds,
         List<HealthCheck> further) {
+    private static final String ID = "check";
     private static final Set<String> KINDS = Set.of("http", "tcp", "grpc");
 
     /** Validates the values and applies defaults. */
@@ -73,13 +73,67 @@ public record HealthCheck(
                             spec.kind().text(),
                             target.port(),
                             target.path(),
-                            (int) LegacyChecks.seconds(spec.intervalMillis()),
-                            (int) LegacyChecks.seconds(spec.timeoutMillis()),
+                            (int) seconds(spec.intervalMillis()),
+                            (int) seconds(spec.timeoutMillis()),
                             Math.max(1, spec.failuresBeforeCritical()),
-                            LegacyChecks.seconds(spec.deregisterAfterMillis())));
+                            seconds(spec.deregisterAfterMillis())));
         } catch (IllegalArgumentException storedByAnEarlierRelease) {
             return Optional.empty();
         }
+    }
+
+    /** Whether a check with this id stands for a part of a short form. */
+    static boolean isPart(String id) {
+        return id.startsWith(ID) && id.matches(ID + "(:[2-8])?");
+    }
+
+    /** The checks that this stands for, with the status and output of {@code result}. */
+    List<Check> toChecks(String host, int instancePort, Check result) {
+        List<Check> checks = new ArrayList<>();
+        for (HealthCheck part : Stream.concat(Stream.of(this), further.stream()).toList()) {
+            CheckKind partKind = CheckKind.of(part.kind());
+            String address = CheckTarget.address(host, part.port() == 0 ? instancePort : part.port());
+            String target = switch (partKind) {
+                case HTTP -> "http://" + address + (part.path().startsWith("/") ? "" : "/") + part.path();
+                case GRPC -> address + (part.path().isEmpty() ? "" : "/" + part.path());
+                default -> address;
+            };
+            CheckSpec spec = CheckSpec.builder(partKind)
+                    .target(target)
+                    .disableRedirects(partKind == CheckKind.HTTP)
+                    .intervalMillis(intervalSeconds * 1000L)
+                    .timeoutMillis(part.timeoutSeconds() * 1000L)
+                    .failuresBeforeCritical(failures)
+                    .deregisterAfterMillis(millis(leaveAfterSeconds))
+                    .buildUnchecked();
+            String id = checks.isEmpty() ? ID : ID + ":" + (checks.size() + 1);
+            checks.add(new Check(id, "", "", spec, result.status(), result.output(), false, 0));
+        }
+        return checks;
+    }
+
+    /** The common result of the probes. In a stored record it has an output, so that the thresholds apply to it. */
+    static Check commonResult(boolean isHealthy, boolean isStored) {
+        String output = !isStored ? "" : isHealthy ? "health check passed" : "health check has not passed";
+        return Check.of(ID, "", "", CheckSpec.NONE, CheckStatus.PASSING)
+                .withResult(isHealthy ? CheckStatus.PASSING : CheckStatus.CRITICAL, output);
+    }
+
+    static long millis(long seconds) {
+        return Math.min(seconds, Integer.MAX_VALUE) * 1000;
+    }
+
+    /** Whole seconds, rounded up. */
+    static long seconds(long millis) {
+        return (millis + 999) / 1000;
+    }
+
+    /** The definitions of those checks that stand for parts of a short form. */
+    static List<CheckSpec> partsIn(List<Check> checks) {
+        return checks.stream()
+                .filter(one -> isPart(one.id()))
+                .map(Check::definition)
+                .toList();
     }
 
     private static int shortened(int seconds) {

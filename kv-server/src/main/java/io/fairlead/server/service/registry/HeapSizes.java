@@ -58,7 +58,7 @@ final class HeapSizes {
         }
         Overrides overrides = instance.overrides();
         ReportedValues reported = instance.reported();
-        if (overrides != null && reported != null) {
+        if (overrides != null) {
             bytes += 128 + sizeOf(overrides.reason()) + sizeOf(reported.zone()) + of(overrides.metadata());
             bytes += overrides.changesMetadata() ? of(reported.metadata()) : 0;
             for (String name : overrides.removedMetadata()) {

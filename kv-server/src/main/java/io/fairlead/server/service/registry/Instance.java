@@ -1,87 +1,62 @@
 package io.fairlead.server.service.registry;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process of a service, shared by all protocol adapters. Status, weight, zone and metadata are the values that
- * clients see, with an operator's {@code overrides} applied; {@link #toBuilder} starts from the reported ones.
+ * One process of a service, shared by all protocol adapters. It consists of its identity, what it has reported, what an
+ * operator has overridden, its checks, and when it changed. Everything else is computed from those; {@link InstanceJson}
+ * has the stored format.
  *
- * @param namespace see {@link InstanceKey}
- * @param group see {@link InstanceKey}
- * @param service the service name, in its original case
- * @param id unique within the service
- * @param host an IP address or a host name
- * @param port the plaintext port; 0 if there is none
- * @param securePort the TLS port; 0 if there is none
- * @param status the reported status, or {@code DRAINING} if an operator has drained the instance
- * @param override the status that an operator has set; null if none
- * @param healthy false if one of its checks is critical, apart from the TTL check that {@code silence} stands for
- * @param weight its relative share of requests; 0 for none
- * @param zone its availability zone; empty if unknown
- * @param metadata user-defined key-value pairs
- * @param ttlSeconds how long it stays registered without a heartbeat; 0 if it needs none
- * @param silence how long it stays healthy without a heartbeat; null if until it expires
- * @param check the short form of a probe of its own address, which is also in {@code checks}; null if it has none
- * @param checks all of its health checks, with their results
- * @param extras protocol-specific values that an adapter must return unchanged; keys begin with the adapter's name
- * @param registeredMillis when it registered
- * @param upMillis when it was first up; 0 if never
- * @param change the time, reason and author of its last change
- * @param overrides what an operator has set; null if nothing
- * @param reported the instance's own values; null if there are no overrides
- * @param node the node on which it was registered; null if its protocol or release has no nodes
- * @param nodeDown whether its node has a critical check or is in maintenance mode; only the server sets this
+ * <p>Status, weight, zone and metadata are the values that clients see, with the overrides applied; {@link #toBuilder}
+ * starts from the reported ones. Instances are immutable.
  */
-@JsonInclude(JsonInclude.Include.NON_EMPTY)
-@JsonDeserialize(builder = InstanceBuilder.class)
-public record Instance(
-        String namespace,
-        String group,
-        String service,
-        String id,
-        String host,
-        int port,
-        int securePort,
-        InstanceStatus status,
-        @Nullable InstanceStatus override,
-        boolean healthy,
-        double weight,
-        String zone,
-        Map<String, String> metadata,
-        long ttlSeconds,
-        @Nullable HeartbeatTimeout silence,
-        @Nullable HealthCheck check,
-        List<Check> checks,
-        Map<String, String> extras,
-        long registeredMillis,
-        long upMillis,
-        ChangeInfo change,
-        @Nullable Overrides overrides,
-        @Nullable ReportedValues reported,
-        @Nullable NodeLink node,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean nodeDown) {
-    private static final int MAX_PORT = 65535;
+public final class Instance {
+    private final String namespace;
+    private final String group;
+    private final String service;
+    private final String id;
 
-    /** Validates the values that clients supply. */
-    public Instance {
-        if (port < 0 || port > MAX_PORT || securePort < 0 || securePort > MAX_PORT) {
-            throw new IllegalArgumentException("the port must be from 0 to " + MAX_PORT + ", not "
-                    + (port < 0 || port > MAX_PORT ? port : securePort));
-        }
-        checkWeight(weight);
-        if (ttlSeconds < 0) {
-            throw new IllegalArgumentException("ttlSeconds must be positive, or 0 for no expiry, not " + ttlSeconds);
-        }
-        if (host.isBlank()) {
-            throw new IllegalArgumentException("the instance host is missing: set the field 'host'");
-        }
+    private final ReportedValues reported;
+    private final Overrides overrides;
+    private final List<Check> checks;
+    private final Liveness liveness;
+
+    private final long registeredMillis;
+    private final long upMillis;
+    private final ChangeInfo change;
+
+    /** Computed once, because every lookup reads it. */
+    private final Map<String, String> visibleMetadata;
+
+    Instance(
+            String namespace,
+            String group,
+            String service,
+            String id,
+            ReportedValues reported,
+            Overrides overrides,
+            List<Check> checks,
+            Liveness liveness,
+            long registeredMillis,
+            long upMillis,
+            ChangeInfo change) {
+        this.namespace = namespace;
+        this.group = group;
+        this.service = service;
+        this.id = id;
+        this.reported = reported;
+        this.overrides = overrides;
+        this.checks = checks;
+        this.liveness = liveness;
+        this.registeredMillis = registeredMillis;
+        this.upMillis = upMillis;
+        this.change = change;
+        visibleMetadata = overrides.applyTo(reported.metadata());
     }
 
     static void checkWeight(double weight) {
@@ -93,20 +68,168 @@ public record Instance(
     }
 
     /** The key that identifies this instance. */
-    @JsonIgnore
     public InstanceKey key() {
         return new InstanceKey(namespace, group, service, id);
     }
 
-    /** The API through which it registered: {@code eureka}, {@code consul}, {@code nacos}, {@code zookeeper} or {@code http}. */
+    /** See {@link InstanceKey}. */
+    public String namespace() {
+        return namespace;
+    }
+
+    /** See {@link InstanceKey}. */
+    public String group() {
+        return group;
+    }
+
+    /** The service name, in its original case. */
+    public String service() {
+        return service;
+    }
+
+    /** Its ID, which is unique within the service. */
+    public String id() {
+        return id;
+    }
+
+    /** Its own values, without overrides. */
+    public ReportedValues reported() {
+        return reported;
+    }
+
+    /** The name of the {@link RegistrationApi}. Only a new registration changes it. */
     public String protocol() {
-        // Other adapters can add values later, such as the status through Eureka's API, so the order matters.
-        for (String prefix : List.of("zookeeper.", "nacos.", "consul.", "eureka.")) {
-            if (extras.keySet().stream().anyMatch(key -> key.startsWith(prefix))) {
-                return prefix.substring(0, prefix.length() - 1);
+        return reported.api().text();
+    }
+
+    /** An IP address or a host name. */
+    public String host() {
+        return reported.host();
+    }
+
+    /** The plaintext port; 0 if there is none. */
+    public int port() {
+        return reported.port();
+    }
+
+    /** The TLS port; 0 if there is none. */
+    public int securePort() {
+        return reported.securePort();
+    }
+
+    /** The node on which it was registered; null if its protocol or release has no nodes. */
+    public @Nullable NodeLink node() {
+        return reported.node();
+    }
+
+    /** Values that an adapter must return unchanged. Their keys begin with the adapter's name. */
+    public Map<String, String> extras() {
+        return reported.extras();
+    }
+
+    /** What an operator has set; null if nothing. */
+    public @Nullable Overrides overrides() {
+        return overrides.isEmpty() ? null : overrides;
+    }
+
+    /** The status that an operator has set; null if none. */
+    public @Nullable InstanceStatus override() {
+        return overrides.status();
+    }
+
+    /** The reported status, or {@code DRAINING} if an operator has drained the instance. */
+    public InstanceStatus status() {
+        return overrides.draining() ? InstanceStatus.DRAINING : reported.status();
+    }
+
+    /** Its relative share of requests; 0 for none. */
+    public double weight() {
+        return overrides.weight() == null ? reported.weight() : overrides.weight();
+    }
+
+    /** Its availability zone; empty if unknown. */
+    public String zone() {
+        return Objects.requireNonNullElse(overrides.zone(), reported.zone());
+    }
+
+    /** User-defined key-value pairs. */
+    public Map<String, String> metadata() {
+        return visibleMetadata;
+    }
+
+    /** All of its health checks, with their results. */
+    public List<Check> checks() {
+        return checks;
+    }
+
+    /** The short form of a probe of its own address, which is also in {@link #checks}; null if it has none. */
+    public @Nullable HealthCheck check() {
+        return liveness.probe();
+    }
+
+    /** Whether its node has a critical check or is in maintenance mode. Only the server sets this. */
+    public boolean nodeDown() {
+        return liveness.isNodeDown();
+    }
+
+    /** When it registered. */
+    public long registeredMillis() {
+        return registeredMillis;
+    }
+
+    /** When it was first up; 0 if never. */
+    public long upMillis() {
+        return upMillis;
+    }
+
+    /** The time, reason and author of its last change. */
+    public ChangeInfo change() {
+        return change;
+    }
+
+    Liveness liveness() {
+        return liveness;
+    }
+
+    /** How long it stays registered without a heartbeat; 0 if it needs none. */
+    public long ttlSeconds() {
+        Check heartbeat = heartbeatCheck();
+        if (heartbeat == null) {
+            return liveness.ttlSeconds();
+        }
+        CheckSpec spec = heartbeat.definition();
+        return spec.deregisterAfterMillis() == 0
+                ? 0
+                : HealthCheck.seconds(spec.ttlMillis() + spec.deregisterAfterMillis());
+    }
+
+    /** How long it stays healthy without a heartbeat; null if until it expires. */
+    public @Nullable HeartbeatTimeout silence() {
+        Check heartbeat = heartbeatCheck();
+        return heartbeat == null
+                ? liveness.timeout()
+                : new HeartbeatTimeout(
+                        HealthCheck.seconds(heartbeat.definition().ttlMillis()), heartbeat.expired());
+    }
+
+    /** The TTL check whose reports are the instance's heartbeats; null if there is none. */
+    private @Nullable Check heartbeatCheck() {
+        for (int i = 0; i < checks.size(); i++) {
+            if (checks.get(i).usesInstanceLease()) {
+                return checks.get(i);
             }
         }
-        return node == null ? "http" : "consul";
+        return null;
+    }
+
+    /** False if one of its checks is critical, apart from the TTL check that {@link #silence} stands for. */
+    public boolean healthy() {
+        for (Check one : checks) {
+            if (one.status() == CheckStatus.CRITICAL && !one.usesInstanceLease()) {
+                return false;
+            }
+        }
+        return !liveness.isMarkedUnhealthy();
     }
 
     /** Whether it was taken out of service on purpose, by an operator or for its own shutdown. */
@@ -114,16 +237,18 @@ public record Instance(
         InstanceStatus now = effectiveStatus();
         return now == InstanceStatus.DRAINING
                 || now == InstanceStatus.OUT_OF_SERVICE
-                || (now == InstanceStatus.UP && weight == 0);
+                || (now == InstanceStatus.UP && InstanceMapping.weight(this) == 0);
     }
 
     /** The name of its {@link Node}. Without a link to one, that is its host. */
     public String nodeName() {
-        return node != null ? node.name() : extras.getOrDefault(ConsulAttributes.NODE, host);
+        NodeLink node = node();
+        return node != null ? node.name() : ConsulAttributes.unlinkedNodeName(this);
     }
 
     /** Its id on its node. Instances of a service on different nodes can have the same one. */
     public String serviceId() {
+        NodeLink node = node();
         return node == null || node.serviceId().isEmpty() ? id : node.serviceId();
     }
 
@@ -131,21 +256,23 @@ public record Instance(
      * The status that clients see. An override replaces a reported {@code UP} or {@code OUT_OF_SERVICE}. {@code UP}
      * becomes {@code DOWN} if the heartbeat is overdue, if the node is down or, unless it is an override, if a check is critical.
      */
-    @JsonIgnore
     public InstanceStatus effectiveStatus() {
-        boolean isUnreachable = nodeDown || isHeartbeatOverdue();
+        InstanceStatus status = status();
+        InstanceStatus override = override();
         if (override != null && (status == InstanceStatus.UP || status == InstanceStatus.OUT_OF_SERVICE)) {
-            return override == InstanceStatus.UP && isUnreachable ? InstanceStatus.DOWN : override;
+            return override == InstanceStatus.UP && (nodeDown() || isHeartbeatOverdue())
+                    ? InstanceStatus.DOWN
+                    : override;
         }
-        return status == InstanceStatus.UP && (nodeDown || checkStatus() == CheckStatus.CRITICAL)
+        return status == InstanceStatus.UP && (nodeDown() || checkStatus() == CheckStatus.CRITICAL)
                 ? InstanceStatus.DOWN
                 : status;
     }
 
     /** The worst status of its checks and its heartbeat. */
-    @JsonIgnore
     public CheckStatus checkStatus() {
-        CheckStatus worst = healthy && !isHeartbeatOverdue() ? CheckStatus.PASSING : CheckStatus.CRITICAL;
+        CheckStatus worst =
+                liveness.isMarkedUnhealthy() || isHeartbeatOverdue() ? CheckStatus.CRITICAL : CheckStatus.PASSING;
         for (Check one : checks) {
             worst = worst.worst(one.status());
         }
@@ -162,10 +289,16 @@ public record Instance(
         return null;
     }
 
-    /** Whether a probed check still has the health with which a Nacos client has registered the instance. */
+    /** Whether a probed check still has the health with which its client has registered the instance. */
     public boolean hasReportedStatusOf(Check probed) {
         return (probed.output().isEmpty() || probed.wasNotProbed())
-                && protocol().equals("nacos");
+                && reported.api().reportsProbedHealth();
+    }
+
+    /** The instance with other checks. Its {@linkplain #check short form} stays only if they still match it. */
+    public Instance withChecks(List<Check> all) {
+        boolean keepsShortForm = check() != null && HealthCheck.partsIn(all).equals(HealthCheck.partsIn(checks));
+        return toBuilder().checks(all).check(keepsShortForm ? check() : null).build();
     }
 
     /** The instance with one more check, or with this one in place of that with the same id. */
@@ -177,46 +310,46 @@ public record Instance(
         } else {
             all.set(all.indexOf(old), added);
         }
-        return toBuilder().checks(all).build();
+        return withChecks(all);
     }
 
     /** The instance without a check. */
     public Instance withoutCheck(String checkId) {
-        return toBuilder()
-                .checks(checks.stream().filter(one -> !one.id().equals(checkId)).toList())
-                .build();
+        return withChecks(
+                checks.stream().filter(one -> !one.id().equals(checkId)).toList());
     }
 
     /** The instance with each of its checks changed; itself if that changes nothing. */
     public Instance withEachCheck(UnaryOperator<Check> update) {
         List<Check> updated =
                 checks.isEmpty() ? checks : checks.stream().map(update).toList();
-        return updated.equals(checks) ? this : toBuilder().checks(updated).build();
+        return updated.equals(checks) ? this : withChecks(updated);
     }
 
     /** Whether its heartbeat timeout has passed. */
-    @JsonIgnore
     public boolean isHeartbeatOverdue() {
-        return silence != null && silence.isOver();
+        Check heartbeat = heartbeatCheck();
+        HeartbeatTimeout timeout = liveness.timeout();
+        return heartbeat != null ? heartbeat.expired() : timeout != null && timeout.isOver();
     }
 
     /** Whether it should receive requests. */
-    @JsonIgnore
     public boolean isAvailable() {
-        return weight > 0 && effectiveStatus() == InstanceStatus.UP;
+        return InstanceMapping.weight(this) > 0 && effectiveStatus() == InstanceStatus.UP;
     }
 
     /** The plaintext port, or the TLS port if there is none; for protocols that have only one port. */
     public int primaryPort() {
-        return port != 0 ? port : securePort;
+        return port() != 0 ? port() : securePort();
     }
 
     /** The instance with its heartbeat timeout marked as passed or not; unchanged if it has none. */
     public Instance withTimedOut(boolean isTimedOut) {
+        HeartbeatTimeout silence = silence();
         if (silence == null || silence.isOver() == isTimedOut) {
             return this;
         }
-        return checks.stream().anyMatch(Check::usesInstanceLease)
+        return heartbeatCheck() != null
                 ? withEachCheck(one -> !one.usesInstanceLease()
                         ? one
                         : isTimedOut ? one.asExpired() : one.withResult(CheckStatus.PASSING, one.reportedOutput()))
@@ -225,7 +358,7 @@ public record Instance(
 
     /** What an operator has set, if anything. */
     public Overrides overridesOrNone() {
-        return overrides == null ? Overrides.NONE : overrides;
+        return overrides;
     }
 
     /** The instance with changed overrides. */
@@ -235,13 +368,13 @@ public record Instance(
 
     /** The instance as it reports itself. */
     public Instance withoutOverrides() {
-        return overrides == null ? this : withOverrides(any -> Overrides.NONE);
+        return overrides.isEmpty() ? this : withOverrides(any -> Overrides.NONE);
     }
 
     /** The instance after a drain is undone. Below feature level 2 a drain is stored as the reported status. */
     public Instance undrained() {
         Instance undrained = withOverrides(set -> set.withDraining(false));
-        return undrained.status == InstanceStatus.DRAINING
+        return undrained.status() == InstanceStatus.DRAINING
                 ? undrained.toBuilder().status(InstanceStatus.UP).build()
                 : undrained;
     }
@@ -253,31 +386,56 @@ public record Instance(
                 names.group(),
                 service.equals(names.service()) ? names.service() : service,
                 id,
-                host.equals(id) ? id : host,
-                port,
-                securePort,
-                status,
-                override,
-                healthy,
-                weight,
-                zone,
-                metadata,
-                ttlSeconds,
-                silence,
-                check,
+                reported,
+                overrides,
                 checks,
-                extras,
+                liveness,
                 registeredMillis,
                 upMillis,
-                change,
-                overrides,
-                reported,
-                node,
-                nodeDown);
+                change);
     }
 
     /** A builder initialized from this instance. */
     public InstanceBuilder toBuilder() {
         return new InstanceBuilder(this);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other == this
+                || (other instanceof Instance that
+                        && namespace.equals(that.namespace)
+                        && group.equals(that.group)
+                        && service.equals(that.service)
+                        && id.equals(that.id)
+                        && reported.equals(that.reported)
+                        && overrides.equals(that.overrides)
+                        && checks.equals(that.checks)
+                        && liveness.equals(that.liveness)
+                        && registeredMillis == that.registeredMillis
+                        && upMillis == that.upMillis
+                        && change.equals(that.change));
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(namespace, group, service, id, change);
+    }
+
+    @Override
+    public String toString() {
+        return "Instance"
+                + List.of(
+                        namespace,
+                        group,
+                        service,
+                        id,
+                        reported,
+                        overrides,
+                        checks,
+                        liveness,
+                        registeredMillis,
+                        upMillis,
+                        change);
     }
 }

@@ -75,8 +75,10 @@ public final class InstanceChange {
     }
 
     private static Instance asStored(Instance instance, Rules rules) {
-        return rules.hasOverridesKey || (instance.overrides() == null && instance.checks().isEmpty())
-                ? instance.withEachCheck(check -> check.withDefinition(check.definition().withoutSecrets()))
+        return rules.hasOverridesKey
+                        || (instance.overrides() == null && instance.checks().isEmpty())
+                ? instance.withEachCheck(
+                        check -> check.withDefinition(check.definition().withoutSecrets()))
                 : InstanceJson.read(InstanceJson.writeMerged(instance).toByteArray());
     }
 
@@ -160,7 +162,7 @@ public final class InstanceChange {
             txn.addSuccess(StoreOps.put(recordKey.toStringUtf8(), json, lease));
         }
         if (!secrets.requests().isEmpty()) {
-            txn.addSuccess(StoreOps.put(CheckSecrets.keyOf(before.key()), InstanceJson.write(secrets), lease));
+            txn.addSuccess(StoreOps.put(CheckSecrets.keyOf(before.key()), InstanceJson.writeValue(secrets), lease));
         } else if (!before.secrets().requests().isEmpty() || before.isMalformed()) {
             txn.addSuccess(StoreOps.delete(CheckSecrets.keyOf(before.key())));
         }
@@ -183,11 +185,16 @@ public final class InstanceChange {
         if (lease != 0) {
             write.addGrantsBuilder()
                     .setID(lease)
-                    .setTTL(ttlSeconds == 0 ? InstanceLeases.FOREVER_SECONDS : Math.max(ttlSeconds, rules.minTtlSeconds));
+                    .setTTL(
+                            ttlSeconds == 0
+                                    ? InstanceLeases.FOREVER_SECONDS
+                                    : Math.max(ttlSeconds, rules.minTtlSeconds));
         }
         if (!kind.removes() && before.registered() != null) {
             // The connection count is attached to the previous lease.
-            write.getTxnBuilder().addSuccess(StoreOps.delete(ConnectionCountStore.keyOf(before.key()).toStringUtf8()));
+            write.getTxnBuilder()
+                    .addSuccess(StoreOps.delete(
+                            ConnectionCountStore.keyOf(before.key()).toStringUtf8()));
         }
         if (before.ownsLease()) {
             write.addReleases(before.lease());
@@ -212,7 +219,10 @@ public final class InstanceChange {
     }
 
     private boolean addsSecrets() {
-        return !before.secrets().requests().entrySet().containsAll(secrets.requests().entrySet());
+        return !before.secrets()
+                .requests()
+                .entrySet()
+                .containsAll(secrets.requests().entrySet());
     }
 
     private static List<Check> withoutResults(Instance instance) {

@@ -29,6 +29,8 @@ final class InstanceLeases {
     static boolean isOwn(KvStore store, InstanceKey key, long lease) {
         return lease != 0
                 && (lease == idFor(key, lease)
-                        || store.lease(lease).filter(found -> found.grantedSeconds() == FOREVER_SECONDS).isPresent());
+                        || store.lease(lease)
+                                .filter(found -> found.grantedSeconds() == FOREVER_SECONDS)
+                                .isPresent());
     }
 }

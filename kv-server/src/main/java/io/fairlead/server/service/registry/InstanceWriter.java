@@ -1,6 +1,5 @@
 package io.fairlead.server.service.registry;
 
-import java.util.function.Supplier;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fairlead.kv.Feature;
@@ -16,15 +15,14 @@ import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
-import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.replica.UpdateQueues;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,16 +44,16 @@ final class InstanceWriter {
         /** The client sends a heartbeat. */
         HEARTBEAT,
         /** Any other update; the instance's time to live is not renewed. */
-CHANGE,
-/** The instance is removed together with its overrides. */
-DEREGISTRATION,
-/** The instance is removed, but is expected to return. Its overrides are retained. */
-DISCONNECTION;
+        CHANGE,
+        /** The instance is removed together with its overrides. */
+        DEREGISTRATION,
+        /** The instance is removed, but is expected to return. Its overrides are retained. */
+        DISCONNECTION;
 
-boolean removes() {
-return this == DEREGISTRATION || this == DISCONNECTION;
-}
-}
+        boolean removes() {
+            return this == DEREGISTRATION || this == DISCONNECTION;
+        }
+    }
 
     /**
      * The result of an update.
@@ -66,8 +64,6 @@ return this == DEREGISTRATION || this == DISCONNECTION;
     record UpdateResult(@Nullable RegisteredInstance instance, long revision) {
         static final UpdateResult NONE = new UpdateResult(null, 0);
     }
-
-    
 
     InstanceWriter(Replica replica, RegistryCache cache, long minTtlSeconds, Executor executor) {
         this.replica = replica;
@@ -82,11 +78,16 @@ return this == DEREGISTRATION || this == DISCONNECTION;
     }
 
     /** Computes a change; see {@link InstanceChange#InstanceChange}. */
-InstanceChange change(Kind kind, StoredInstance stored, @Nullable Instance value, InstanceKey permission) {
-// An earlier release restored backups at level 1, although they can have separate overrides.
-boolean hasOverridesKey = separatesOverrides() || stored.retainedRevision() != 0;
-return new InstanceChange(kind, stored, value, permission, new InstanceChange.Rules(hasOverridesKey, minTtlSeconds, replica::randomId));
-}
+    InstanceChange change(Kind kind, StoredInstance stored, @Nullable Instance value, InstanceKey permission) {
+        // An earlier release restored backups at level 1, although they can have separate overrides.
+        boolean hasOverridesKey = separatesOverrides() || stored.retainedRevision() != 0;
+        return new InstanceChange(
+                kind,
+                stored,
+                value,
+                permission,
+                new InstanceChange.Rules(hasOverridesKey, minTtlSeconds, replica::randomId));
+    }
 
     /**
      * Creates, replaces or removes one record.
@@ -94,35 +95,63 @@ return new InstanceChange(kind, stored, value, permission, new InstanceChange.Ru
      * @param fencingToken null if a client requested the write
      * @param update computes the new or last value, or null to leave the record; may be called more than once
      */
-CompletionStage<UpdateResult> write(Caller caller, InstanceKey key, Kind kind, @Nullable FencingToken fencingToken, Function<StoredInstance, @Nullable Instance> update) {
-// After a failed attempt this member has applied whatever made it fail, so a local read is recent enough.
-Supplier<CompletionStage<Optional<UpdateResult>>> attempt = () -> replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.SHORT, store -> StoredInstance.read(store, key))
-  .thenCompose(stored -> fencingToken == null || stored.revision() == fencingToken.revision()
-     ? attempt(caller, kind, fencingToken, stored, update.apply(stored)) : completedFuture(Optional.empty()));
-if (fencingToken != null) {
-// One attempt, outside the queue: queued updates may be waiting for this one, see LeaseKeeper.ifIdle.
-return attempt.get().thenApply(result -> result.orElse(UpdateResult.NONE));
-}
-if (separatesOverrides()) {
-return retry(key, attempt);
-}
-// The cluster may have raised its level already. An override that is written in the old form would not last.
-return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LINEARIZABLE, Length.SHORT, store -> key).thenCompose(any -> retry(key, attempt));
-}
+    CompletionStage<UpdateResult> write(
+            Caller caller,
+            InstanceKey key,
+            Kind kind,
+            @Nullable FencingToken fencingToken,
+            Function<StoredInstance, @Nullable Instance> update) {
+        // After a failed attempt this member has applied whatever made it fail, so a local read is recent enough.
+        Supplier<CompletionStage<Optional<UpdateResult>>> attempt = () -> replica.read(
+                        Caller.SERVER,
+                        Need.NOTHING,
+                        Freshness.LOCAL,
+                        Length.SHORT,
+                        store -> StoredInstance.read(store, key))
+                .thenCompose(stored -> fencingToken == null || stored.revision() == fencingToken.revision()
+                        ? attempt(caller, kind, fencingToken, stored, update.apply(stored))
+                        : completedFuture(Optional.empty()));
+        if (fencingToken != null) {
+            // One attempt, outside the queue: queued updates may be waiting for this one, see LeaseKeeper.ifIdle.
+            return attempt.get().thenApply(result -> result.orElse(UpdateResult.NONE));
+        }
+        if (separatesOverrides()) {
+            return retry(key, attempt);
+        }
+        // The cluster may have raised its level already. An override that is written in the old form would not last.
+        return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LINEARIZABLE, Length.SHORT, store -> key)
+                .thenCompose(any -> retry(key, attempt));
+    }
 
-private CompletionStage<Optional<UpdateResult>> attempt(Caller caller, Kind kind, @Nullable FencingToken fencingToken, StoredInstance stored, @Nullable Instance value) {
-InstanceChange change = change(kind, stored, value, stored.key());
-List<InstanceChange> changes = List.of(change);
-return prepare(caller, changes)
- .thenCompose(isCurrent -> !isCurrent ? completedFuture(Optional.<Long>empty()) : change.isEmpty() ? completedFuture(Optional.of(stored.revision())) : execute(caller, fencingToken, InstanceChange.toWrite(changes)))
- .thenApply(applied -> applied.map(revision -> value == null ? UpdateResult.NONE : new UpdateResult(change.resultAt(revision), revision)));
-}
+    private CompletionStage<Optional<UpdateResult>> attempt(
+            Caller caller,
+            Kind kind,
+            @Nullable FencingToken fencingToken,
+            StoredInstance stored,
+            @Nullable Instance value) {
+        InstanceChange change = change(kind, stored, value, stored.key());
+        List<InstanceChange> changes = List.of(change);
+        return prepare(caller, changes)
+                .thenCompose(isCurrent -> !isCurrent
+                        ? completedFuture(Optional.<Long>empty())
+                        : change.isEmpty()
+                                ? completedFuture(Optional.of(stored.revision()))
+                                : execute(caller, fencingToken, InstanceChange.toWrite(changes)))
+                .thenApply(applied -> applied.map(revision ->
+                        value == null ? UpdateResult.NONE : new UpdateResult(change.resultAt(revision), revision)));
+    }
 
-/** Repeats an attempt until it has a result. Writes of the same subject take turns once they have collided. */
-<T> CompletionStage<T> retry(Object subject, Supplier<CompletionStage<Optional<T>>> attempt) {
-CompletionStage<Optional<T>> first = queues.isBusy(subject) ? completedFuture(Optional.empty()) : attempt.get();
-return first.thenCompose(result -> result.isPresent() ? completedFuture(result.get()) : queues.run(subject, () -> OptimisticUpdate.run(subject instanceof InstanceKey key ? "instance " + key.path() : "the catalog", number -> attempt.get())));
-}
+    /** Repeats an attempt until it has a result. Writes of the same subject take turns once they have collided. */
+    <T> CompletionStage<T> retry(Object subject, Supplier<CompletionStage<Optional<T>>> attempt) {
+        CompletionStage<Optional<T>> first = queues.isBusy(subject) ? completedFuture(Optional.empty()) : attempt.get();
+        return first.thenCompose(result -> result.isPresent()
+                ? completedFuture(result.get())
+                : queues.run(
+                        subject,
+                        () -> OptimisticUpdate.run(
+                                subject instanceof InstanceKey key ? "instance " + key.path() : "the catalog",
+                                number -> attempt.get())));
+    }
 
     /**
      * Does what has to precede the log entry: authorizes new aliases, and then renews leases. If no entry is needed,
@@ -130,31 +159,39 @@ return first.thenCompose(result -> result.isPresent() ? completedFuture(result.g
      *
      * @return false if the changes are outdated and have to be computed again
      */
-CompletionStage<Boolean> prepare(Caller caller, List<InstanceChange> changes) {
-return all(changes, change -> authorizeAliases(caller, change))
- .thenCompose(allowed -> all(changes, change -> renewLeases(caller, change)))
- .thenCompose(isRenewed -> isRenewed && areEmpty(changes) ? all(changes, change -> isCurrent(caller, change)) : completedFuture(isRenewed));
-}
+    CompletionStage<Boolean> prepare(Caller caller, List<InstanceChange> changes) {
+        return all(changes, change -> authorizeAliases(caller, change))
+                .thenCompose(allowed -> all(changes, change -> renewLeases(caller, change)))
+                .thenCompose(isRenewed -> isRenewed && areEmpty(changes)
+                        ? all(changes, change -> isCurrent(caller, change))
+                        : completedFuture(isRenewed));
+    }
 
-private static boolean areEmpty(List<InstanceChange> changes) {
-for (InstanceChange change : changes) {
-if (!change.isEmpty()) { return false; }
-}
-return true;
-}
+    private static boolean areEmpty(List<InstanceChange> changes) {
+        for (InstanceChange change : changes) {
+            if (!change.isEmpty()) {
+                return false;
+            }
+        }
+        return true;
+    }
 
-private static CompletionStage<Boolean> all(List<InstanceChange> changes, Function<InstanceChange, CompletionStage<Boolean>> step) {
-CompletionStage<Boolean> result = changes.isEmpty() ? completedFuture(true) : step.apply(changes.get(0));
-for (int i = 1; i < changes.size(); i++) {
-result = result.thenCombine(step.apply(changes.get(i)), Boolean::logicalAnd);
-}
-return result;
-}
+    private static CompletionStage<Boolean> all(
+            List<InstanceChange> changes, Function<InstanceChange, CompletionStage<Boolean>> step) {
+        CompletionStage<Boolean> result = changes.isEmpty() ? completedFuture(true) : step.apply(changes.get(0));
+        for (int i = 1; i < changes.size(); i++) {
+            result = result.thenCombine(step.apply(changes.get(i)), Boolean::logicalAnd);
+        }
+        return result;
+    }
 
-/** Fails if the new record claims an {@link Alias} that the caller has no permission for. */
-CompletionStage<Boolean> authorizeAliases(Caller caller, InstanceChange change) {
-Instance after = change.after();
-Alias alias = after == null ? null : Alias.firstForbidden(replica.rights(caller), change.before().instance(), after, cache.latest()).orElse(null);
+    /** Fails if the new record claims an {@link Alias} that the caller has no permission for. */
+    CompletionStage<Boolean> authorizeAliases(Caller caller, InstanceChange change) {
+        Instance after = change.after();
+        Alias alias = after == null
+                ? null
+                : Alias.firstForbidden(replica.rights(caller), change.before().instance(), after, cache.latest())
+                        .orElse(null);
         if (alias == null) {
             return completedFuture(true);
         }
@@ -167,22 +204,32 @@ Alias alias = after == null ? null : Alias.firstForbidden(replica.rights(caller)
     }
 
     /** Returns false if the instance has expired, once this member has applied that. */
-private CompletionStage<Boolean> renewLeases(Caller caller, InstanceChange change) {
-StoredInstance stored = change.before();
-CompletionStage<Boolean> renewed = !change.renewsLease() ? completedFuture(true)
- : replica.renew(caller, Need.writing(stored.key().range()), stored.lease()).thenCompose(seconds -> seconds > 0 ? completedFuture(true) : read(caller, stored.key()).thenApply(expired -> false));
-for (long lease : change.checkLeasesToRenew()) {
-// If such a lease has ended, the leader marks its check as expired.
-renewed = renewed.thenCombine(replica.renew(caller, Need.writing(stored.key().range()), lease), (exists, seconds) -> exists);
-}
-return renewed;
-}
+    private CompletionStage<Boolean> renewLeases(Caller caller, InstanceChange change) {
+        StoredInstance stored = change.before();
+        CompletionStage<Boolean> renewed = !change.renewsLease()
+                ? completedFuture(true)
+                : replica.renew(caller, Need.writing(stored.key().range()), stored.lease())
+                        .thenCompose(seconds -> seconds > 0
+                                ? completedFuture(true)
+                                : read(caller, stored.key()).thenApply(expired -> false));
+        for (long lease : change.checkLeasesToRenew()) {
+            // If such a lease has ended, the leader marks its check as expired.
+            renewed = renewed.thenCombine(
+                    replica.renew(caller, Need.writing(stored.key().range()), lease), (exists, seconds) -> exists);
+        }
+        return renewed;
+    }
 
-private CompletionStage<Boolean> isCurrent(Caller caller, InstanceChange change) {
-return replica.read(caller, Need.writing(change.permission().range()), Freshness.LINEARIZABLE, Length.SHORT, change.before()::isCurrentIn);
-}
+    private CompletionStage<Boolean> isCurrent(Caller caller, InstanceChange change) {
+        return replica.read(
+                caller,
+                Need.writing(change.permission().range()),
+                Freshness.LINEARIZABLE,
+                Length.SHORT,
+                change.before()::isCurrentIn);
+    }
 
-/** Reads both keys of an instance linearizably. The caller needs read and write permission. */
+    /** Reads both keys of an instance linearizably. The caller needs read and write permission. */
     CompletionStage<StoredInstance> read(Caller caller, InstanceKey key) {
         return replica.read(
                 caller,

@@ -1,29 +1,35 @@
 package io.fairlead.server.service.registry;
 
+import static io.fairlead.server.service.registry.HealthCheck.millis;
+import static io.fairlead.server.service.registry.HealthCheck.seconds;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KvError;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.replica.RefusedException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between a list of checks and the fields that feature level 1 has instead: {@code check} for all probes,
+ * The part of {@link InstanceJson} that converts between a list of checks and the fields that
+ * feature level 1 has instead: {@code check} for all probes,
  * {@code healthy} for their common result, {@code silence} for one TTL check, and extras for what Consul's clients gave.
  */
 final class LegacyChecks {
     /** The extras that are replaced by the list. */
-    static final List<String> EXTRAS = List.of("consul.checks", "consul.said", "consul.output");
+    private static final List<String> EXTRAS = List.of("consul.checks", "consul.said", "consul.output");
 
     private static final String DEFINITIONS = EXTRAS.get(0);
     private static final String TTL_STATUS = EXTRAS.get(1);
     private static final String TTL_OUTPUT = EXTRAS.get(2);
-    private static final String FIELD_ID = "check";
 
     /** An element of {@link #DEFINITIONS}. */
     private record Definition(
@@ -45,42 +51,14 @@ final class LegacyChecks {
 
     private LegacyChecks() {}
 
-    /** Whether a check with this id stands for a part of the field {@code check}. */
-    static boolean isOfField(String id) {
-        return id.startsWith(FIELD_ID) && id.matches(FIELD_ID + "(:[2-8])?");
+    static boolean areIn(Map<String, String> extras) {
+        return extras.containsKey(DEFINITIONS);
     }
 
-    /** The checks that the field {@code check} stands for, with the status and output of {@code result}. */
-    static List<Check> ofField(HealthCheck field, String host, int instancePort, Check result) {
-        List<Check> checks = new ArrayList<>();
-        for (HealthCheck part :
-                Stream.concat(Stream.of(field), field.further().stream()).toList()) {
-            CheckKind kind = CheckKind.of(part.kind());
-            String address = CheckTarget.address(host, part.port() == 0 ? instancePort : part.port());
-            String target = switch (kind) {
-                case HTTP -> "http://" + address + (part.path().startsWith("/") ? "" : "/") + part.path();
-                case GRPC -> address + (part.path().isEmpty() ? "" : "/" + part.path());
-                default -> address;
-            };
-            CheckSpec spec = CheckSpec.builder(kind)
-                    .target(target)
-                    .disableRedirects(kind == CheckKind.HTTP)
-                    .intervalMillis(field.intervalSeconds() * 1000L)
-                    .timeoutMillis(part.timeoutSeconds() * 1000L)
-                    .failuresBeforeCritical(field.failures())
-                    .deregisterAfterMillis(millis(field.leaveAfterSeconds()))
-                    .buildUnchecked();
-            String id = checks.isEmpty() ? FIELD_ID : FIELD_ID + ":" + (checks.size() + 1);
-            checks.add(new Check(id, "", "", spec, result.status(), result.output(), false, 0));
-        }
-        return checks;
-    }
-
-    /** The common result of the probes. In a stored record it has an output, so that the thresholds apply to it. */
-    static Check probeResult(boolean isHealthy, boolean isStored) {
-        String output = !isStored ? "" : isHealthy ? "health check passed" : "health check has not passed";
-        return Check.of(FIELD_ID, "", "", CheckSpec.NONE, CheckStatus.PASSING)
-                .withResult(isHealthy ? CheckStatus.PASSING : CheckStatus.CRITICAL, output);
+    static Map<String, String> otherExtras(Map<String, String> extras) {
+        Map<String, String> others = new HashMap<>(extras);
+        EXTRAS.forEach(others::remove);
+        return others;
     }
 
     /** The checks in the extras; empty if there are none, or if they are malformed. */
@@ -93,7 +71,10 @@ final class LegacyChecks {
                     : Stream.of(Json.MAPPER.readValue(text, Definition[].class))
                             .map(one -> toCheck(one, extras, silence, probeResult, port))
                             .toList();
-            return checks.size() > RegistryLimits.CHECKS.max() ? List.of() : checks;
+            Set<String> ids = new HashSet<>();
+            return checks.size() > RegistryLimits.CHECKS.max()
+                    ? List.of()
+                    : checks.stream().filter(one -> ids.add(one.id())).toList();
         } catch (JsonProcessingException | RuntimeException malformed) {
             return List.of(); // A client of another protocol may have written it.
         }
@@ -129,15 +110,6 @@ final class LegacyChecks {
         return CheckStatus.CRITICAL.text().equals(extras.get(TTL_STATUS));
     }
 
-    private static long millis(long seconds) {
-        return Math.min(seconds, Integer.MAX_VALUE) * 1000;
-    }
-
-    /** Whole seconds, rounded up. */
-    static long seconds(long millis) {
-        return (millis + 999) / 1000;
-    }
-
     /**
      * Rewrites the JSON of an instance for feature level 1.
      *
@@ -145,7 +117,7 @@ final class LegacyChecks {
      */
     static void rewrite(Instance instance, ObjectNode json) {
         json.remove("checks");
-        if (instance.checks().stream().allMatch(check -> instance.check() != null && isOfField(check.id()))) {
+        if (instance.checks().stream().allMatch(check -> instance.check() != null && HealthCheck.isPart(check.id()))) {
             return;
         }
         ObjectNode extras = json.withObjectProperty("extras");
@@ -169,9 +141,9 @@ final class LegacyChecks {
                 json.put("status", InstanceStatus.DOWN.name());
             }
         }
-        extras.put(DEFINITIONS, InstanceJson.write(definitions).toStringUtf8());
+        extras.put(DEFINITIONS, InstanceJson.writeValue(definitions).toStringUtf8());
         if (probes != null) {
-            json.set("check", Json.MAPPER.valueToTree(probes));
+            json.set("check", InstanceJson.toTree(probes));
         }
     }
 

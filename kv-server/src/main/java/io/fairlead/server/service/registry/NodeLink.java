@@ -1,8 +1,5 @@
 package io.fairlead.server.service.registry;
 
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import java.util.Objects;
 
 /**
@@ -15,14 +12,7 @@ import java.util.Objects;
  * @param byAgent whether the host at {@code address} registered the instance itself
  * @param inheritsAddress whether the instance has no address of its own, and follows that of its node
  */
-@JsonInclude(Include.NON_EMPTY)
-@JsonIgnoreProperties(ignoreUnknown = true)
-public record NodeLink(
-        String name,
-        String address,
-        String serviceId,
-        @JsonInclude(Include.NON_DEFAULT) boolean byAgent,
-        @JsonInclude(Include.NON_DEFAULT) boolean inheritsAddress) {
+public record NodeLink(String name, String address, String serviceId, boolean byAgent, boolean inheritsAddress) {
     /** Validates the names, and fills in what JSON omits. */
     public NodeLink {
         serviceId = Objects.requireNonNullElse(serviceId, "");

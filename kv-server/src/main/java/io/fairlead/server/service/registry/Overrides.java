@@ -1,9 +1,5 @@
 package io.fairlead.server.service.registry;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -24,14 +20,12 @@ import org.jspecify.annotations.Nullable;
  * @param metadata entries that are added or replaced
  * @param removedMetadata names of reported entries that are hidden
  */
-@JsonInclude(Include.NON_EMPTY)
-@JsonIgnoreProperties(ignoreUnknown = true)
 public record Overrides(
         @Nullable InstanceStatus status,
         String reason,
-        @JsonInclude(Include.NON_DEFAULT) boolean draining,
+        boolean draining,
         @Nullable Double weight,
-        @JsonInclude(Include.NON_NULL) @Nullable String zone,
+        @Nullable String zone,
         Map<String, String> metadata,
         Set<String> removedMetadata) {
     /** Nothing is set. */
@@ -47,9 +41,8 @@ public record Overrides(
     }
 
     /** Whether nothing is set. */
-    @JsonIgnore
     public boolean isEmpty() {
-        return equals(NONE);
+        return this == NONE || equals(NONE);
     }
 
     /** With another status and no reason; null unsets it. */
@@ -97,18 +90,14 @@ public record Overrides(
         return !metadata.isEmpty() || !removedMetadata.isEmpty();
     }
 
-    /** The values that clients see. The status override is applied by {@link Instance#effectiveStatus}. */
-    ReportedValues applyTo(ReportedValues reported) {
-        Map<String, String> entries = reported.metadata();
-        if (changesMetadata()) {
-            entries = new TreeMap<>(entries);
-            entries.keySet().removeAll(removedMetadata);
-            entries.putAll(metadata);
+    /** The metadata that clients see. */
+    Map<String, String> applyTo(Map<String, String> reported) {
+        if (!changesMetadata()) {
+            return reported;
         }
-        return new ReportedValues(
-                draining ? InstanceStatus.DRAINING : reported.status(),
-                Objects.requireNonNullElse(weight, reported.weight()),
-                Objects.requireNonNullElse(zone, reported.zone()),
-                entries);
+        Map<String, String> entries = new TreeMap<>(reported);
+        entries.keySet().removeAll(removedMetadata);
+        entries.putAll(metadata);
+        return PackedMap.of(entries);
     }
 }

@@ -80,6 +80,9 @@ final class PackedMap extends AbstractMap<String, String> {
         if (entries instanceof PackedMap packed) {
             return packed;
         }
+        if (entries.isEmpty()) {
+            return EMPTY;
+        }
         SortedMap<String, String> sorted = new TreeMap<>();
         entries.forEach((name, value) -> {
             @Nullable String text = value; // which JSON may leave out
@@ -99,6 +102,18 @@ final class PackedMap extends AbstractMap<String, String> {
                         + IndexAllowance.sizeOf(layout.names)
                         + IndexAllowance.sizeOf(values)
                         + IndexAllowance.sizeOfArray(4L * layout.ends.length);
+    }
+
+    /** Allocates nothing, unlike a search of the key set. */
+    boolean hasNameStartingWith(String prefix) {
+        int start = 0;
+        for (int i = 0; i < layout.ends.length; i += 2) {
+            if (layout.ends[i] - start >= prefix.length() && layout.names.startsWith(prefix, start)) {
+                return true;
+            }
+            start = layout.ends[i];
+        }
+        return false;
     }
 
     private String part(int index) {

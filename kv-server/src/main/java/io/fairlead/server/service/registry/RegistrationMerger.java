@@ -7,13 +7,18 @@ final class RegistrationMerger {
     private RegistrationMerger() {}
 
     /** The record after {@code reported} has registered. {@code retained} applies if there is no {@code old} record. */
-static Instance merge(@Nullable Instance old, Overrides retained, Instance reported, ChangeInfo change, RegistrySnapshot registry) {
-// Many hosts use a service's name as its id, so what is retained for that id may be meant for another host.
-boolean isSharedId = reported.node() != null && reported.id().equalsIgnoreCase(reported.service());
-return NodeFollower.follow(merge(old, isSharedId ? Overrides.NONE : retained, reported, change), registry);
-}
+    static Instance merge(
+            @Nullable Instance old,
+            Overrides retained,
+            Instance reported,
+            ChangeInfo change,
+            RegistrySnapshot registry) {
+        // Many hosts use a service's name as its id, so what is retained for that id may be meant for another host.
+        boolean isSharedId = reported.node() != null && reported.id().equalsIgnoreCase(reported.service());
+        return NodeFollower.follow(merge(old, isSharedId ? Overrides.NONE : retained, reported, change), registry);
+    }
 
-private static Instance merge(@Nullable Instance old, Overrides retained, Instance reported, ChangeInfo change) {
+    private static Instance merge(@Nullable Instance old, Overrides retained, Instance reported, ChangeInfo change) {
         long upMillis = reported.status() == InstanceStatus.UP ? change.atMillis() : 0;
         InstanceBuilder merged = (old == null ? reported : keepingResults(old, reported))
                 .toBuilder().change(change);

@@ -1,12 +1,12 @@
 package io.fairlead.server.service.registry;
 
-import java.util.Objects;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Rights;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -44,16 +44,17 @@ public final class RegistryEdit {
         InstanceKey permission;
 
         /** For the history, if the record is removed. */
-@Nullable Instance lastValue;
+        @Nullable Instance lastValue;
 
         private Entry(StoredInstance stored) {
             this.stored = stored;
             value = stored.instance();
-            permission = stored.key(); }
+            permission = stored.key();
+        }
 
-InstanceChange toChange(InstanceWriter writer) {
-return writer.change(Objects.requireNonNull(kind), stored, value == null ? lastValue : value, permission);
-}
+        InstanceChange toChange(InstanceWriter writer) {
+            return writer.change(Objects.requireNonNull(kind), stored, value == null ? lastValue : value, permission);
+        }
     }
 
     RegistryEdit(KvStore store, Catalog catalog, Rights rights, Function<String, ChangeInfo> changeInfo) {
@@ -101,8 +102,13 @@ return writer.change(Objects.requireNonNull(kind), stored, value == null ? lastV
     /** Registers an instance, as {@link Registry#register} does. */
     public void register(Instance reported) {
         Entry entry = entry(reported.key());
-        Instance merged = RegistrationMerger.merge(entry.value, entry.stored.retained(), reported, changeInfo.apply(ChangeInfo.REGISTERED), catalog().snapshot());
-set(entry, InstanceWriter.Kind.REGISTRATION, merged);
+        Instance merged = RegistrationMerger.merge(
+                entry.value,
+                entry.stored.retained(),
+                reported,
+                changeInfo.apply(ChangeInfo.REGISTERED),
+                catalog().snapshot());
+        set(entry, InstanceWriter.Kind.REGISTRATION, merged);
     }
 
     /** Replaces a record without counting that as a heartbeat, or creates it. */
@@ -133,10 +139,14 @@ set(entry, InstanceWriter.Kind.REGISTRATION, merged);
     public void remove(InstanceKey key, String reason) {
         Entry entry = entry(key);
         entry.lastValue = entry.stored.lastValue(changeInfo.apply(RegistryEvent.DEREGISTRATION_PREFIX + reason));
-set(entry, InstanceWriter.Kind.DEREGISTRATION, null); }
+        set(entry, InstanceWriter.Kind.DEREGISTRATION, null);
+    }
 
-/** Removes an instance together with its node. Permission on either is enough. */
-public void removeWithNode(InstanceKey key, InstanceKey node, String reason) { remove(key, reason); entry(key).permission = mayWrite(key) || !mayWrite(node) ? key : node; }
+    /** Removes an instance together with its node. Permission on either is enough. */
+    public void removeWithNode(InstanceKey key, InstanceKey node, String reason) {
+        remove(key, reason);
+        entry(key).permission = mayWrite(key) || !mayWrite(node) ? key : node;
+    }
 
     /** Removes a node with its instances. A caller who may not write the node needs permission on each of its parts. */
     public void removeNode(String name, String reason) {
@@ -182,6 +192,4 @@ public void removeWithNode(InstanceKey key, InstanceKey node, String reason) { r
     Collection<Entry> entries() {
         return entries.values();
     }
-
-    
 }

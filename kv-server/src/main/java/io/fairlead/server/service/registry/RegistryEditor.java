@@ -2,22 +2,17 @@ package io.fairlead.server.service.registry;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.google.protobuf.ByteString;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.server.replica.Caller;
-import io.fairlead.server.replica.OptimisticUpdate;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.StoreOps;
-import io.fairlead.server.replica.UpdateQueues;
-import io.fairlead.server.service.registry.InstanceWriter.Kind;
 import io.fairlead.server.service.registry.RegistryEdit.Entry;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -31,7 +26,6 @@ public final class RegistryEditor {
     private final Registry registry;
     private final InstanceWriter writer;
     private final BiFunction<Caller, String, ChangeInfo> changeInfo;
-    
 
     /**
      * An edit that is authorized, and ready to be written alone or with other operations.
@@ -58,7 +52,6 @@ public final class RegistryEditor {
         this.registry = registry;
         this.writer = writer;
         this.changeInfo = changeInfo;
-        
     }
 
     /**
@@ -116,21 +109,30 @@ public final class RegistryEditor {
 
     private <T> CompletionStage<Optional<Prepared<T>>> toWrite(Caller caller, Draft<T> draft) {
         RegistryEdit edit = draft.edit;
-        List<Entry> written = edit.entries().stream().filter(entry -> entry.kind != null).toList();
-for (Entry entry : written) {
-if (!edit.mayWrite(entry.permission)) {
-return registry.authorizeWrite(caller, entry.permission).thenApply(grantedSince -> Optional.empty());
-}
-}
-List<InstanceChange> changes = written.stream().map(entry -> entry.toChange(writer)).toList();
-AtomicWriteRequest.Builder write = InstanceChange.toWrite(changes);
-for (Entry entry : edit.entries()) {
-if (entry.kind == null) {
-write.getTxnBuilder().addCompare(StoreOps.unchanged(entry.stored.recordKey().toStringUtf8(), entry.stored.revision()));
-}
-}
-List<String> nodes = written.stream().map(entry -> entry.stored.key()).filter(InstanceKey::isNode).map(InstanceKey::service).toList();
-Prepared<T> prepared = new Prepared<>(draft.result, write.build(), nodes);
-return writer.prepare(caller, changes).thenApply(isCurrent -> isCurrent ? Optional.of(prepared) : Optional.empty());
-}
+        List<Entry> written =
+                edit.entries().stream().filter(entry -> entry.kind != null).toList();
+        for (Entry entry : written) {
+            if (!edit.mayWrite(entry.permission)) {
+                return registry.authorizeWrite(caller, entry.permission).thenApply(grantedSince -> Optional.empty());
+            }
+        }
+        List<InstanceChange> changes =
+                written.stream().map(entry -> entry.toChange(writer)).toList();
+        AtomicWriteRequest.Builder write = InstanceChange.toWrite(changes);
+        for (Entry entry : edit.entries()) {
+            if (entry.kind == null) {
+                write.getTxnBuilder()
+                        .addCompare(
+                                StoreOps.unchanged(entry.stored.recordKey().toStringUtf8(), entry.stored.revision()));
+            }
+        }
+        List<String> nodes = written.stream()
+                .map(entry -> entry.stored.key())
+                .filter(InstanceKey::isNode)
+                .map(InstanceKey::service)
+                .toList();
+        Prepared<T> prepared = new Prepared<>(draft.result, write.build(), nodes);
+        return writer.prepare(caller, changes)
+                .thenApply(isCurrent -> isCurrent ? Optional.of(prepared) : Optional.empty());
+    }
 }

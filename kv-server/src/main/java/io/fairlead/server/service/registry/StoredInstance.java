@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 record StoredInstance(
         InstanceKey key,
         @Nullable RegisteredInstance registered,
-        boolean isMalformed, boolean ownsLease,
+        boolean isMalformed,
+        boolean ownsLease,
         Overrides retained,
         long retainedRevision,
         CheckSecrets secrets) {
@@ -37,7 +38,8 @@ record StoredInstance(
         return new StoredInstance(
                 key,
                 record == null || valid != null ? valid : placeholder(key, record),
-                record != null && valid == null, record != null && InstanceLeases.isOwn(store, key, record.getLease()),
+                record != null && valid == null,
+                record != null && InstanceLeases.isOwn(store, key, record.getLease()),
                 retained == null ? Overrides.NONE : InstanceJson.readOverrides(retained),
                 retained == null ? 0 : retained.getModRevision(),
                 valid != null
@@ -50,15 +52,16 @@ record StoredInstance(
     /** The revision of an instance's record; 0 if there is none. */
     static long revisionIn(KvStore store, InstanceKey key) {
         return revisionOf(store, InstanceKey.KEY_PREFIX + key.path());
-}
+    }
 
-/** Whether neither key has changed since it was read. */
-boolean isCurrentIn(KvStore store) {
-return revisionIn(store, key) == revision() && revisionOf(store, OVERRIDES_PREFIX + key.path()) == retainedRevision;
-}
+    /** Whether neither key has changed since it was read. */
+    boolean isCurrentIn(KvStore store) {
+        return revisionIn(store, key) == revision()
+                && revisionOf(store, OVERRIDES_PREFIX + key.path()) == retainedRevision;
+    }
 
-private static long revisionOf(KvStore store, String name) {
-RangeResponse found = StoreOps.read(store, StoreOps.key(name).setKeysOnly(true));
+    private static long revisionOf(KvStore store, String name) {
+        RangeResponse found = StoreOps.read(store, StoreOps.key(name).setKeysOnly(true));
         return found.getKvsCount() == 0 ? 0 : found.getKvs(0).getModRevision();
     }
 
@@ -84,11 +87,16 @@ RangeResponse found = StoreOps.read(store, StoreOps.key(name).setKeysOnly(true))
     }
 
     /** The last value for the history if the record is removed; null if there is none. A malformed one has one too. */
-@Nullable Instance lastValue(ChangeInfo removal) {
-return registered == null ? null : registered.instance().toBuilder().status(InstanceStatus.DOWN).change(removal).build();
-}
+    @Nullable Instance lastValue(ChangeInfo removal) {
+        return registered == null
+                ? null
+                : registered.instance().toBuilder()
+                        .status(InstanceStatus.DOWN)
+                        .change(removal)
+                        .build();
+    }
 
-long revision() {
+    long revision() {
         return registered == null ? 0 : registered.revision();
     }
 

@@ -22,7 +22,7 @@ class CheckModelTest {
 
     private static Instance legacyInstance() {
         return InstanceJson.read(LEGACY_JSON
-                .formatted(InstanceJson.write(DEFINITIONS).toStringUtf8())
+                .formatted(InstanceJson.writeValue(DEFINITIONS).toStringUtf8())
                 .getBytes(UTF_8));
     }
 
@@ -112,7 +112,10 @@ class CheckModelTest {
 
         assertThat(spec.target()).isEqualTo("http://[::1]:81/a%20b?c");
         assertThat(spec.headers()).containsEntry("Authorization", List.of("Basic bWU6cEBzcw=="));
-        assertThat(InstanceJson.write(spec.withoutSecrets()).toStringUtf8())
+        assertThat(InstanceJson.write(instanceBuilder()
+                                .checks(List.of(Check.of("c", "", "", spec.withoutSecrets(), CheckStatus.PASSING)))
+                                .build())
+                        .toStringUtf8())
                 .contains("confidential")
                 .doesNotContain("Basic", "headers");
     }

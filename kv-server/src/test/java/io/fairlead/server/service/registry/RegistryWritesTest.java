@@ -1,9 +1,5 @@
 package io.fairlead.server.service.registry;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Objects;
 import static io.fairlead.server.AdapterSupport.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,19 +18,24 @@ import io.fairlead.server.embedded.KvCluster;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how many log entries each registry change writes, and which changes a full store accepts. */
 @KvCluster(options = "--zookeeper-port=0") // Mirroring instances to ZooKeeper would add log entries.
 class RegistryWritesTest {
-    private static final String TWO_TTL_CHECKS = "{'Name':'%s','ID':'a','Checks':[{'TTL':'1h','Status':'passing'},{'TTL':'1h','Status':'passing'}]}";
+    private static final String TWO_TTL_CHECKS =
+            "{'Name':'%s','ID':'a','Checks':[{'TTL':'1h','Status':'passing'},{'TTL':'1h','Status':'passing'}]}";
 
-private RegistryClient client;
+    private RegistryClient client;
 
     @BeforeEach
     void createRegistryClient(EmbeddedKv kv) {
@@ -116,76 +117,117 @@ private RegistryClient client;
     }
 
     @Test
-void consul_registration_restarts_every_ttl_check() {
-Runnable register = () -> client.sendExpectingOk("PUT", "/v1/agent/service/register", TWO_TTL_CHECKS.formatted("twice"));
-register.run();
-RegisteredInstance registered = readRecord("twice");
+    void consul_registration_restarts_every_ttl_check() {
+        Runnable register =
+                () -> client.sendExpectingOk("PUT", "/v1/agent/service/register", TWO_TTL_CHECKS.formatted("twice"));
+        register.run();
+        RegisteredInstance registered = readRecord("twice");
 
-assertThat(registered.instance().checks()).hasSize(2);
-new InstanceLease(client.http, CheckLeases.leaseOf(registered, registered.instance().checks().get(1))).assertRenewedBy(register);
-}
+        assertThat(registered.instance().checks()).hasSize(2);
+        new InstanceLease(
+                        client.http,
+                        CheckLeases.leaseOf(
+                                registered, registered.instance().checks().get(1)))
+                .assertRenewedBy(register);
+    }
 
-@ParameterizedTest
-@CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             11 | DELETE | direct/instances/a | ""
             12 | PUT | direct/instances/a | {'host':'h','ttlSeconds':900}
             13 | PUT | direct/instances/a | {'host':'h','ttlSeconds':0}
             14 | DELETE | /eureka/apps/DIRECT/a | ""
             15 | PUT | /v1/catalog/deregister | {'Node':'192.0.2.77'}
             """)
-void lease_of_an_etcd_client_outlasts_its_only_instance(long id, String method, String path, String body) {
-InstanceLease lease = putWithClientLease("direct", id);
+    void lease_of_an_etcd_client_outlasts_its_only_instance(long id, String method, String path, String body) {
+        InstanceLease lease = putWithClientLease("direct", id);
 
-client.sendExpectingOk(method, path, body);
+        client.sendExpectingOk(method, path, body);
 
-assertThat(readStored("direct").lease()).isNotEqualTo(id);
-assertThat(lease.fetchGrantedTtlSeconds()).isEqualTo(3600);
-}
+        assertThat(readStored("direct").lease()).isNotEqualTo(id);
+        assertThat(lease.fetchGrantedTtlSeconds()).isEqualTo(3600);
+    }
 
-@Test
-void drained_instance_keeps_the_lease_of_its_etcd_client() {
-InstanceLease lease = putWithClientLease("drained", 21);
+    @Test
+    void drained_instance_keeps_the_lease_of_its_etcd_client() {
+        InstanceLease lease = putWithClientLease("drained", 21);
 
-client.sendExpectingOk("POST", "drained/instances/a/drain");
+        client.sendExpectingOk("POST", "drained/instances/a/drain");
 
-assertThat(readStored("drained").lease()).isEqualTo(lease.id());
-}
+        assertThat(readStored("drained").lease()).isEqualTo(lease.id());
+    }
 
-@ParameterizedTest
-@ValueSource(ints = {0, 1})
-void deregistration_ends_only_the_leases_without_other_keys(int shared) {
-String service = "attached" + shared;
-client.sendExpectingOk("PUT", "/v1/agent/service/register", TWO_TTL_CHECKS.formatted(service));
-RegisteredInstance registered = readRecord(service);
-List<Long> leases = registered.instance().checks().stream().map(check -> CheckLeases.leaseOf(registered, check)).toList();
-putWithLease(ByteString.copyFromUtf8(service), "", leases.get(shared));
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void deregistration_ends_only_the_leases_without_other_keys(int shared) {
+        String service = "attached" + shared;
+        client.sendExpectingOk("PUT", "/v1/agent/service/register", TWO_TTL_CHECKS.formatted(service));
+        RegisteredInstance registered = readRecord(service);
+        List<Long> leases = registered.instance().checks().stream()
+                .map(check -> CheckLeases.leaseOf(registered, check))
+                .toList();
+        putWithLease(ByteString.copyFromUtf8(service), "", leases.get(shared));
 
-client.sendExpectingOk("DELETE", service + "/instances/a");
+        client.sendExpectingOk("DELETE", service + "/instances/a");
 
-assertThat(client.countKeys(service)).isOne();
-assertThat(new InstanceLease(client.http, leases.get(1 - shared)).fetchGrantedTtlSeconds()).isZero();
-}
+        assertThat(client.countKeys(service)).isOne();
+        assertThat(new InstanceLease(client.http, leases.get(1 - shared)).fetchGrantedTtlSeconds())
+                .isZero();
+    }
 
-private InstanceLease putWithClientLease(String service, long lease) {
-client.sendExpectingOk("POST", "/v3/lease/grant", "{'TTL':3600,'ID':" + lease + "}");
-putWithLease(InstanceKey.of(service, "a").storeKey(), "{'service':'" + service + "','id':'a','host':'192.0.2.77'}", lease);
-return new InstanceLease(client.http, lease);
-}
+    @Test
+    void protocol_stays_after_changes_through_other_apis() {
+        client.sendExpectingOk("PUT", "native/instances/a", "{'host':'h','ttlSeconds':0}");
 
-private void putWithLease(ByteString key, String json, long lease) {
-PutRequest put = PutRequest.newBuilder().setKey(key).setValue(ByteString.copyFromUtf8(json.replace('\'', '"'))).setLease(lease).build();
-assertThat(client.replica.write(Caller.SERVER, KvCommand.Kind.PUT, put).toCompletableFuture().join().isError()).isFalse();
-}
+        client.sendExpectingOk("PUT", "/eureka/apps/NATIVE/a/status?value=OUT_OF_SERVICE&lastDirtyTimestamp=5");
+        client.sendExpectingOk("DELETE", "/eureka/apps/NATIVE/a/status");
 
-private RegisteredInstance readRecord(String service) {
-return Objects.requireNonNull(readStored(service).registered());
-}
+        JsonNode instance = client.fetchInstance("native/instances/a");
+        assertThat(instance.path("protocol").asText()).isEqualTo("http");
+        assertThat(instance.path("effectiveStatus").asText()).isEqualTo("UP");
+    }
 
-private StoredInstance readStored(String service) {
-return client.replica.read(Caller.SERVER, Need.NOTHING, Replica.Freshness.LINEARIZABLE, Replica.Length.SHORT, store -> StoredInstance.read(store, InstanceKey.of(service, "a"))).toCompletableFuture().join();
-}
+    private InstanceLease putWithClientLease(String service, long lease) {
+        client.sendExpectingOk("POST", "/v3/lease/grant", "{'TTL':3600,'ID':" + lease + "}");
+        putWithLease(
+                InstanceKey.of(service, "a").storeKey(),
+                "{'service':'" + service + "','id':'a','host':'192.0.2.77'}",
+                lease);
+        return new InstanceLease(client.http, lease);
+    }
 
-@Test void unchanged_registration_counts_as_a_heartbeat() {
+    private void putWithLease(ByteString key, String json, long lease) {
+        PutRequest put = PutRequest.newBuilder()
+                .setKey(key)
+                .setValue(ByteString.copyFromUtf8(json.replace('\'', '"')))
+                .setLease(lease)
+                .build();
+        assertThat(client.replica
+                        .write(Caller.SERVER, KvCommand.Kind.PUT, put)
+                        .toCompletableFuture()
+                        .join()
+                        .isError())
+                .isFalse();
+    }
+
+    private RegisteredInstance readRecord(String service) {
+        return Objects.requireNonNull(readStored(service).registered());
+    }
+
+    private StoredInstance readStored(String service) {
+        return client.replica
+                .read(
+                        Caller.SERVER,
+                        Need.NOTHING,
+                        Replica.Freshness.LINEARIZABLE,
+                        Replica.Length.SHORT,
+                        store -> StoredInstance.read(store, InstanceKey.of(service, "a")))
+                .toCompletableFuture()
+                .join();
+    }
+
+    @Test
+    void unchanged_registration_counts_as_a_heartbeat() {
         String instance = "again/instances/a";
         String body = "{'host':'h','ttlSeconds':3600}";
         JsonNode registered = client.sendExpectingOk("PUT", instance, body).json();
