@@ -1,12 +1,16 @@
 package io.fairlead.server.adapter.dns;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
 
 import io.fairlead.server.adapter.dns.InstanceSelector.Endpoint;
 import io.fairlead.server.adapter.dns.RecordFactory.Target;
 import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.registry.DomainNameIndex;
+import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.Node;
 import io.fairlead.server.service.registry.NodeLink;
+import io.fairlead.server.service.registry.RegistryScope;
 import io.fairlead.server.service.registry.ServiceKey;
 import io.netty.util.NetUtil;
 import java.net.UnknownHostException;
@@ -17,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +46,12 @@ final class ConsulZone {
     private static final String ADDRESS = "addr";
     private static final Set<String> KINDS = Set.of(SERVICE, NODE, ADDRESS);
     private static final Pattern HOST_NAME = Pattern.compile("[\\w.-]+");
+
+    /** The service names of Consul Enterprise, in which a group may precede the namespace. */
+    private static final Pattern SCOPED = Pattern.compile("(?:(?<subject>.+)\\.service|(?<rfc2782>_[^.]+\\._[^.]+))"
+            + "(?:\\.(?<group>.+)\\.group)?(?:\\.(?<namespace>.+)\\.ns)?(?:\\.default\\.ap)?"
+            + "(?:\\.(?<datacenter>[^.]+)(?:\\.dc)?)?");
+
     private static final int MAX_TEXT_BYTES = 255;
 
     private final Catalog catalog;
@@ -82,7 +93,10 @@ final class ConsulZone {
                 && (labels.get(last).equals(datacenter) || !isKind(labels.get(last)));
         int end = hasDatacenter ? last - 1 : last;
         String kind = labels.get(end);
-        if (!isKind(kind) || end == 0) {
+        if (!isKind(kind)) {
+            return resolveScoped(name, type, String.join(".", labels));
+        }
+        if (end == 0) {
             return DnsAnswer.empty(Rcode.NXDOMAIN);
         }
         if (hasDatacenter && !labels.get(last).equals(datacenter)) {
@@ -97,12 +111,33 @@ final class ConsulZone {
                         : DnsAnswer.empty(Rcode.NXDOMAIN);
             default ->
                 kind.equals(SERVICE) || isRfc2782(subject)
-                        ? resolveService(name, type, subject)
+                        ? resolveService(name, type, subject, RegistryScope.DEFAULT)
                         : DnsAnswer.empty(Rcode.NXDOMAIN);
         };
     }
 
-    private static List<String> labelsBelowOrigin(Name name) {
+    private DnsAnswer resolveScoped(Name name, int type, String text) {
+        Matcher parts = SCOPED.matcher(text);
+        if (!parts.matches()) {
+            return DnsAnswer.empty(Rcode.NXDOMAIN);
+        }
+        if (!requireNonNullElse(parts.group("datacenter"), datacenter).equals(datacenter)) {
+            return DnsAnswer.empty(Rcode.SERVFAIL);
+        }
+        String namespace = requireNonNullElse(parts.group("namespace"), "default");
+        String group = requireNonNullElse(parts.group("group"), InstanceKey.DEFAULT_GROUP);
+        String subject = requireNonNullElse(parts.group("subject"), parts.group("rfc2782"));
+        return resolveService(
+                name,
+                type,
+                List.of(subject.split("\\.", -1)),
+                new RegistryScope(
+                        namespace.equals("default") ? InstanceKey.DEFAULT_NAMESPACE : namespace,
+                        group.equalsIgnoreCase(InstanceKey.DEFAULT_GROUP) ? InstanceKey.DEFAULT_GROUP : group));
+    }
+
+    /** The labels of a name below its top-level domain, in lower case and without the escapes of zone files. */
+    static List<String> labelsBelowOrigin(Name name) {
         List<String> labels = new ArrayList<>();
         for (int i = 0; i < name.labels() - ORIGIN.labels(); i++) {
             byte[] counted = name.getLabel(i);
@@ -120,14 +155,20 @@ final class ConsulZone {
         return labels.size() == 2 && labels.stream().allMatch(label -> label.startsWith("_"));
     }
 
-    private DnsAnswer resolveService(Name name, int type, List<String> labels) {
+    private DnsAnswer resolveService(Name name, int type, List<String> labels, RegistryScope scope) {
         int last = labels.size() - 1;
         boolean isRfc2782 = isRfc2782(labels);
         String service = isRfc2782 ? labels.get(0).substring(1) : labels.get(last);
         String tag = isRfc2782
                 ? labels.get(1).equals("_tcp") ? "" : labels.get(1).substring(1)
                 : String.join(".", labels.subList(0, last));
-        List<Endpoint> endpoints = selector.select(ServiceKey.of(service), tag, () -> catalog.instances(service));
+        ServiceKey key = scope.isDefault()
+                ? scope.service(service)
+                : new DomainNameIndex(catalog.snapshot()).ownerIgnoringCase(scope.service(service));
+        List<Endpoint> endpoints = key == null
+                ? List.of()
+                : selector.select(
+                        key, tag, () -> catalog.in(RegistryScope.of(key)).instances(service));
         if (endpoints.isEmpty()) {
             return DnsAnswer.empty(Rcode.NXDOMAIN);
         }

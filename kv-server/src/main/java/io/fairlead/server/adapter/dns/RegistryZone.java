@@ -53,6 +53,10 @@ final class RegistryZone {
 
     DnsAnswer resolve(Name queryName, int type) {
         String name = queryName.toString(true).toLowerCase(Locale.ROOT);
+        if (name.indexOf('\\') >= 0) {
+            // The library has escaped a character such as @, or one that is not ASCII.
+            name = String.join(".", ConsulZone.labelsBelowOrigin(queryName)) + "." + DomainNameIndex.ZONE;
+        }
         String label = queryName.getLabelString(0);
         if (name.equalsIgnoreCase(label + "." + ADDRESSES) && RecordFactory.isAddressLabel(label)) {
             return DnsAnswer.of(Stream.of(RECORDS.addressOfLabel(queryName, label)));

@@ -34,11 +34,21 @@ public final class DomainNameIndex {
     /** The visible owner of a name, which is in lower case or spelled as its service's. */
     private @Nullable ServiceKey exactOwner(String name) {
         String lowerCase = name.toLowerCase(Locale.ROOT);
-        List<ServiceKey> rivals = snapshot.names()
+        return mostLiteral(snapshot.names()
                 .named(lowerCase)
-                .filter(key -> name.equals(lowerCase) || name.equals(spelledNameOf(key)))
-                .sorted(MOST_LITERAL_FIRST)
-                .toList();
+                .filter(key -> name.equals(lowerCase) || name.equals(spelledNameOf(key))));
+    }
+
+    /** The visible service that has a key apart from case; null if there is none, or if several fit equally well. */
+    public @Nullable ServiceKey ownerIgnoringCase(ServiceKey wanted) {
+        return mostLiteral(snapshot.names()
+                .named(nameOf(wanted))
+                .filter(key -> key.namespace().equalsIgnoreCase(wanted.namespace())
+                        && key.group().equalsIgnoreCase(wanted.group())));
+    }
+
+    private @Nullable ServiceKey mostLiteral(Stream<ServiceKey> candidates) {
+        List<ServiceKey> rivals = candidates.sorted(MOST_LITERAL_FIRST).toList();
         boolean isTied = rivals.size() > 1 && MOST_LITERAL_FIRST.compare(rivals.get(0), rivals.get(1)) == 0;
         return rivals.isEmpty() || isTied || snapshot.find(rivals.get(0)) == null ? null : rivals.get(0);
     }

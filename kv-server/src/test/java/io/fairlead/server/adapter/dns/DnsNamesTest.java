@@ -50,6 +50,10 @@ class DnsNamesTest {
                 + "'Service':{'Service':'cache','Port':6379}");
         registerInCatalog("'Node':'six','Address':'2001:db8::6'");
         registerInCatalog("'Node':'hosted','Address':'host.example.org'");
+        AdapterSupport.registerInstance(http, "web", "a?namespace=Prod_1.eu", "'host':'192.0.2.71','port':80");
+        AdapterSupport.registerInstance(
+                http, "web", "a?namespace=Prod_1.eu&group=SHOP.v2", "'host':'192.0.2.72','port':80");
+        AdapterSupport.registerInstance(http, "web", "a?group=caf%C3%A9", "'host':'192.0.2.73','port':80");
         for (int i = 0; i < 40; i++) {
             AdapterSupport.registerInstance(http, "many", "i" + i, "'host':'198.51.100." + i + "','port':80");
         }
@@ -80,6 +84,16 @@ class DnsNamesTest {
             web.service.consul            | AAAA  | 2001:db8:0:0:0:0:0:1
             web.service.consul            | MX    | NOERROR
             web.service.west.consul       | A     | SERVFAIL
+            web.service.east.dc.consul    | A     | 192.0.2.1; 192.0.2.2
+            v1.web.service.default.ns.consul | A  | 192.0.2.1
+            web.service.prod_1.eu.ns.consul  | A  | 192.0.2.71
+            _web._tcp.prod_1.eu.ns.consul    | SRV | 1 1 80 c0000247.addr.east.consul.
+            web.service.prod_1.eu.ns.default.ap.east.dc.consul | A | 192.0.2.71
+            web.service.prod_1.eu.ns.west.dc.consul            | A | SERVFAIL
+            web.service.shop.v2.group.Prod_1.eu.ns.east.consul | A | 192.0.2.72
+            web.service.shop.group.v2.prod_1.eu.ns.consul      | A | NXDOMAIN
+            web.shop.v2.prod_1.eu.fairlead                     | A | 192.0.2.72
+            web.caf\\195\\169.public.fairlead                  | A | 192.0.2.73
             web.service.a.b.consul        | A     | NXDOMAIN
             v1.web.service.consul         | A     | 192.0.2.1
             blue.web.service.east.consul  | A     | 192.0.2.1
