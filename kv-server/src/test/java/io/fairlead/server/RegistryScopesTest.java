@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.HttpTester.HttpResult;
+import io.fairlead.server.api.http.BasicAuthenticator;
 import java.io.IOException;
 import java.util.List;
 import org.apache.curator.framework.CuratorFramework;
@@ -133,6 +134,59 @@ class RegistryScopesTest {
     })
     void prefix_is_refused_if_it_is_invalid_or_would_be_ignored(String path, int status) {
         assertThat(send(root, "GET", path, "").status()).isEqualTo(status);
+    }
+
+    @Test
+    void token_selects_the_scope_unless_the_request_names_one_and_grants_nothing() {
+        teams.addRole("staging", "write service * staging *");
+        JsonNode created = ok(
+                root,
+                "POST",
+                "/auth/v1/tokens",
+                "{'name':'staging','role':'staging','namespace':'staging','group':'SHOP'}");
+        String token = created.get("token").asText();
+        assertThat(created.get("group").asText()).isEqualTo("SHOP");
+        ok(token, "POST", "/eureka/apps/CART", "{'instance':" + eurekaInstance("implied") + "}");
+        ok(token, "POST", "/ns/staging/eureka/apps/CART", "{'instance':" + eurekaInstance("named") + "}");
+
+        assertThat(values(token, "/v1/catalog/service/cart?consistent", "ServiceID"))
+                .containsExactly("implied");
+        assertThat(http.send("GET", "/ns/staging/v1/catalog/service/cart?token=" + token)
+                        .json()
+                        .findValuesAsText("ServiceID"))
+                .containsExactly("named");
+        assertThat(http.send("GET", "/eureka/apps", "", "Authorization", BasicAuthenticator.basicHeader("any:" + token))
+                        .body())
+                .contains("implied");
+        assertThat(send(token, "GET", "/ns/public/eureka/apps/CART", "").status())
+                .isEqualTo(403);
+        assertThat(send(root, "POST", "/auth/v1/tokens", "{'name':'blank','role':'staging','namespace':' '}")
+                        .status())
+                .isEqualTo(400);
+    }
+
+    @Test
+    void prometheus_gets_the_readable_targets_of_all_namespaces() {
+        register("api/instances/plain?namespace=scraped-a", "'host':'2001:db8::1','port':80,'metadata':{'a.b-c':'d'}");
+        register("api/instances/tls?namespace=scraped-b&group=SHOP", "'host':'api.example','securePort':443");
+        register("api/instances/hidden?namespace=unscraped");
+        ok(root, "POST", "/registry/v1/services/api/instances/plain/drain?namespace=scraped-a", "");
+        String token = tokenWith("prometheus", "read service * scraped-*");
+        String path = "/registry/v1/prometheus";
+
+        JsonNode all = ok(token, "GET", path, "");
+        assertThat(all.findValues("targets"))
+                .extracting(targets -> targets.get(0).asText())
+                .containsExactly("[2001:db8::1]:80", "api.example:443");
+        assertThat(all.findValues("labels"))
+                .extracting(labels -> labels.path("__scheme__").asText())
+                .containsExactly("", "https");
+        assertThat(all.findValuesAsText("__meta_fairlead_metadata_a_b_c")).containsExactly("d");
+        for (String query :
+                List.of("?available", "?group=SHOP&service=API", "?namespace=unscraped&namespace=scraped-b")) {
+            assertThat(values(token, path + query, "__meta_fairlead_id")).containsExactly("tls");
+        }
+        assertThat(ok(token, "GET", path + "?service=none", "")).hasToString("[]");
     }
 
     private static CuratorFramework connect(String token, String chroot) {

@@ -26,6 +26,8 @@ import io.fairlead.server.service.access.Grants.Grant;
 import io.fairlead.server.service.access.Identity;
 import io.fairlead.server.service.access.Resource;
 import io.fairlead.server.service.access.ResourceType;
+import io.fairlead.server.service.registry.InstanceKey;
+import io.fairlead.server.service.registry.RegistryScope;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +36,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -45,7 +48,8 @@ final class AccessRoutes {
     private static final String ROOT = "/auth/v1";
     private static final List<String> RESOURCE_FIELDS = List.of("type", "namespace", "group", "name");
     private static final List<String> GRANT_FIELDS = List.of("type", "namespace", "group", "name", "access");
-    private static final List<String> TOKEN_FIELDS = List.of("name", "user", "role", "ttl", "token");
+    private static final List<String> TOKEN_FIELDS =
+            List.of("name", "user", "role", "namespace", "group", "ttl", "token");
     private static final Duration MAX_TTL = Duration.ofDays(100 * 365);
 
     private final Replica replica;
@@ -179,6 +183,7 @@ final class AccessRoutes {
                     textOrEmpty(body, "name"),
                     textOrEmpty(body, "user"),
                     textOrEmpty(body, "role"),
+                    scopeOf(body),
                     now,
                     ttl == null ? null : now.plus(parseTtl(ttl)));
             String imported = text(body, "token");
@@ -190,6 +195,12 @@ final class AccessRoutes {
                                     .withHeader("cache-control", "no-store")),
                     "the user does not exist");
         });
+    }
+
+    private static RegistryScope scopeOf(ObjectNode token) {
+        return RegistryRoutes.validated(() -> RegistryScope.parse(
+                Objects.requireNonNullElse(text(token, "namespace"), InstanceKey.DEFAULT_NAMESPACE),
+                Objects.requireNonNullElse(text(token, "group"), InstanceKey.DEFAULT_GROUP)));
     }
 
     private static Duration parseTtl(String text) {
@@ -210,6 +221,10 @@ final class AccessRoutes {
                 .put("name", token.name())
                 .put(token.role().isEmpty() ? "user" : "role", token.role().isEmpty() ? token.user() : token.role())
                 .put("created", token.created().toString());
+        if (!token.scope().isDefault()) {
+            json.put("namespace", token.scope().namespace())
+                    .put("group", token.scope().group());
+        }
         return expires == null
                 ? json
                 : json.put("expires", expires.toString()).put("expired", !expires.isAfter(clock.instant()));

@@ -51,6 +51,7 @@ public final class RestModule implements AdapterModule {
     public void start(AdapterContext context) {
         WebRoutes routes = context.routes().checkedBy(UnknownInput::checkAnyRequest);
         new RegistryRoutes(context.registry(), context.replica()).addTo(routes);
+        new PrometheusRoutes(context.registry()).addTo(routes);
         new ConfigRoutes(context.configCenter(), context.replica()).addTo(routes);
         ReleaseService releases = new ReleaseService(context.replica(), context.registry(), context.configCenter());
         new EnvironmentRoutes(

@@ -1,9 +1,14 @@
 package io.fairlead.server.adapter.shared;
 
+import io.fairlead.kv.auth.Accounts;
+import io.fairlead.kv.proto.User;
+import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.ScopePrefix;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
+import io.fairlead.server.auth.ApiTokens;
 import io.fairlead.server.replica.Replica;
+import io.fairlead.server.service.access.ApiTokenStore;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegistryScope;
 
@@ -19,29 +24,21 @@ public final class RequestScopes {
     public static RegistryScope of(Replica replica, WebRequest request) {
         String namespace = request.parameters().get(ScopePrefix.NAMESPACE);
         return namespace == null
-                ? RegistryScope.DEFAULT
+                ? ofToken(replica.accounts(), request)
                 : parse(namespace, request.parameters().getOrDefault(ScopePrefix.GROUP, InstanceKey.DEFAULT_GROUP));
     }
 
-    /**
-     * Returns the scope of a request that can also name a namespace in its protocol's own way.
-     *
-     * @param namespace takes precedence over the token's; empty if the request names none
-     * @throws WebException if a name is invalid, or the path has another namespace
-     */
-    public static RegistryScope of(Replica replica, WebRequest request, String namespace) {
-        RegistryScope scope = of(replica, request);
-        if (namespace.isEmpty() || namespace.equals(scope.namespace())) {
-            return scope;
+    /** A token selects its scope also while authentication is disabled, so that enabling it moves no client. */
+    private static RegistryScope ofToken(Accounts accounts, WebRequest request) {
+        if (!accounts.hasApiTokens()) {
+            return RegistryScope.DEFAULT;
         }
-        RegistryScope named = parse(namespace, InstanceKey.DEFAULT_GROUP);
-        if (request.parameters().containsKey(ScopePrefix.NAMESPACE)) {
-            throw new WebException(
-                    400,
-                    "the request names the namespace '" + namespace + "', but its path names '" + scope.namespace()
-                            + "'");
-        }
-        return named;
+        String token = request.caller().token();
+        String header = token.isEmpty() ? request.headers().get("authorization") : null;
+        User record = ApiTokens.find(
+                header != null && BasicAuthenticator.isBasic(header) ? BasicAuthenticator.passwordIn(header) : token,
+                accounts);
+        return record == null ? RegistryScope.DEFAULT : ApiTokenStore.scopeOf(record);
     }
 
     private static RegistryScope parse(String namespace, String group) {

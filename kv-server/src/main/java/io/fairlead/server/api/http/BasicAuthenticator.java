@@ -99,6 +99,11 @@ public final class BasicAuthenticator {
         cache.remove(cacheKey(authorization));
     }
 
+    /** Returns the password in a header value with Basic credentials. */
+    public static String passwordIn(String authorization) {
+        return parseCredentials(authorization)[1];
+    }
+
     private static String[] parseCredentials(String authorization) {
         try {
             String text = new String(

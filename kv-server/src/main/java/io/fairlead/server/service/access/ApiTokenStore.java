@@ -1,17 +1,20 @@
 package io.fairlead.server.service.access;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.ApiToken;
 import io.fairlead.kv.proto.ChangeAccessRequest;
 import io.fairlead.kv.proto.User;
 import io.fairlead.kv.proto.UserAddOptions;
+import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.auth.ApiTokens;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
+import io.fairlead.server.service.registry.RegistryScope;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +38,7 @@ public final class ApiTokenStore {
      * @param name identifies the token
      * @param user the user that the token acts as; empty if it has a role
      * @param role the role that the token has; empty if it acts as a user
+     * @param scope the scope of Eureka and Consul requests that name none
      * @param created when it was created
      * @param expires when it expires; null if it does not
      */
@@ -42,6 +46,7 @@ public final class ApiTokenStore {
             String name,
             String user,
             String role,
+            RegistryScope scope,
             Instant created,
             @Nullable Instant expires) {}
 
@@ -82,6 +87,17 @@ public final class ApiTokenStore {
                         .setUser(token.user())
                         .setCreatedMillis(token.created().toEpochMilli())
                         .setExpiresMillis(expires == null ? 0 : expires.toEpochMilli()));
+        if (!token.scope().isDefault()) {
+            if (!commands.replica().supports(Feature.REGISTRY_SCOPES)) {
+                throw new WebException(
+                        503,
+                        "a token with a namespace or group needs feature level " + Feature.REGISTRY_SCOPES.level()
+                                + "; upgrade all members");
+            }
+            record.getApiTokenBuilder()
+                    .setNamespace(token.scope().namespace())
+                    .setGroup(token.scope().group());
+        }
         return commands.change(caller, ChangeAccessRequest.newBuilder().setPutUser(record))
                 .thenApply(done -> token)
                 .exceptionallyCompose(failure -> Failures.unwrap(failure) instanceof RefusedException refused
@@ -105,6 +121,7 @@ public final class ApiTokenStore {
         return requested.name().equals(stored.name())
                 && requested.user().equals(stored.user())
                 && requested.role().equals(stored.role())
+                && requested.scope().equals(stored.scope())
                 && lifetimeMillis(requested) == lifetimeMillis(stored)
                 && (expires == null || expires.isAfter(requested.created()));
     }
@@ -131,8 +148,17 @@ public final class ApiTokenStore {
                 record.getName().toStringUtf8().substring(ApiTokens.USER_PREFIX.length()),
                 token.getUser(),
                 record.getRolesCount() == 0 ? "" : record.getRoles(0),
+                scopeOf(record),
                 Instant.ofEpochMilli(token.getCreatedMillis()),
                 token.getExpiresMillis() == 0 ? null : Instant.ofEpochMilli(token.getExpiresMillis()));
+    }
+
+    /** Returns the {@link Token#scope} in the record of a token. */
+    public static RegistryScope scopeOf(User record) {
+        ApiToken token = record.getApiToken();
+        return token.getNamespace().isEmpty()
+                ? RegistryScope.DEFAULT
+                : new RegistryScope(token.getNamespace(), token.getGroup());
     }
 
     /** Deletes a token. Each member rejects it as soon as it has applied the change. */

@@ -70,6 +70,41 @@ paths:
           description: The requested point in time has been compacted.
         default:
           $ref: '#/components/responses/Problem'
+  /registry/v1/prometheus:
+    get:
+      tags: [Service discovery]
+      summary: List Prometheus targets
+      description: >-
+        Lists the instances that the caller may read, for Prometheus' `http_sd_configs`. The read is linearizable,
+        so a member without a quorum returns an error, and Prometheus keeps its targets.
+      parameters:
+        - name: namespace
+          in: query
+          description: Lists only this namespace. It can be repeated. The default is all.
+          schema:
+            type: string
+        - name: group
+          in: query
+          description: Lists only this group. It can be repeated. The default is all.
+          schema:
+            type: string
+        - name: service
+          in: query
+          description: Lists only this service. It can be repeated. The default is all.
+          schema:
+            type: string
+        - $ref: '#/components/parameters/available'
+      responses:
+        '200':
+          description: An array with the `targets` and `labels` of each instance.
+          content:
+            application/json:
+              schema:
+                type: array
+                items:
+                  type: object
+        default:
+          $ref: '#/components/responses/Problem'
   /registry/v1/services/{service}:
     parameters:
       - $ref: '#/components/parameters/serviceInPath'
@@ -3073,6 +3108,14 @@ components:
           type: string
           description: >-
             The role that the token has.
+        namespace:
+          type: string
+          description: >-
+            The namespace of Eureka and Consul requests that name none. It grants nothing. Default: `public`.
+        group:
+          type: string
+          description: >-
+            The group of those requests. Default: `DEFAULT_GROUP`.
         ttl:
           type: string
           description: >-
@@ -3098,6 +3141,14 @@ components:
           type: string
           description: >-
             The role that the token has.
+        namespace:
+          type: string
+          description: >-
+            The namespace of Eureka and Consul requests that name none. It grants nothing. Default: `public`.
+        group:
+          type: string
+          description: >-
+            The group of those requests. Default: `DEFAULT_GROUP`.
         created:
           type: string
           format: date-time

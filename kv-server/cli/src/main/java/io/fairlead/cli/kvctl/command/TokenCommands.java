@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -47,6 +48,17 @@ public final class TokenCommands {
             @Option(names = "--for-user", paramLabel = "USER", description = "The user that the token acts as.")
                     @Nullable String user,
             @Option(
+                            names = "--namespace",
+                            paramLabel = "NAMESPACE",
+                            description =
+                                    "The namespace of Eureka and Consul requests that name none. Default: public.")
+                    @Nullable String namespace,
+            @Option(
+                            names = "--group",
+                            paramLabel = "GROUP",
+                            description = "The group of those requests. Default: DEFAULT_GROUP.")
+                    @Nullable String group,
+            @Option(
                             names = "--ttl",
                             paramLabel = "TIME",
                             description = "The lifetime of the token, such as 90d or 720h. Default: no expiry.")
@@ -77,6 +89,10 @@ public final class TokenCommands {
                 .put("user", user)
                 .put("ttl", ttl)
                 .put("token", value);
+        // Members of earlier releases refuse these fields, even if they are null.
+        if (namespace != null || group != null) {
+            request.put("namespace", namespace).put("group", group);
+        }
         if (file != null) {
             api.printSingleResult(api.sendWriteRequest("POST", "/tokens", request), "Token " + name + " imported");
             return;
@@ -113,14 +129,14 @@ public final class TokenCommands {
     void list() {
         AccessApi api = new AccessApi(context);
         JsonNode all = api.get("/tokens");
+        List<String> columns = new ArrayList<>(List.of("name", "role", "user", "created", "expires"));
+        if (all.findValue("namespace") != null) {
+            columns.addAll(List.of("namespace", "group"));
+        }
         api.printRows(
                 all,
                 all.path("tokens").valueStream().map(TokenCommands::tokenRow).toList(),
-                "name",
-                "role",
-                "user",
-                "created",
-                "expires");
+                columns.toArray(String[]::new));
     }
 
     private static JsonNode tokenRow(JsonNode token) {
