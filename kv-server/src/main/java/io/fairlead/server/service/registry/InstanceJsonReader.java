@@ -1,6 +1,7 @@
 package io.fairlead.server.service.registry;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.io.SerializedString;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /** The reading half of {@link InstanceJson}. An object reads one value. */
 final class InstanceJsonReader {
     private static final InstanceStatus[] STATUSES = InstanceStatus.values();
+    private static final Map<String, SerializedString> USUAL_ORDER = JsonCursor.successorsIn(
+            "namespace group service id host port securePort status healthy weight zone metadata ttlSeconds"
+                    + " registeredMillis upMillis change atMillis why by");
 
     private final JsonCursor in;
     private final InstanceBuilder builder = new InstanceBuilder();
@@ -41,7 +45,7 @@ final class InstanceJsonReader {
     }
 
     InstanceJsonReader(JsonParser parser) {
-        in = new JsonCursor(parser);
+        in = new JsonCursor(parser, USUAL_ORDER);
     }
 
     Instance readInstance() throws IOException {

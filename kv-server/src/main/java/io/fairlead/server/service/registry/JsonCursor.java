@@ -3,6 +3,7 @@ package io.fairlead.server.service.registry;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.io.SerializedString;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import io.fairlead.server.common.Json;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JsonCursor {
     private final JsonParser parser;
+    private final Map<String, SerializedString> usualSuccessors;
     private String name = "";
 
     /** Reads the value at the cursor. */
@@ -27,8 +29,21 @@ final class JsonCursor {
         T read() throws IOException;
     }
 
-    JsonCursor(JsonParser parser) {
+    /** {@code usualSuccessors} is from {@link #successorsIn}. */
+    JsonCursor(JsonParser parser, Map<String, SerializedString> usualSuccessors) {
         this.parser = parser;
+        this.usualSuccessors = usualSuccessors;
+    }
+
+    /** Maps each name to the one that usually follows it. The parser matches an expected name without allocating it. */
+    static Map<String, SerializedString> successorsIn(String usualOrder) {
+        Map<String, SerializedString> successors = new HashMap<>();
+        String previous = "";
+        for (String next : usualOrder.split(" ", -1)) {
+            successors.put(previous, new SerializedString(next));
+            previous = next;
+        }
+        return successors;
     }
 
     /** Requires the present value to be an object. */
@@ -40,11 +55,16 @@ final class JsonCursor {
 
     /** Moves to the value of the next field. Returns false at the end of the object. */
     boolean nextField() throws IOException {
-        String next = parser.nextFieldName();
-        if (next == null) {
+        SerializedString expected = usualSuccessors.get(name);
+        if (expected == null) {
+            parser.nextToken();
+        } else {
+            parser.nextFieldName(expected);
+        }
+        if (!parser.hasToken(JsonToken.FIELD_NAME)) {
             return false;
         }
-        name = next;
+        name = parser.currentName();
         parser.nextToken();
         return true;
     }
