@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.limit.Limits;
+import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.Compare;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RangeRequest;
@@ -119,5 +120,20 @@ class RequestLimiterTest {
 
         first.leave().run();
         assertThat(limiter.reserveWatcher("ann", inside).refusal()).isEmpty();
+    }
+
+    @Test
+    void health_of_each_record_can_change_ten_times_per_second_beyond_a_limit() {
+        setLimit("user/ann", "requests=5");
+
+        assertThat(countAdmitted(100, "ann", newHealthChange("a"))).isEqualTo(15);
+        assertThat(countAdmitted(100, "ann", newHealthChange("b"))).isEqualTo(10);
+    }
+
+    private static AtomicWriteRequest newHealthChange(String key) {
+        return AtomicWriteRequest.newBuilder()
+                .setChangesHealth(true)
+                .addPermissionKeys(ByteString.copyFromUtf8(key))
+                .build();
     }
 }

@@ -136,11 +136,14 @@ public final class InstanceChange {
     static AtomicWriteRequest.Builder toWrite(List<InstanceChange> changes) {
         AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder();
         boolean ignoresQuota = true;
+        boolean changesHealth = !changes.isEmpty();
         for (InstanceChange change : changes) {
             change.addTo(write);
-            ignoresQuota &= change.isQuotaExempt();
+            boolean isHealth = change.isEmpty || change.isOnlyHealth();
+            changesHealth &= isHealth;
+            ignoresQuota &= isHealth || change.isQuotaExempt();
         }
-        return write.setIgnoresQuota(ignoresQuota);
+        return write.setIgnoresQuota(ignoresQuota).setChangesHealth(changesHealth);
     }
 
     /** Adds the compares and operations. Permission on the record's key is sufficient for all of them. */
@@ -216,6 +219,12 @@ public final class InstanceChange {
         }
         return (kind != Kind.REGISTRATION && withoutResults(old).equals(withoutResults(after)))
                 || InstanceJson.write(after).size() <= InstanceJson.write(old).size() + SAME_SIZE_BYTES;
+    }
+
+    private boolean isOnlyHealth() {
+        Instance old = before.instance();
+        Instance after = after();
+        return old != null && after != null && HealthChanges.isOnlyHealth(old, after) && !addsSecrets();
     }
 
     private boolean addsSecrets() {

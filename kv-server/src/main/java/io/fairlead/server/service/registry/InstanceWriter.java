@@ -8,6 +8,7 @@ import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.common.Failures;
+import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.OptimisticUpdate;
@@ -32,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> any.
  */
 final class InstanceWriter {
+    private static final int SHORT_OUTPUT_BYTES = 64;
+
     private final Replica replica;
     private final RegistryCache cache;
     private final long minTtlSeconds;
@@ -136,7 +139,7 @@ final class InstanceWriter {
                         ? completedFuture(Optional.<Long>empty())
                         : change.isEmpty()
                                 ? completedFuture(Optional.of(stored.revision()))
-                                : execute(caller, fencingToken, InstanceChange.toWrite(changes)))
+                                : executeChange(caller, kind, fencingToken, changes))
                 .thenApply(applied -> applied.map(revision ->
                         value == null ? UpdateResult.NONE : new UpdateResult(change.resultAt(revision), revision)));
     }
@@ -264,5 +267,27 @@ final class InstanceWriter {
                     }
                     throw new CompletionException(cause);
                 });
+    }
+
+    /** If the heap is too full for the outputs of checks, their status is still recorded, with short outputs. */
+    private CompletionStage<Optional<Long>> executeChange(
+            Caller caller, Kind kind, @Nullable FencingToken fencingToken, List<InstanceChange> single) {
+        AtomicWriteRequest.Builder write = InstanceChange.toWrite(single);
+        CompletionStage<Optional<Long>> applied = execute(caller, fencingToken, write);
+        InstanceChange full = single.get(0);
+        Instance after = full.after();
+        if (!write.getChangesHealth() || after == null) {
+            return applied;
+        }
+        return applied.exceptionallyCompose(failure -> {
+            if (!(Failures.unwrap(failure) instanceof LimitExceededException)) {
+                return applied;
+            }
+            Instance brief = after.withEachCheck(check -> check.withOutputWithin(SHORT_OUTPUT_BYTES));
+            return execute(
+                    caller,
+                    fencingToken,
+                    InstanceChange.toWrite(List.of(change(kind, full.before(), brief, full.permission()))));
+        });
     }
 }
