@@ -12,7 +12,6 @@ import io.fairlead.server.adapter.consul.CatalogRenderer.Document;
 import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
-import io.fairlead.server.service.registry.Catalog;
 import io.fairlead.server.service.registry.CatalogChecks;
 import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.Node;
@@ -140,7 +139,7 @@ final class AgentQueryRoutes {
         List<RegisteredInstance> found = view.host()
                 .instances(view.catalog())
                 .filter(one -> one.instance().service().equalsIgnoreCase(name))
-                .sorted(Catalog.OLDEST_FIRST)
+                .sorted(RegisteredInstance.OLDEST_FIRST)
                 .toList();
         if (found.isEmpty()) {
             return notFound(view, "ServiceName " + name + " Not Found", "[]");

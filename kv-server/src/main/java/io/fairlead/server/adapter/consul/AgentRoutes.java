@@ -10,7 +10,7 @@ import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
-import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.catalog.Catalog;
 import io.fairlead.server.service.registry.CatalogChecks;
 import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.CheckKind;
@@ -238,7 +238,7 @@ final class AgentRoutes {
         return registry.currentSnapshot(replica.withoutRateLimit(caller), scope.range(), Freshness.LINEARIZABLE)
                 .thenCompose(now -> report(
                         caller,
-                        holderOf(request, registry.catalog(now.snapshot()).in(scope)),
+                        holderOf(request, Catalog.of(registry, now.snapshot()).in(scope)),
                         id,
                         status,
                         output))

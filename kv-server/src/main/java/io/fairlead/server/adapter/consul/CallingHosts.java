@@ -1,7 +1,7 @@
 package io.fairlead.server.adapter.consul;
 
 import io.fairlead.server.api.http.WebRequest;
-import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.catalog.Catalog;
 import io.fairlead.server.service.registry.Node;
 import io.fairlead.server.service.registry.Registry;
 import io.netty.util.NetUtil;
@@ -33,7 +33,7 @@ final class CallingHosts {
 
     /** The calling host's node, as this member knows it now. */
     Node nodeOf(WebRequest request) {
-        return of(request, registry.localCatalog()).node();
+        return of(request, Catalog.local(registry)).node();
     }
 
     /** The calling host's address; empty if a proxy hides it. */

@@ -7,7 +7,7 @@ import io.fairlead.kv.KvError;
 import io.fairlead.server.api.http.Warnings;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.replica.RefusedException;
-import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.catalog.Catalog;
 import io.fairlead.server.service.registry.CatalogChecks;
 import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.CheckStatus;
@@ -42,6 +42,7 @@ final class CatalogChanges {
 
     private final RegistryEdit edit;
     private final RegistryScope registryScope;
+    private final List<Node> members;
     private final boolean hasNodes;
 
     /**
@@ -49,7 +50,8 @@ final class CatalogChanges {
      *
      * @param hasNodes false below feature level 2
      */
-    CatalogChanges(RegistryEdit edit, RegistryScope registryScope, boolean hasNodes) {
+    CatalogChanges(RegistryEdit edit, RegistryScope registryScope, List<Node> members, boolean hasNodes) {
+        this.members = members;
         this.registryScope = registryScope;
         this.edit = edit;
         this.hasNodes = hasNodes;
@@ -60,7 +62,7 @@ final class CatalogChanges {
     }
 
     Catalog catalog() {
-        return edit.catalog().in(registryScope);
+        return new Catalog(edit.snapshot(), members).in(registryScope);
     }
 
     boolean hasNodes() {
@@ -127,16 +129,17 @@ final class CatalogChanges {
         InstanceKey node = InstanceKey.ofNode(name);
         List<InstanceKey> instances =
                 catalog().storedOn(name).map(one -> one.instance().key()).toList();
-        if (registryScope.isDefault() && catalog().hasAllOn(name)) {
-            edit.removeNode(name, reason);
-            return;
-        }
+
         // A caller without permission on the node is refused whether or not other scopes use it.
         if ((edit.get(node) != null || instances.isEmpty()) && !(keepsRecord && edit.mayWrite(node))) {
             edit.remove(node, reason);
         }
         for (InstanceKey key : instances) {
-            edit.remove(key, reason);
+            if (registryScope.isDefault()) {
+                edit.removeWithNode(key, node, reason);
+            } else {
+                edit.remove(key, reason);
+            }
         }
     }
 

@@ -14,7 +14,7 @@ import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Length;
-import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.catalog.Catalog;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.Node;
 import io.fairlead.server.service.registry.RegisteredInstance;
@@ -195,7 +195,7 @@ final class CatalogQueries {
         return (caller, freshness) -> registry.currentSnapshot(caller, range, freshness)
                 .thenCompose(now -> {
                     Rights rights = replica.rights(caller);
-                    Catalog all = registry.catalog(now.snapshot()).in(selection.scope);
+                    Catalog all = Catalog.of(registry, now.snapshot()).in(selection.scope);
                     // The members have the service "consul" without instances in the store.
                     CompletionStage<Long> index =
                             !rights.mayRead(range) || Catalog.MEMBER_SERVICE.equalsIgnoreCase(service)

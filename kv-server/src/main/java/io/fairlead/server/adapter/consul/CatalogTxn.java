@@ -10,7 +10,7 @@ import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica.Length;
-import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.catalog.Catalog;
 import io.fairlead.server.service.registry.CatalogChecks;
 import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.Instance;

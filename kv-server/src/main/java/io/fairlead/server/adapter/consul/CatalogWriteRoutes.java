@@ -5,7 +5,7 @@ import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica.Length;
-import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.catalog.Catalog;
 import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
@@ -195,8 +195,7 @@ final class CatalogWriteRoutes {
                     }
                 })
                 .thenCompose(any -> checkId.isEmpty()
-                                && !writer.registry()
-                                        .localCatalog()
+                                && !Catalog.local(writer.registry())
                                         .in(registryScope)
                                         .isShared(node)
                         ? sessions.endSessionsOf(caller, node)

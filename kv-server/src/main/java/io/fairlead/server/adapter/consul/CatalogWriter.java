@@ -30,7 +30,7 @@ record CatalogWriter(Registry registry) {
     }
 
     CatalogChanges changesOf(RegistryEdit edit, RegistryScope scope) {
-        return new CatalogChanges(edit, scope, registry.hasNodes());
+        return new CatalogChanges(edit, scope, registry.memberNodes(), registry.hasNodes());
     }
 
     /**

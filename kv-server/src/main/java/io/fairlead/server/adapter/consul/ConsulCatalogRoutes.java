@@ -10,7 +10,7 @@ import io.fairlead.server.adapter.shared.JsonStream.Part;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
-import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.catalog.Catalog;
 import io.fairlead.server.service.registry.CatalogChecks;
 import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.CheckStatus;
@@ -295,7 +295,7 @@ final class ConsulCatalogRoutes {
                         CatalogChecks.of(node).stream().map(check -> new PlacedCheck(node, null, check)),
                         view.catalog()
                                 .instancesOn(node.name())
-                                .sorted(Catalog.OLDEST_FIRST)
+                                .sorted(RegisteredInstance.OLDEST_FIRST)
                                 .flatMap(instance -> checksOf(node, instance)))
                 .sorted(Comparator.comparing(placed -> placed.check.id(), String.CASE_INSENSITIVE_ORDER));
     }

@@ -1,8 +1,9 @@
 package io.fairlead.server.adapter.consul;
 
 import io.fairlead.kv.auth.Rights;
-import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.catalog.Catalog;
 import io.fairlead.server.service.registry.CatalogChecks;
+import io.fairlead.server.service.registry.CatalogTerms;
 import io.fairlead.server.service.registry.ConsulAttributes;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
@@ -27,7 +28,7 @@ record NodeScope(Node node, String address, boolean isAgent, boolean linksInstan
     /** The {@link #precedence} for a caller that may write all of the instances, or none. */
     static final Comparator<RegisteredInstance> LINKED_FIRST = Comparator.<RegisteredInstance, Boolean>comparing(
                     one -> one.instance().node() == null)
-            .thenComparing(Catalog.OLDEST_FIRST);
+            .thenComparing(RegisteredInstance.OLDEST_FIRST);
 
     /** The scope of a catalog request that only refers to a node. */
     static NodeScope ofName(String name, boolean linksInstances) {
@@ -76,8 +77,10 @@ record NodeScope(Node node, String address, boolean isAgent, boolean linksInstan
     private Stream<RegisteredInstance> search(Function<String, Stream<RegisteredInstance>> ofHost) {
         Set<InstanceKey> seen = new HashSet<>();
         Stream<String> hosts = !isAgent
-                ? Stream.of(node.name(), Catalog.ANY_HOST)
-                : linksInstances ? Stream.of(node.name(), address, Catalog.ANY_HOST) : Stream.of(Catalog.ANY_HOST);
+                ? Stream.of(node.name(), CatalogTerms.ANY_HOST)
+                : linksInstances
+                        ? Stream.of(node.name(), address, CatalogTerms.ANY_HOST)
+                        : Stream.of(CatalogTerms.ANY_HOST);
         return hosts.distinct()
                 .flatMap(ofHost)
                 .filter(one -> covers(one.instance()) && seen.add(one.instance().key()));

@@ -7,7 +7,7 @@ import io.fairlead.kv.proto.Compare;
 import io.fairlead.server.adapter.consul.SessionTerms.Binding;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.replica.StoreOps;
-import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.catalog.Catalog;
 import io.fairlead.server.service.registry.CatalogChecks;
 import io.fairlead.server.service.registry.Node;
 import io.fairlead.server.service.registry.RegisteredInstance;

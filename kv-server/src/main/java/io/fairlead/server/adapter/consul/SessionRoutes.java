@@ -16,7 +16,7 @@ import io.fairlead.server.replica.OptimisticUpdate;
 import io.fairlead.server.replica.RangeCursor;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.StoreOps;
-import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.catalog.Catalog;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.RegistryScope;
@@ -109,12 +109,12 @@ record SessionRoutes(
         boolean isPlain =
                 attempt == 1 && node.isEmpty() && terms.checkIds().allMatch(SessionTerms.DEFAULT_CHECKS::contains);
         CompletionStage<RegistrySnapshot> read = isPlain
-                ? CompletableFuture.completedFuture(registry.localCatalog().snapshot())
+                ? CompletableFuture.completedFuture(registry.localSnapshot())
                 : registry.currentSnapshot(Caller.SERVER, InstanceKey.all(), Replica.Freshness.LINEARIZABLE)
                         .thenApply(Registry.CurrentSnapshot::snapshot);
         return read.thenApply(snapshot -> {
             Rights rights = reads.replica().rights(request.caller());
-            Catalog catalog = registry.catalog(snapshot.readableBy(rights, InstanceKey.all()))
+            Catalog catalog = Catalog.of(registry, snapshot.readableBy(rights, InstanceKey.all()))
                     .in(scope);
             return SessionPlacement.find(catalog, rights, hosts.of(request, catalog), node, terms);
         });

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.fairlead.server.adapter.dns.InstanceSelector.Endpoint;
 import io.fairlead.server.adapter.dns.RecordFactory.Target;
-import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.catalog.Catalog;
 import io.fairlead.server.service.registry.DomainNameIndex;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.Node;

@@ -6,7 +6,7 @@ import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Protocol;
 import io.fairlead.server.replica.Replica.Freshness;
-import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.catalog.Catalog;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.RegistrySnapshot;
@@ -229,7 +229,7 @@ public final class DnsAdapter {
                 || !current.catalog().snapshot().isFilteredLike(snapshot)
                 || (current.catalog().snapshot().unfiltered() != snapshot.unfiltered()
                         && start - nextBuildNanos >= 0)) {
-            current = new DnsResolver(registry.catalog(snapshot), datacenter);
+            current = new DnsResolver(Catalog.of(registry, snapshot), datacenter);
             zones = current;
             long nanos = System.nanoTime() - start;
             nextBuildNanos = start + REBUILD_PAUSE_FACTOR * Math.max(0, nanos - QUICK_BUILD_NANOS);
@@ -246,6 +246,6 @@ public final class DnsAdapter {
             return false;
         }
         nextMemberCheckNanos = now + MEMBER_CHECK_NANOS;
-        return !registry.catalog(catalog.snapshot()).members().equals(catalog.members());
+        return !Catalog.of(registry, catalog.snapshot()).members().equals(catalog.members());
     }
 }

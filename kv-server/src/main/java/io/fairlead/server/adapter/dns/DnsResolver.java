@@ -1,6 +1,6 @@
 package io.fairlead.server.adapter.dns;
 
-import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.catalog.Catalog;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;

@@ -1,6 +1,6 @@
 package io.fairlead.server.adapter.dns;
 
-import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.catalog.Catalog;
 import io.fairlead.server.service.registry.CheckStatus;
 import io.fairlead.server.service.registry.ConsulAttributes;
 import io.fairlead.server.service.registry.Instance;

@@ -3,7 +3,7 @@ package io.fairlead.server.adapter.dns;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fairlead.server.adapter.dns.InstanceSelector.Endpoint;
-import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.catalog.Catalog;
 import io.fairlead.server.service.registry.DomainNameIndex;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.Service;

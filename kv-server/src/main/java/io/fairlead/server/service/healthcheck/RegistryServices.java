@@ -4,6 +4,7 @@ import io.fairlead.raft.spi.Worker;
 import io.fairlead.raft.spi.Workers;
 import io.fairlead.server.RegistryRules;
 import io.fairlead.server.replica.Replica;
+import io.fairlead.server.service.catalog.NodeFollower;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.SelfPreservation;
@@ -42,6 +43,7 @@ public final class RegistryServices implements AutoCloseable {
         worker = workers.start("registry");
         checksWorker = workers.start("checks");
         registry = new Registry(replica, clock, worker, minTtlSeconds, rules, selfPreservation);
+        new NodeFollower(replica, registry, worker).start();
         ProbeTasks probes = new ProbeTasks(replica, registry, selfPreservation, checksWorker, probe, probeStatistics);
         probes.start();
         TaskQueue monitors =

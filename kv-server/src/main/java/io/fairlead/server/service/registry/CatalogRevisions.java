@@ -9,7 +9,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The revisions since which parts of the {@link Catalog} have not changed. Until a part changes, that is the last change
+ * The revisions since which parts of the catalog have not changed. Until a part changes, that is the last change
  * of any part before the member loaded the registry.
  */
 public final class CatalogRevisions {
@@ -162,7 +162,7 @@ public final class CatalogRevisions {
         return snapshot.nodes().find(instance.nodeName()) != null
                 || snapshot.instancesOn(instance.nodeName())
                         .limit(8)
-                        .anyMatch(other -> Catalog.OLDEST_FIRST.compare(other, registered) < 0
+                        .anyMatch(other -> RegisteredInstance.OLDEST_FIRST.compare(other, registered) < 0
                                 && isPlacedAlike(other.instance(), instance));
     }
 }

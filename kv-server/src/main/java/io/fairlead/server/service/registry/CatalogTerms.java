@@ -2,34 +2,51 @@ package io.fairlead.server.service.registry;
 
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The terms by which {@link Catalog} finds instances in a snapshot. Only their hashes are kept, so callers must verify
+ * The terms by which the catalog finds instances in a snapshot. Only their hashes are kept, so callers must verify
  * what they find. Ids are indexed withof a host, because thousands of hosts can use the same id, and one host can have
  * thousands of ids. All namespaces share the terms, as they share the nodes.
  *
  * <p>Most instances have no link to a node, and only two terms: their host, and their id within {@link
- * Catalog#ANY_HOST}. The second also finds them within their host, and by their default check id.
+ * #ANY_HOST}. The second also finds them within their host, and by their default check id.
  */
-final class CatalogTerms {
+public final class CatalogTerms {
+    /** The host of the instances that have no node, and answer to their ids from any host. */
+    public static final String ANY_HOST = "";
 
     private CatalogTerms() {}
 
     /** The instances of a host, which is a node's name or an agent's address. */
-    static int all(String host) {
+    public static int all(String host) {
         return hash(1, host, "");
     }
 
-    static int service(String host, String serviceId) {
+    /** The instances of a host with a service id. */
+    public static int service(String host, String serviceId) {
         return hash(2, host, serviceId);
     }
 
-    static int check(String host, String checkId) {
+    /** The instances of a host with a check id. */
+    public static int check(String host, String checkId) {
         return hash(3, host, checkId);
     }
 
+    /** Whether an instance is found by {@link #check} with this id. */
+    public static boolean hasCheck(Instance instance, String checkId) {
+        return !CatalogChecks.isImplicitId(instance, checkId)
+                && CatalogChecks.ids(instance).contains(checkId);
+    }
+
+    /** The service id within a default check id; null for any other check id. */
+    public static @Nullable String serviceIdIn(String checkId) {
+        String prefix = CatalogChecks.DEFAULT_ID_PREFIX;
+        return checkId.startsWith(prefix) ? checkId.substring(prefix.length()) : null;
+    }
+
     /** The instances that have an address of their own. */
-    static int host(String address) {
+    public static int host(String address) {
         return hash(0, address, "");
     }
 
@@ -47,12 +64,12 @@ final class CatalogTerms {
                 && CatalogChecks.hasOnlyDefaultId(instance)
                 && instance.host().equals(node)) {
             int ofHost = all(node);
-            int ofId = service(Catalog.ANY_HOST, instance.id());
+            int ofId = service(ANY_HOST, instance.id());
             return ofHost == ofId ? new int[] {ofHost} : new int[] {ofHost, ofId};
         }
         IntStream.Builder terms = IntStream.builder();
         if (instance.node() == null) {
-            terms.add(all(node)).add(service(Catalog.ANY_HOST, instance.id()));
+            terms.add(all(node)).add(service(ANY_HOST, instance.id()));
         } else {
             hostsOf(instance).forEach(host -> terms.add(all(host)).add(service(host, instance.serviceId())));
         }
@@ -68,10 +85,11 @@ final class CatalogTerms {
         return terms.build().distinct().toArray();
     }
 
-    static Stream<String> hostsOf(Instance instance) {
+    /** The hosts within which an instance is found. */
+    public static Stream<String> hostsOf(Instance instance) {
         NodeLink node = instance.node();
         if (node == null) {
-            return Stream.of(instance.nodeName(), Catalog.ANY_HOST);
+            return Stream.of(instance.nodeName(), ANY_HOST);
         }
         return node.byAgent() ? Stream.of(node.name(), node.address()) : Stream.of(node.name());
     }

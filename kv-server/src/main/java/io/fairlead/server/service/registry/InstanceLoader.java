@@ -38,7 +38,7 @@ final class InstanceLoader {
     /**
      * Reads the instances of some ranges, which must be in order. This is a long read.
      *
-     * @param catalogRevision a revision since which the {@link Catalog} has not changed
+     * @param catalogRevision a revision since which the catalog has not changed
      * @param known its instances are shared instead of being parsed again, where they are the same
      * @param fits is given the memory that is used in addition to {@code known}. Once it returns false, the instances
      *     are only measured.

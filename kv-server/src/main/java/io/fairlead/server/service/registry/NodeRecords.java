@@ -63,8 +63,27 @@ public final class NodeRecords {
 
     private Stream<Node> search(String addressOrId) {
         return byAddressAndId.stream(rankOf(addressOrId), any -> 1)
-                .sorted(Catalog.OLDEST_FIRST)
+                .sorted(RegisteredInstance.OLDEST_FIRST)
                 .map(Node::of);
+    }
+
+    /** The instance as its node's record requires it; itself if it is up to date. */
+    public Instance applyTo(Instance instance) {
+        RegisteredInstance record =
+                InstanceKey.isNode(instance.namespace(), instance.group()) ? null : find(instance.nodeName());
+        boolean isDown = record != null && Node.of(record).isDown();
+        String host =
+                record != null && instance.node() != null && instance.node().inheritsAddress()
+                        ? record.instance().host()
+                        : instance.host();
+        return isDown == instance.nodeDown() && host.equals(instance.host())
+                ? instance
+                : instance.toBuilder().nodeDown(isDown).host(host).build();
+    }
+
+    /** Whether an instance does not reflect the health and address of its node. */
+    public boolean isOutdated(RegisteredInstance registered) {
+        return !applyTo(registered.instance()).equals(registered.instance());
     }
 
     /** The next version, in which a node has another record, or none if that is null. */

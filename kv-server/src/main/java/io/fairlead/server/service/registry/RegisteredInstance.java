@@ -1,5 +1,6 @@
 package io.fairlead.server.service.registry;
 
+import java.util.Comparator;
 import java.util.stream.Stream;
 
 /**
@@ -11,6 +12,12 @@ import java.util.stream.Stream;
  * @param createRevision the revision at which it registered
  */
 public record RegisteredInstance(Instance instance, long lease, long revision, long createRevision) {
+    /** The order of instances with the same id on a node: the one that registered first keeps it. */
+    public static final Comparator<RegisteredInstance> OLDEST_FIRST = Comparator.<RegisteredInstance>comparingLong(
+                    one -> one.instance().registeredMillis())
+            .thenComparing(one -> one.instance().service())
+            .thenComparing(one -> one.instance().id());
+
     /** An instance that has not changed since it registered, or whose first revision does not matter. */
     public RegisteredInstance(Instance instance, long lease, long revision) {
         this(instance, lease, revision, revision);

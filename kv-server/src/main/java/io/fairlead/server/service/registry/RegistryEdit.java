@@ -22,7 +22,6 @@ public final class RegistryEdit {
 
     private final KvStore store;
     private final Rights rights;
-    private final List<Node> members;
     private final Function<String, ChangeInfo> changeInfo;
     private final RegistrySnapshot original;
     private final Map<InstanceKey, Entry> entries = new LinkedHashMap<>();
@@ -57,12 +56,11 @@ public final class RegistryEdit {
         }
     }
 
-    RegistryEdit(KvStore store, Catalog catalog, Rights rights, Function<String, ChangeInfo> changeInfo) {
+    RegistryEdit(KvStore store, RegistrySnapshot snapshot, Rights rights, Function<String, ChangeInfo> changeInfo) {
         this.store = store;
         this.rights = rights;
-        this.members = catalog.members();
         this.changeInfo = changeInfo;
-        original = catalog.snapshot();
+        original = snapshot;
         current = original;
     }
 
@@ -76,13 +74,13 @@ public final class RegistryEdit {
         return rights.isRoot() || (rights.mayRead(key.range()) && rights.mayWrite(key.range()));
     }
 
-    /** The catalog with the changes so far. It is not filtered by the caller's permissions. */
-    public Catalog catalog() {
+    /** The registry with the changes so far. It is not filtered by the caller's permissions. */
+    public RegistrySnapshot snapshot() {
         if (next != null) {
             current = next.build();
             next = null;
         }
-        return new Catalog(current, members);
+        return current;
     }
 
     /** A record with the changes so far; null if there is none. */
@@ -103,11 +101,7 @@ public final class RegistryEdit {
     public void register(Instance reported) {
         Entry entry = entry(reported.key());
         Instance merged = RegistrationMerger.merge(
-                entry.value,
-                entry.stored.retained(),
-                reported,
-                changeInfo.apply(ChangeInfo.REGISTERED),
-                catalog().snapshot());
+                entry.value, entry.stored.retained(), reported, changeInfo.apply(ChangeInfo.REGISTERED), snapshot());
         set(entry, InstanceWriter.Kind.REGISTRATION, merged);
     }
 
@@ -146,19 +140,6 @@ public final class RegistryEdit {
     public void removeWithNode(InstanceKey key, InstanceKey node, String reason) {
         remove(key, reason);
         entry(key).permission = mayWrite(key) || !mayWrite(node) ? key : node;
-    }
-
-    /** Removes a node with its instances. A caller who may not write the node needs permission on each of its parts. */
-    public void removeNode(String name, String reason) {
-        InstanceKey node = InstanceKey.ofNode(name);
-        List<RegisteredInstance> instances =
-                catalog().snapshot().instancesOn(name).toList();
-        if (get(node) != null || instances.isEmpty()) {
-            remove(node, reason);
-        }
-        for (RegisteredInstance registered : instances) {
-            removeWithNode(registered.instance().key(), node, reason);
-        }
     }
 
     private void set(Entry entry, InstanceWriter.Kind kind, @Nullable Instance value) {

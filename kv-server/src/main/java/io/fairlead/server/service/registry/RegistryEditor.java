@@ -97,10 +97,7 @@ public final class RegistryEditor {
         return registry.currentSnapshot(caller, InstanceKey.all(), Freshness.LINEARIZABLE)
                 .thenCompose(now -> replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, length, store -> {
                     RegistryEdit edit = new RegistryEdit(
-                            store,
-                            registry.catalog(now.snapshot()),
-                            replica.rights(caller),
-                            reason -> changeInfo.apply(caller, reason));
+                            store, now.snapshot(), replica.rights(caller), reason -> changeInfo.apply(caller, reason));
                     return new Draft<>(change.apply(edit), edit);
                 }))
                 .thenCompose(

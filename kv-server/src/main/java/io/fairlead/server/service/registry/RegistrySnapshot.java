@@ -170,14 +170,14 @@ public final class RegistrySnapshot {
     }
 
     /** The instances of all scopes on a node, in no order. */
-    Stream<RegisteredInstance> instancesOn(String node) {
+    public Stream<RegisteredInstance> instancesOn(String node) {
         String name = Node.folded(node);
         return search(CatalogTerms.all(node))
                 .filter(one -> Node.folded(one.instance().nodeName()).equals(name));
     }
 
     /** The instances that have one of {@link CatalogTerms}, and possibly others. */
-    Stream<RegisteredInstance> search(int term) {
+    public Stream<RegisteredInstance> search(int term) {
         Stream<RegisteredInstance> found = terms.stream(term, any -> 1);
         return filter == null
                 ? found

@@ -86,7 +86,7 @@ public final class Service {
     }
 
     /** The instances that have no link to a node. */
-    Stream<RegisteredInstance> unlinked() {
+    public Stream<RegisteredInstance> unlinked() {
         Boolean known = hasUnlinked;
         if (known == null) {
             known = Arrays.stream(instances).anyMatch(one -> one.instance().node() == null);

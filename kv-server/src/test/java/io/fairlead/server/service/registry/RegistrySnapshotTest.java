@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.kv.KeyRange;
 import io.fairlead.server.limits.IndexAllowance;
+import io.fairlead.server.service.catalog.Catalog;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -123,7 +124,7 @@ class RegistrySnapshotTest {
         Catalog catalog =
                 new Catalog(snapshotOf(List.of("public//a/1", "public//b/1", "public//b/2", "other//c/1")), List.of());
 
-        for (String host : List.of("192.0.2.1", Catalog.ANY_HOST)) {
+        for (String host : List.of("192.0.2.1", CatalogTerms.ANY_HOST)) {
             assertThat(catalog.ofHost(host)).hasSize(3);
             assertThat(catalog.withServiceId(host, "1")).hasSize(2);
             assertThat(catalog.withCheckId(host, "service:2")).hasSize(1);

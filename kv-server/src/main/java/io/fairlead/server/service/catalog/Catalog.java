@@ -1,9 +1,25 @@
-package io.fairlead.server.service.registry;
+package io.fairlead.server.service.catalog;
 
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Rights;
+import io.fairlead.server.service.registry.CatalogChecks;
+import io.fairlead.server.service.registry.CatalogTerms;
+import io.fairlead.server.service.registry.Check;
+import io.fairlead.server.service.registry.CheckStatus;
+import io.fairlead.server.service.registry.ConsulAttributes;
+import io.fairlead.server.service.registry.Instance;
+import io.fairlead.server.service.registry.InstanceBuilder;
+import io.fairlead.server.service.registry.InstanceKey;
+import io.fairlead.server.service.registry.Node;
+import io.fairlead.server.service.registry.NodeLink;
+import io.fairlead.server.service.registry.RegisteredInstance;
+import io.fairlead.server.service.registry.RegistrationApi;
+import io.fairlead.server.service.registry.Registry;
+import io.fairlead.server.service.registry.RegistryScope;
+import io.fairlead.server.service.registry.RegistrySnapshot;
+import io.fairlead.server.service.registry.Service;
+import io.fairlead.server.service.registry.ServiceWeights;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,19 +38,6 @@ import org.jspecify.annotations.Nullable;
 public final class Catalog {
     /** The service that each member has in the default scope. */
     public static final String MEMBER_SERVICE = "consul";
-
-    /** The host of the instances that have no node, and answer to their ids from any host. */
-    public static final String ANY_HOST = "";
-
-    /** The keys of the instances in the catalog. */
-    public static final KeyRange INSTANCES =
-            InstanceKey.ofGroup(InstanceKey.DEFAULT_NAMESPACE, InstanceKey.DEFAULT_GROUP);
-
-    /** The order of instances with the same id on a node: the one that registered first keeps it. */
-    public static final Comparator<RegisteredInstance> OLDEST_FIRST = Comparator.<RegisteredInstance>comparingLong(
-                    one -> one.instance().registeredMillis())
-            .thenComparing(one -> one.instance().service())
-            .thenComparing(one -> one.instance().id());
 
     private static final int SERVER_PORT = 8300;
 
@@ -55,6 +58,16 @@ public final class Catalog {
         this.snapshot = snapshot;
         this.scope = scope;
         this.members = members;
+    }
+
+    /** The catalog of a snapshot's default scope, with the cluster's current members. */
+    public static Catalog of(Registry registry, RegistrySnapshot snapshot) {
+        return new Catalog(snapshot, registry.memberNodes());
+    }
+
+    /** The catalog as this member knows it now; see {@link Registry#localSnapshot}. */
+    public static Catalog local(Registry registry) {
+        return of(registry, registry.localSnapshot());
     }
 
     /** The catalog of another scope in the same snapshot. */
@@ -118,7 +131,7 @@ public final class Catalog {
         if (described == null) {
             // The oldest instance decides the address, so that it changes as rarely as possible.
             return storedOn(name)
-                    .min(OLDEST_FIRST)
+                    .min(RegisteredInstance.OLDEST_FIRST)
                     .map(Node::impliedBy)
                     .map(node -> node.withAgent(storedOn(name).anyMatch(one -> Node.impliesAgent(one.instance()))))
                     .orElse(null);
@@ -148,11 +161,6 @@ public final class Catalog {
     /** Whether a node exists, regardless of permissions. */
     public boolean hasNode(String name) {
         return described(name) != null || allOn(name).anyMatch(this::includes);
-    }
-
-    /** Whether all instances on a node are in this scope. */
-    public boolean hasAllOn(String node) {
-        return allOn(node).allMatch(this::includes);
     }
 
     /** Whether an instance of another scope has registered on a node, regardless of permissions. */
@@ -276,7 +284,7 @@ public final class Catalog {
     public Stream<RegisteredInstance> instancesAt(String address) {
         return snapshot.search(CatalogTerms.host(address))
                 .filter(one -> includes(one) && one.instance().host().equalsIgnoreCase(address))
-                .sorted(OLDEST_FIRST);
+                .sorted(RegisteredInstance.OLDEST_FIRST);
     }
 
     /** The instances on a node without that of a member, in no order. */
@@ -301,9 +309,11 @@ public final class Catalog {
         return new RegisteredInstance(instance, 0, member.revision());
     }
 
-    /** The stored instances of a host, in no order. A host is a node's name, an agent's address or {@link #ANY_HOST}. */
+    /** The stored instances of a host, in no order. A host is a node's name, an agent's address or {@link CatalogTerms#ANY_HOST}. */
     public Stream<RegisteredInstance> ofHost(String host) {
-        return host.equals(ANY_HOST) ? services().flatMap(Service::unlinked) : search(CatalogTerms.all(host), host);
+        return host.equals(CatalogTerms.ANY_HOST)
+                ? services().flatMap(Service::unlinked)
+                : search(CatalogTerms.all(host), host);
     }
 
     /** The stored instances of a host that have a service id. Different services can use the same one. */
@@ -315,19 +325,17 @@ public final class Catalog {
     }
 
     private Stream<RegisteredInstance> unlinkedWithId(String host, String id) {
-        return search(CatalogTerms.service(ANY_HOST, id), host)
+        return search(CatalogTerms.service(CatalogTerms.ANY_HOST, id), host)
                 .filter(one ->
                         one.instance().node() == null && one.instance().id().equals(id));
     }
 
     /** The stored instances of a host that answer to a check id. */
     public Stream<RegisteredInstance> withCheckId(String host, String id) {
-        Stream<RegisteredInstance> indexed = search(CatalogTerms.check(host, id), host)
-                .filter(one -> !CatalogChecks.isImplicitId(one.instance(), id)
-                        && CatalogChecks.ids(one.instance()).contains(id));
-        return id.startsWith(CatalogChecks.DEFAULT_ID_PREFIX)
-                ? Stream.concat(indexed, unlinkedWithId(host, id.substring(CatalogChecks.DEFAULT_ID_PREFIX.length())))
-                : indexed;
+        Stream<RegisteredInstance> indexed =
+                search(CatalogTerms.check(host, id), host).filter(one -> CatalogTerms.hasCheck(one.instance(), id));
+        String serviceId = CatalogTerms.serviceIdIn(id);
+        return serviceId == null ? indexed : Stream.concat(indexed, unlinkedWithId(host, serviceId));
     }
 
     private Stream<RegisteredInstance> search(int term, String host) {
@@ -350,7 +358,7 @@ public final class Catalog {
         return Stream.concat(
                         CatalogChecks.of(found).stream(),
                         withCheckId(node, checkId)
-                                .sorted(OLDEST_FIRST)
+                                .sorted(RegisteredInstance.OLDEST_FIRST)
                                 .flatMap(one -> CatalogChecks.of(one.instance()).stream()))
                 .filter(check -> check.id().equals(checkId))
                 .findFirst()

@@ -1,7 +1,14 @@
-package io.fairlead.server.service.registry;
+package io.fairlead.server.service.catalog;
 
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.replica.Replica;
+import io.fairlead.server.service.registry.FencingToken;
+import io.fairlead.server.service.registry.Instance;
+import io.fairlead.server.service.registry.Node;
+import io.fairlead.server.service.registry.RegisteredInstance;
+import io.fairlead.server.service.registry.Registry;
+import io.fairlead.server.service.registry.RegistryEvent;
+import io.fairlead.server.service.registry.RegistrySnapshot;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +23,7 @@ import java.util.stream.Stream;
  *
  * <p><b>Threads:</b> its worker; changes are noted on the store's watch thread.
  */
-final class NodeFollower {
+public final class NodeFollower {
     private static final long TICK_NANOS = 250_000_000;
     private static final int MAX_WRITES_IN_FLIGHT = 128;
 
@@ -25,42 +32,25 @@ final class NodeFollower {
 
     private final Replica replica;
     private final Registry registry;
-    private final RegistryCache cache;
+
     private final Worker worker;
     private final Set<String> changedNodes = new ConcurrentSkipListSet<>();
     private final AtomicBoolean needsScan = new AtomicBoolean();
     private long term;
     private boolean isWriting;
 
-    NodeFollower(Replica replica, Registry registry, RegistryCache cache, Worker worker) {
+    /** Creates a follower, which does nothing until it is started. */
+    public NodeFollower(Replica replica, Registry registry, Worker worker) {
         this.replica = replica;
         this.registry = registry;
-        this.cache = cache;
+
         this.worker = worker;
     }
 
-    /** The instance as its node's record requires it; itself if it is up to date. */
-    static Instance follow(Instance instance, RegistrySnapshot snapshot) {
-        RegisteredInstance record = InstanceKey.isNode(instance.namespace(), instance.group())
-                ? null
-                : snapshot.nodes().find(instance.nodeName());
-        boolean isDown = record != null && Node.of(record).isDown();
-        String host =
-                record != null && instance.node() != null && instance.node().inheritsAddress()
-                        ? record.instance().host()
-                        : instance.host();
-        return isDown == instance.nodeDown() && host.equals(instance.host())
-                ? instance
-                : instance.toBuilder().nodeDown(isDown).host(host).build();
-    }
-
-    static boolean isOutdated(RegisteredInstance registered, RegistrySnapshot snapshot) {
-        return !follow(registered.instance(), snapshot).equals(registered.instance());
-    }
-
-    void start() {
-        cache.addListener(this::onEvents);
-        cache.addNodeListener(this::onNodeEvents);
+    /** Starts to follow the nodes. */
+    public void start() {
+        registry.addListener(this::onEvents);
+        registry.addNodeListener(this::onNodeEvents);
         worker.execute(this::tick);
     }
 
@@ -78,7 +68,7 @@ final class NodeFollower {
         boolean isRelevant = events.isEmpty();
         needsScan.compareAndSet(false, events.isEmpty());
         for (RegistryEvent event : events) {
-            if (isOutdated(event.instance(), cache.latest())) {
+            if (registry.localSnapshot().nodes().isOutdated(event.instance())) {
                 note(event.instance().instance().nodeName()); // It has registered while its node changed.
                 isRelevant = true;
             }
@@ -112,11 +102,11 @@ final class NodeFollower {
         boolean scans = needsScan.getAndSet(false);
         List<String> nodes = List.copyOf(changedNodes);
         nodes.forEach(changedNodes::remove);
-        RegistrySnapshot snapshot = cache.latest();
+        RegistrySnapshot snapshot = registry.localSnapshot();
         Stream<RegisteredInstance> candidates =
                 scans ? snapshot.instances() : nodes.stream().flatMap(snapshot::instancesOn);
         CompletableFuture<?>[] writes = candidates
-                .filter(one -> isOutdated(one, snapshot))
+                .filter(snapshot.nodes()::isOutdated)
                 .limit(MAX_WRITES_IN_FLIGHT)
                 .map(one -> write(one, snapshot))
                 .toArray(CompletableFuture[]::new);
@@ -131,7 +121,7 @@ final class NodeFollower {
                         (any, failure) -> {
                             isWriting = false;
                             // Without progress, the next tick tries again.
-                            if (failure == null && cache.latest().revision() > snapshot.revision()) {
+                            if (failure == null && registry.localSnapshot().revision() > snapshot.revision()) {
                                 update();
                             }
                         },
@@ -140,7 +130,7 @@ final class NodeFollower {
 
     private CompletableFuture<?> write(RegisteredInstance registered, RegistrySnapshot snapshot) {
         Instance instance = registered.instance();
-        Instance followed = follow(instance, snapshot);
+        Instance followed = snapshot.nodes().applyTo(instance);
         String what = followed.nodeDown() == instance.nodeDown()
                 ? "has a new address"
                 : followed.nodeDown() ? "is down" : "is up";
