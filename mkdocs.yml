@@ -67,6 +67,7 @@ nav:
   - Service discovery:
       - Register and deregister: discovery/registration.md
       - Lookup and load balancing: discovery/lookup.md
+      - Calls across protocols: discovery/protocols.md
       - Health checks: discovery/health-checks.md
       - Draining, weights and graceful shutdown: discovery/overrides.md
       - Self-preservation: discovery/self-preservation.md

@@ -1,6 +1,6 @@
 package io.fairlead.server.adapter.consul;
 
-import static io.fairlead.server.service.registry.InstanceMapping.CONSUL;
+import static io.fairlead.server.service.registry.RegistrationApi.CONSUL;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;

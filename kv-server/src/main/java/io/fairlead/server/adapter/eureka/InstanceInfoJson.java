@@ -1,7 +1,7 @@
 package io.fairlead.server.adapter.eureka;
 
-import static io.fairlead.server.service.registry.InstanceMapping.EUREKA;
 import static io.fairlead.server.service.registry.InstanceMapping.ZONE;
+import static io.fairlead.server.service.registry.RegistrationApi.EUREKA;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -64,8 +64,8 @@ final class InstanceInfoJson {
 
     /** Netflix's client finds TLS instances by this address, which other protocols do not have. */
     private static String secureVip(Instance instance) {
-        boolean isImplied = InstanceMapping.securePort(instance) != 0
-                && !instance.protocol().equals(EUREKA);
+        boolean isImplied =
+                InstanceMapping.securePort(instance) != 0 && instance.reported().api() != EUREKA;
         return EurekaMetadata.get(instance, EurekaMetadata.SECURE_VIP, isImplied ? vip(instance) : "");
     }
 
@@ -119,7 +119,7 @@ final class InstanceInfoJson {
         int securePort = InstanceMapping.securePort(instance);
         if (securePort != 0
                 && securePort == instance.port()
-                && !instance.protocol().equals(EUREKA)) {
+                && instance.reported().api() != EUREKA) {
             writePort(json, instance, "port", 0, securePort);
         } else {
             writePort(json, instance, "port", instance.port(), 7001);

@@ -1,6 +1,6 @@
 package io.fairlead.server.adapter.nacos;
 
-import static io.fairlead.server.service.registry.InstanceMapping.NACOS;
+import static io.fairlead.server.service.registry.RegistrationApi.NACOS;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -12,7 +12,6 @@ import io.fairlead.server.service.registry.InstanceBuilder;
 import io.fairlead.server.service.registry.InstanceMapping;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.RegisteredInstance;
-import io.fairlead.server.service.registry.RegistrationApi;
 import io.fairlead.server.service.registry.ServiceWeights;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,7 +36,7 @@ final class NacosInstanceMapper {
         String ownId = NacosLimits.checkField(input.path("instanceId").asText(""));
         InstanceStatus health = input.path("healthy").asBoolean(true) ? InstanceStatus.UP : InstanceStatus.DOWN;
         return new InstanceBuilder()
-                .api(RegistrationApi.NACOS)
+                .api(NACOS)
                 .namespace(service.namespace())
                 .group(service.group())
                 .service(service.name())
@@ -137,7 +136,7 @@ final class NacosInstanceMapper {
     /** For administration. Consoles send back the metadata that they have read, so a Nacos instance gets no more entries. */
     static ObjectNode toJson(RegisteredInstance registered, NacosServiceName service) {
         ObjectNode json = toJson(registered, service, ServiceWeights.UNSCALED);
-        if (registered.instance().protocol().equals(NACOS)) {
+        if (registered.instance().reported().api() == NACOS) {
             registered.instance().metadata().forEach(json.putObject("metadata")::put);
         }
         return json;

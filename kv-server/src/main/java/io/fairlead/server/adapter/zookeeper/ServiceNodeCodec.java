@@ -1,6 +1,6 @@
 package io.fairlead.server.adapter.zookeeper;
 
-import static io.fairlead.server.service.registry.InstanceMapping.ZOOKEEPER;
+import static io.fairlead.server.service.registry.RegistrationApi.ZOOKEEPER;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
@@ -18,7 +18,6 @@ import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceBuilder;
 import io.fairlead.server.service.registry.InstanceMapping;
 import io.fairlead.server.service.registry.InstanceStatus;
-import io.fairlead.server.service.registry.RegistrationApi;
 import io.fairlead.server.service.registry.ServiceWeights;
 import java.io.IOException;
 import java.net.URI;
@@ -137,7 +136,7 @@ record ServiceNodeCodec(String servicesPath) {
         boolean isUp = json.path("enabled").asBoolean(true)
                 && metadata.getOrDefault("instance_status", "UP").equalsIgnoreCase("UP");
         return new InstanceBuilder()
-                .api(RegistrationApi.ZOOKEEPER)
+                .api(ZOOKEEPER)
                 .service(TreePaths.lastSegment(TreePaths.parent(path)))
                 .id(TreePaths.lastSegment(path))
                 .host(json.path("address").asText(""))
@@ -162,7 +161,7 @@ record ServiceNodeCodec(String servicesPath) {
                 url.getPath().replaceFirst("^/", "")));
         dubboParameters(path).forEach(metadata::putIfAbsent);
         return new InstanceBuilder()
-                .api(RegistrationApi.ZOOKEEPER)
+                .api(ZOOKEEPER)
                 .service(dubboService(path))
                 .id(url.getScheme() + "@" + url.getAuthority())
                 .host(url.getHost())

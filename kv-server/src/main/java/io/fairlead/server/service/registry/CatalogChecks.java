@@ -47,7 +47,7 @@ public final class CatalogChecks {
         boolean isReportedDown = status != InstanceStatus.UP
                 && status != InstanceStatus.DRAINING
                 && (status != InstanceStatus.OUT_OF_SERVICE || instance.override() == null);
-        boolean hasZeroWeight = InstanceMapping.hasZeroWeight(instance, InstanceMapping.CONSUL);
+        boolean hasZeroWeight = InstanceMapping.hasZeroWeight(instance, RegistrationApi.CONSUL);
         if (isReportedDown
                 || hasZeroWeight
                 || (instance.checkStatus() == CheckStatus.CRITICAL

@@ -1,5 +1,9 @@
 package io.fairlead.server.service.registry;
 
+import static io.fairlead.server.service.registry.RegistrationApi.CONSUL;
+import static io.fairlead.server.service.registry.RegistrationApi.EUREKA;
+import static io.fairlead.server.service.registry.RegistrationApi.NACOS;
+
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,13 +15,9 @@ import org.jspecify.annotations.Nullable;
  * for such a value, and the clients of others use a metadata entry. The table is in {@code docs/discovery/protocols.md}.
  *
  * <p>Values are translated when they are read. A record therefore stays as its client sent it, and it does not matter
- * which release stored it. A {@code reader} is the {@linkplain Instance#protocol protocol} of a response.
+ * which release stored it. A {@code reader} is the protocol of a response.
  */
 public final class InstanceMapping {
-    public static final String EUREKA = "eureka";
-    public static final String CONSUL = "consul";
-    public static final String NACOS = "nacos";
-    public static final String ZOOKEEPER = "zookeeper";
 
     /** The metadata key of the zone. */
     public static final String ZONE = "zone";
@@ -35,7 +35,9 @@ public final class InstanceMapping {
 
     /** The TLS port; 0 if there is none. */
     public static int securePort(Instance instance) {
-        return instance.securePort() == 0 && isMarkedSecure(instance) && hasOnePort(instance.protocol())
+        return instance.securePort() == 0
+                        && isMarkedSecure(instance)
+                        && hasOnePort(instance.reported().api())
                 ? instance.port()
                 : instance.securePort();
     }
@@ -55,8 +57,8 @@ public final class InstanceMapping {
         return Boolean.parseBoolean(instance.metadata().get(SECURE));
     }
 
-    private static boolean hasOnePort(String protocol) {
-        return protocol.equals(CONSUL) || protocol.equals(NACOS);
+    private static boolean hasOnePort(RegistrationApi protocol) {
+        return protocol == CONSUL || protocol == NACOS;
     }
 
     /**
@@ -71,7 +73,7 @@ public final class InstanceMapping {
     /** The service name. Eureka's clients convert it to upper case, but keep its spelling in the VIP address. */
     public static String serviceName(Instance instance) {
         String name = instance.service();
-        if (hasLowerCase(name) || !instance.protocol().equals(EUREKA)) {
+        if (hasLowerCase(name) || instance.reported().api() != EUREKA) {
             return name;
         }
         String lowerCase = name.toLowerCase(Locale.ROOT);
@@ -100,8 +102,13 @@ public final class InstanceMapping {
     /** The weight, with the same precedence as {@link #zone}. Clients send 1 in the field if no weight is configured. */
     public static double weight(Instance instance) {
         Overrides overrides = instance.overridesOrNone();
+        boolean hasOperatorEntry = overrides.metadata().containsKey(WEIGHT);
+        // Nacos' console sends the unchanged field with every change of the metadata.
         boolean usesField = overrides.weight() != null
-                || (instance.weight() != 1 && !overrides.metadata().containsKey(WEIGHT));
+                ? !(hasOperatorEntry
+                        && instance.weight() == 1
+                        && instance.reported().api() == NACOS)
+                : instance.weight() != 1 && !hasOperatorEntry;
         double entry = usesField ? Double.NaN : parseWeight(instance.metadata().get(WEIGHT));
         return Double.isNaN(entry)
                 ? instance.weight()
@@ -109,18 +116,18 @@ public final class InstanceMapping {
     }
 
     /** The value of a reader's weight field. */
-    public static double weight(Instance instance, String reader, ServiceWeights service) {
+    public static double weight(Instance instance, RegistrationApi reader, ServiceWeights service) {
         double weight = weight(instance);
         return weight == instance.weight() || translatesWeight(instance, reader, service) ? weight : instance.weight();
     }
 
     /** Whether a reader that cannot express weight 0 must show the instance as unavailable. */
-    public static boolean hasZeroWeight(Instance instance, String reader) {
+    public static boolean hasZeroWeight(Instance instance, RegistrationApi reader) {
         return weight(instance, reader, ServiceWeights.UNSCALED) == 0;
     }
 
     /** The value of a reader's weight field, if that must be a positive integer. */
-    public static int integerWeight(Instance instance, String reader, ServiceWeights service) {
+    public static int integerWeight(Instance instance, RegistrationApi reader, ServiceWeights service) {
         int weight = service.toInteger(weight(instance));
         return weight == instance.weight() || translatesWeight(instance, reader, service)
                 ? weight
@@ -128,10 +135,10 @@ public final class InstanceMapping {
     }
 
     /** A protocol's own instances keep their weights as sent, unless callers must compare them with translated ones. */
-    private static boolean translatesWeight(Instance instance, String reader, ServiceWeights service) {
+    private static boolean translatesWeight(Instance instance, RegistrationApi reader, ServiceWeights service) {
         return service.hasSeveralSources()
                 || hasOperatorWeight(instance)
-                || !instance.protocol().equals(reader);
+                || instance.reported().api() != reader;
     }
 
     /** Whether an operator has set the weight, as a field or in the metadata. */
@@ -170,7 +177,7 @@ public final class InstanceMapping {
     }
 
     /** The metadata, with the entries from which a reader's clients take TLS, zone and weight. */
-    public static Map<String, String> metadata(Instance instance, String reader, ServiceWeights service) {
+    public static Map<String, String> metadata(Instance instance, RegistrationApi reader, ServiceWeights service) {
         Map<String, String> entries = instance.metadata();
         if (hasOnePort(reader) && instance.securePort() != 0 && isSecure(instance)) {
             entries = with(entries, SECURE, "true");

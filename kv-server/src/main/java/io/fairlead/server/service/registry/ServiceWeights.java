@@ -25,13 +25,14 @@ public record ServiceWeights(double factor, boolean hasSeveralSources) {
         double[] weights = instances.stream()
                 .mapToDouble(one -> InstanceMapping.weight(one.instance()))
                 .toArray();
-        String protocol = instances.iterator().next().instance().protocol();
+        RegistrationApi protocol =
+                instances.iterator().next().instance().reported().api();
         return new ServiceWeights(
                 WeightScaler.factor(weights, RegistryLimits.WEIGHT.maxInt()),
                 instances.stream()
                         .map(RegisteredInstance::instance)
                         .anyMatch(one -> InstanceMapping.hasOperatorWeight(one)
-                                || !one.protocol().equals(protocol)));
+                                || one.reported().api() != protocol));
     }
 
     /** Whether an event can change the factor, and so the integer weights of the service's other instances. */
