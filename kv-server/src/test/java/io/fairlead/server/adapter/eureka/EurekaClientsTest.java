@@ -134,9 +134,9 @@ class EurekaClientsTest {
         });
     }
 
-    /** Covers the Eureka and Consul clients on Spring Boot 3 and 4. */
+    /** Covers the Eureka and Consul clients on Spring Boot 4. The starter's {@code AllPairsTest} runs them on Boot 3. */
     @ParameterizedTest(name = "{0}")
-    @ValueSource(strings = {"eureka-boot3", "eureka-boot4", "consul-boot3", "consul-boot4"})
+    @ValueSource(strings = {"eureka-boot4", "consul-boot4"})
     void spring_cloud_finds_its_peers_when_the_leader_dies(String version) throws Exception {
         Path program = CLIENTS.resolve("greeter-" + version + ".jar");
         assumeTrue(Files.exists(program), program.getFileName() + MISSING_CLIENT_HINT);
