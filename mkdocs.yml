@@ -72,6 +72,8 @@ nav:
       - Draining, weights and graceful shutdown: discovery/overrides.md
       - Self-preservation: discovery/self-preservation.md
       - Events and history: discovery/events.md
+      - Namespaces and groups: discovery/namespaces.md
+      - Prometheus targets: discovery/prometheus.md
       - DNS: discovery/dns.md
       - xDS: discovery/xds.md
       - Graceful shutdown example: examples/graceful-upgrade/README.md
