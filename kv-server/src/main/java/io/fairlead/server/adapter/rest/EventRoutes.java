@@ -10,9 +10,11 @@ import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
+import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.QuorumMonitor;
+import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
@@ -27,6 +29,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,11 +120,15 @@ final class EventRoutes {
     }
 
     private CompletionStage<WebResponse> list(WebRequest request, KeyRange range, PointInTimeParser.Start start) {
-        long from = start.eventRevision();
         int limit = (int) request.query().number("limit", 100, 1, RegistryLimits.HISTORY_EVENTS.max());
-        CompletionStage<List<RegistryEvent>> found = namesService(request)
+        LongFunction<CompletionStage<List<RegistryEvent>>> read = from -> namesService(request)
                 ? registry.events(request.caller(), range, from, limit)
                 : registry.listEvents(request.caller(), range, from, limit);
+        CompletionStage<List<RegistryEvent>> all = read.apply(start.revision());
+        CompletionStage<List<RegistryEvent>> found = all.exceptionallyCompose(failure ->
+                start.eventRevision() > start.revision() && Failures.unwrap(failure) instanceof RefusedException
+                        ? read.apply(start.eventRevision())
+                        : all);
         return found.thenCompose(events -> {
             long bytes = events.stream()
                     .mapToLong(event -> event.instance().heapBytes())

@@ -85,7 +85,7 @@ final class PointInTimeParser {
     /**
      * Where a list of past changes starts. {@code isCut} if that is later than was asked for.
      *
-     * @param eventRevision where events start; for a time, that is after the compacted revision, which lacks previous values
+     * @param eventRevision from where events can always be read; for a time, that is after the compacted revision, which lacks previous values
      */
     record Start(long revision, boolean isCut, long eventRevision) {
         ObjectNode describe() {

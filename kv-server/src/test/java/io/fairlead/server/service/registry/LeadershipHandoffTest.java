@@ -39,18 +39,33 @@ class LeadershipHandoffTest {
                         .isEqualTo(404);
             });
 
-            ballast.forEach(index -> index.tryHold(0));
-            AdapterSupport.eventually(() -> assertThat(markers(last)).isZero());
+            fillHeap(last);
+            assertThat(http.send("PUT", "/eureka/apps/orders/kept/status?value=OUT_OF_SERVICE")
+                            .body())
+                    .doesNotContain("index_memory_bytes");
+            AdapterSupport.eventually(() -> assertThat(markers(last)).isEqualTo(3));
+
+            ballast.get(0).tryHold(0);
+            EmbeddedMember recovered = kv.members().stream()
+                    .filter(member -> !member.equals(last))
+                    .findFirst()
+                    .orElseThrow();
+            AdapterSupport.eventually(() -> {
+                assertThat(recovered.server().replica().leaderTerm()).isPositive();
+                assertThat(markers(last)).isEqualTo(2);
+            });
         }
     }
 
-    /** Adds an index that leaves no memory for the registry. */
+    /** Adds an index that leaves too little memory for the registry, which notices that at its next change. */
     private static IndexAllowance.Index fillHeap(EmbeddedMember member) {
         IndexAllowance allowance = member.server().replica().indexes();
         IndexAllowance.Index ballast =
                 allowance.add("ballast", "ballast/", allowance.indexes().get(0).estimator());
-        AdapterSupport.eventually(() -> assertThat(ballast.tryHold(allowance.ceilingBytes() - allowance.neededBytes()))
-                .isTrue());
+        AdapterSupport.eventually(() -> {
+            allowance.indexes().forEach(index -> index.tryHold(0));
+            assertThat(ballast.tryHold(allowance.ceilingBytes() - 25_000)).isTrue();
+        });
         return ballast;
     }
 
