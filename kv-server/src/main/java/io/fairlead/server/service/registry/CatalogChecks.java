@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checks of instances and nodes as the {@link Catalog} presents them. Consul's clients derive health from checks
+ * The checks of instances and nodes as the catalog presents them. Consul's clients derive health from checks
  * alone, so everything else that makes an instance unavailable is shown as a check too.
  */
 public final class CatalogChecks {
