@@ -255,7 +255,6 @@ final class InstanceJsonReader {
                 case "output" -> output = in.text();
                 case "expired" -> expired = in.booleanValue();
                 case "timer" -> timer = in.longValue();
-                case "kind" -> in.skip(); // That of the definition applies.
                 default -> throw in.unknownField();
             }
         }
