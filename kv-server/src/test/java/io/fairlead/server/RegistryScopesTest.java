@@ -222,7 +222,7 @@ class RegistryScopesTest {
         "one, /fairlead/ns/Zoo_1.eu, /services, Zoo_1.eu, DEFAULT_GROUP",
         "two, /fairlead/ns/zoo/group/A%2FB, /services, zoo, A/B",
         "three, '', /fairlead/ns/base/group/SHOP/services, base, SHOP",
-        "four, /fairlead/ns/public, /services, public, DEFAULT_GROUP"
+        "four, /fairlead/ns/public/group/DEFAULT_GROUP, /services, public, DEFAULT_GROUP"
     })
     void curator_discovers_and_registers_in_an_unprepared_chroot(
             String service, String chroot, String base, String namespace, String group) throws Exception {

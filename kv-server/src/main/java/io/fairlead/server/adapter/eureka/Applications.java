@@ -104,7 +104,8 @@ record Applications(String version, String hash, List<Application> applications)
     }
 
     static Stream<Service> visibleServices(RegistrySnapshot directory, RegistryScope scope) {
-        return directory.services().stream()
+        return directory
+                .unsortedServices()
                 .filter(service -> scope.contains(service.key()))
                 .filter(service -> !isMistakenForAnother(service.key().service(), directory, scope));
     }

@@ -394,7 +394,7 @@ final class RegistryBridge {
             }
         }
         Map<RegistryScope, List<Service>> byScope =
-                snapshot.services().stream().collect(Collectors.groupingBy(service -> RegistryScope.of(service.key())));
+                snapshot.unsortedServices().collect(Collectors.groupingBy(service -> RegistryScope.of(service.key())));
         TreeUpdates updates = new TreeUpdates(tree, services);
         for (Chroot chroot : chroots) {
             IdentityHashMap<Instance, String> matched = matching.getOrDefault(chroot, new IdentityHashMap<>());
