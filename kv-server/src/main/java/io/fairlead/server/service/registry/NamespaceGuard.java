@@ -54,8 +54,12 @@ final class NamespaceGuard {
      */
     record Liveness(boolean hasLease, long aliveAt, long missingAt, long process) {}
 
-    /** A removal that has been due since {@code dueAt}. */
-    record Removal(NamespaceGuard guard, Liveness instance, long dueAt) {
+    /**
+     * A removal that has been due since {@code dueAt}.
+     *
+     * @param fullTtlAt when this leader has led for the TTL of the instance. Only a checkpointed lease is due earlier
+     */
+    record Removal(NamespaceGuard guard, Liveness instance, long dueAt, long fullTtlAt) {
         /** Whether its client renews so late that few others can have missed a heartbeat when its lease ends. */
         boolean renewsLate() {
             return 5 * (dueAt - instance.missingAt) < dueAt - instance.aliveAt;
@@ -115,7 +119,10 @@ final class NamespaceGuard {
         boolean awaitsHeartbeats = (isUnusual || (hasSeveralLosses && removal.renewsLate()))
                 && instance.missingAt > clearedUntil
                 && now - removal.dueAt < window;
-        if (countedAt <= removal.dueAt || covers(instance) || awaitsHeartbeats) {
+        // A new leader restarts the leases that have no checkpoint, so losses among them show only later.
+        boolean awaitsFirstHeartbeats =
+                clearedUntil == Long.MIN_VALUE && now < removal.fullTtlAt && now - removal.dueAt < window;
+        if (countedAt <= removal.dueAt || covers(instance) || awaitsHeartbeats || awaitsFirstHeartbeats) {
             return false;
         }
         append(removed, instance.process, now);

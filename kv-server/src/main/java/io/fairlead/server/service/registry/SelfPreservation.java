@@ -165,6 +165,7 @@ public final class SelfPreservation implements LeaseBrake {
     private final class Term {
         final LeaseTimers timers;
         final long number;
+        final long startedAt;
         final SelfPreservationState inherited;
         final Map<String, NamespaceGuard> guards = new TreeMap<>();
         final Map<Long, Removal> dueLeases = new HashMap<>();
@@ -181,6 +182,7 @@ public final class SelfPreservation implements LeaseBrake {
             this.inherited = inherited;
             number = timers.term();
             now = timers.nowMillis();
+            startedAt = now;
             loadedAt = now;
             for (SelfPreservationState.Hold hold : inherited.holds()) {
                 guardOf(hold.namespace().isEmpty() ? InstanceKey.DEFAULT_NAMESPACE : hold.namespace())
@@ -226,7 +228,8 @@ public final class SelfPreservation implements LeaseBrake {
                         timer.expiryMillis() - instance.ttlSeconds() * 1000,
                         Math.min(timer.lateMillis(), criticalSince.getOrDefault(instance.key(), now)),
                         restartDetector.onExpired(instance, clock.nanoTime()));
-                removal = new Removal(guardOf(instance.namespace()), liveness, now);
+                removal = new Removal(
+                        guardOf(instance.namespace()), liveness, now, startedAt + instance.ttlSeconds() * 1000);
                 dueLeases.put(lease, removal);
             }
             return holds(dueLeases, lease, removal);
@@ -238,7 +241,9 @@ public final class SelfPreservation implements LeaseBrake {
                     dueChecks,
                     key,
                     dueChecks.computeIfAbsent(
-                            key, any -> new Removal(guardOf(key.namespace()), livenessOfCritical(critical), now)));
+                            key,
+                            any -> new Removal(
+                                    guardOf(key.namespace()), livenessOfCritical(critical), now, startedAt)));
         }
 
         <K> boolean holds(Map<K, Removal> due, K key, Removal removal) {

@@ -307,6 +307,19 @@ class SelfPreservationTest {
         assertThat(run(5)).isEqualTo(10);
     }
 
+    @ParameterizedTest
+    @CsvSource({"10,20", "2,18"})
+    void checkpointed_leases_wait_for_the_first_heartbeats_to_a_new_leader(int dead, int remaining) {
+        List<Client> fleet = fleet(20, 30, 10);
+        run(30);
+        cut(fleet, 0, dead);
+        changeLeader();
+        fleet.subList(0, 2).forEach(one -> one.expiry = now + 5000);
+
+        assertThat(run(11)).isEqualTo(remaining);
+        assertThat(run(60)).isEqualTo(remaining);
+    }
+
     @Test
     void instances_on_the_same_host_count_separately() {
         for (int i = 0; i < 30; i++) {
