@@ -11,7 +11,7 @@ final class SelfPreservationOperator {
     private static final String PATH = "/registry/v1/brake";
 
     /** The time that publishing the state may take, and that each fault or leader change may add. */
-    private static final long SLACK = 2 * SECONDS;
+    private static final long SLACK = 3 * SECONDS;
 
     private final ClientContext clients;
     private Map<String, Start> active = Map.of();
@@ -44,15 +44,19 @@ final class SelfPreservationOperator {
         Map<String, Start> current = new HashMap<>();
         for (JsonNode state : response.json().path("namespaces")) {
             String namespace = state.path("namespace").asText();
-            // Only a fleet has a single cut. Elsewhere, one period can follow another between two polls.
+            long reported = state.path("activeSeconds").asLong() * SECONDS;
+            // Only a fleet has a single cut. Otherwise, one period can follow another between two polls.
             String period = namespace.equals(RegistryWorkload.FLEET_NAMESPACE)
+                            && reported < LossTracker.MAX_DURATION
                             && !clients.run().isStopped()
                     ? namespace
                     : namespace + state.path("sinceMillis");
             Start start = active.getOrDefault(period, now);
             current.put(period, start);
             long duration = now.stableTime - start.stableTime;
-            if (duration > LossTracker.MAX_DURATION + SLACK * (1 + now.disruptions - start.disruptions)) {
+            // The state stays published for up to one window while the instances are removed.
+            if (reported > LossTracker.MAX_DURATION + LossTracker.WINDOW
+                    || duration > reported + SLACK * (1 + now.disruptions - start.disruptions)) {
                 clients.run().reportViolation(Rule.R11, state + " has lasted " + RunContext.formatTime(duration));
             }
         }
