@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The registry on simulated members. {@code chaos-tests/bin/chaos simulate --store registry} runs more seeds, and traces one. */
 class RegistrySimulationTest {
     static LongStream seeds() {
-        return LongStream.range(0, 8);
+        // In the last seed, a renewal arrives just after its deadline, and a short outage follows.
+        return LongStream.concat(LongStream.range(0, 7), LongStream.of(1035));
     }
 
     @ParameterizedTest(name = "seed {0}")

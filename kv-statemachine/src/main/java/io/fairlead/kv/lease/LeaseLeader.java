@@ -298,8 +298,8 @@ final class LeaseLeader implements LeaseTimers {
             return TimeToLive.ENDING;
         }
         // Renew again: when the request arrived, the lease may not have been loaded yet, or its expiry not yet
-        // suspended.
-        renew(slot, receivedMillis);
+        // suspended. It may also have looked expired by time that the clock has since discarded as an outage.
+        deadlines.extendExpiry(slot, receivedMillis + granted * 1000);
         long checkpointSeconds = deadlines.checkpointSeconds(slot);
         if (checkpointSeconds != 0) {
             obsolete.add(LeaseCheckpoint.newBuilder()
