@@ -82,9 +82,9 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
         }
     }
 
-    /** Whether a heartbeat was acknowledged that was sent less than half of the TTL before {@code time}. */
+    /** Whether the last heartbeat took effect within half of the TTL before {@code time}, and was not delayed past it. */
     boolean wasRenewedAt(long time) {
-        return presentUntil - removalTimeout / 2 > time;
+        return presentUntil - removalTimeout / 2 > time && inFlight == 0 && lastPossibleRenewal <= time;
     }
 
     /** Records that the client is deregistering, so the instance no longer has to be present or healthy. */
