@@ -147,7 +147,9 @@ final class FileMap extends MapMachine implements FileStateMachine<MapMachine.Re
 
     private void load(ByteBuffer state) throws IOException {
         checker.checkState(member, state);
-        restore(new ByteArrayInputStream(state.array(), Long.BYTES, state.limit() - Long.BYTES), state.getLong(0));
+        byte[] map = new byte[state.limit() - Long.BYTES];
+        state.get(Long.BYTES, map);
+        restore(new ByteArrayInputStream(map), state.getLong(0));
     }
 
     private void readTree(String directory, String prefix, Map<String, ByteBuffer> files) throws IOException {

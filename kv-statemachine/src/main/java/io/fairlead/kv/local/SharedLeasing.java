@@ -41,12 +41,13 @@ final class SharedLeasing implements LockLeasing {
 
     /** Serves callers in their order. The dependents of a pending future would run in reverse. */
     @Override
+    @SuppressWarnings("ReferenceEquality") // The same pending request.
     public CompletionStage<LocalLease> lease() {
         CompletableFuture<LocalLease> current = memberLease.current();
         if (current.isDone()) {
             return current;
         }
-        if (!current.equals(awaited)) {
+        if (current != awaited) {
             List<CompletableFuture<LocalLease>> callers = new ArrayList<>();
             awaited = current;
             waiting = callers;
