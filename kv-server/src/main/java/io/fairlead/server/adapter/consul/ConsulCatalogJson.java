@@ -73,6 +73,8 @@ record ConsulCatalogJson(String datacenter) {
     /** An entry of {@code /catalog/service}: node and service fields in one flat object. */
     ObjectNode catalogEntry(Node node, RegisteredInstance registered, ServiceWeights weights) {
         ObjectNode json = nodeFields(node, "NodeMeta").put("ServiceKind", "");
+        // Scripts call this address with the service's port, so it must not be a placeholder.
+        json.put("Address", node.address());
         service(registered, weights).properties().forEach(field -> {
             String name = field.getKey();
             json.set(

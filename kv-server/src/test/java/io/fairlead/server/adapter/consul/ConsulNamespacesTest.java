@@ -257,6 +257,14 @@ class ConsulNamespacesTest {
     }
 
     @Test
+    void catalog_entry_of_an_instance_with_only_a_host_name_has_that_name() {
+        put("/registry/v1/services/db/instances/1?namespace=hosts", "{'host':'db.invalid','port':80}");
+
+        assertThat(get("/v1/catalog/service/db?ns=hosts").at("/0/Address").asText())
+                .isEqualTo("db.invalid");
+    }
+
+    @Test
     void node_of_an_instance_with_only_a_host_name_has_an_ip_address() {
         put("/registry/v1/services/named/instances/1?namespace=prod", "{'host':'named.invalid','port':80}");
 
