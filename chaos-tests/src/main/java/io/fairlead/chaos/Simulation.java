@@ -166,6 +166,12 @@ public final class Simulation<R> {
             reportLivenessFailure("L3 all members converge; calls pending: " + workload.pending());
             return;
         }
+        // A member that is still shutting down refuses reads.
+        if (!areAllMembersRunning()
+                && !simulateUntil(timeLimit, () -> areAllMembersRunning() && haveMembersConverged())) {
+            reportLivenessFailure("L9 graceful shutdowns complete");
+            return;
+        }
         workload.readEverywhere();
         if (!simulateUntil(timeLimit, () -> workload.pending() == 0)) {
             reportLivenessFailure("L4 every member serves reads; pending: " + workload.pending());
