@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.HttpsURLConnection;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -259,12 +260,11 @@ class TlsTest {
         } finally {
             plain.shutdownNow();
         }
-        HttpClient withoutCertificate = HttpClient.newBuilder()
-                .sslContext(certificates.clientContext(null))
-                .build();
-        assertThatExceptionOfType(IOException.class)
-                .isThrownBy(() -> withoutCertificate.send(
-                        newGetRequest("https://" + address + "/version"), HttpResponse.BodyHandlers.discarding()));
+        // HttpClient can wait forever if the server rejects it after the client's part of the handshake has ended.
+        HttpsURLConnection withoutCertificate = (HttpsURLConnection)
+                URI.create("https://" + address + "/version").toURL().openConnection();
+        withoutCertificate.setSSLSocketFactory(certificates.clientContext(null).getSocketFactory());
+        assertThatExceptionOfType(IOException.class).isThrownBy(withoutCertificate::getResponseCode);
     }
 
     @Test
