@@ -112,7 +112,8 @@ public final class InstanceMapping {
         double entry = usesField ? Double.NaN : parseWeight(instance.metadata().get(WEIGHT));
         return Double.isNaN(entry)
                 ? instance.weight()
-                : Math.min(isDubbo(instance) ? entry / DUBBO_DEFAULT_WEIGHT : entry, RegistryLimits.WEIGHT.max());
+                : Math.min(
+                        isDubbo(instance) ? entry / DUBBO_DEFAULT_WEIGHT : entry, (double) RegistryLimits.WEIGHT.max());
     }
 
     /** The value of a reader's weight field. */
