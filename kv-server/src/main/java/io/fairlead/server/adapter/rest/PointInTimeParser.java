@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Parses the point in time at which a request reads the registry: now, or as given by the query parameter
@@ -51,8 +50,9 @@ final class PointInTimeParser {
 
     /** Whether {@link #snapshot} loads a snapshot for this request alone. */
     static boolean isPast(WebRequest request) {
-        return Stream.of("revision", "at", "ago")
-                .anyMatch(name -> request.query().find(name).isPresent());
+        return request.query().find("revision").isPresent()
+                || request.query().find("at").isPresent()
+                || request.query().find("ago").isPresent();
     }
 
     /** The revision that one of three parameters specifies; empty if none is present. */

@@ -45,14 +45,15 @@ public final class RegistryRoutes {
     private static final String SERVICE = SERVICES + "/{service}";
     private static final String INSTANCE = SERVICE + "/instances/{id}";
 
-    /** A response with at most this many entries is usually as fast to render as to look up. */
-    private static final int MAX_UNCACHED_ENTRIES = 50;
+    /** A response with at most this many entries is rendered on the event loop. */
+    private static final int MAX_SMALL_ENTRIES = 50;
 
     private final Registry registry;
     private final PointInTimeParser pointInTime;
     private final MemoryBudget memory;
     private final QuorumMonitor quorum;
     private final ResponseCache responseCache;
+    private final RenderedServices renderedServices;
     private WeakReference<@Nullable RegistrySnapshot> cachedSnapshot = new WeakReference<>(null);
     private long generation;
     private final RequestBodies bodies;
@@ -62,6 +63,7 @@ public final class RegistryRoutes {
         this.memory = replica.memory();
         this.quorum = replica.staleReads().quorum();
         this.responseCache = new ResponseCache(memory);
+        this.renderedServices = new RenderedServices(memory);
         this.bodies = new RequestBodies(replica);
         this.registry = registry;
         this.pointInTime = new PointInTimeParser(registry);
@@ -164,7 +166,7 @@ public final class RegistryRoutes {
         if (PointInTimeParser.isPast(request)) {
             return json.toResponse(memory, RegistryJson.heapBytes(snapshot));
         }
-        byte[] small = entries <= MAX_UNCACHED_ENTRIES ? json.renderer().renderIfSmall() : null;
+        byte[] small = entries <= MAX_SMALL_ENTRIES ? json.renderer().renderIfSmall() : null;
         if (small != null) {
             return RegistryJson.response(HttpBody.of(small)).toFuture();
         }
@@ -193,13 +195,25 @@ public final class RegistryRoutes {
         String name = request.parameter("service");
         boolean onlyAvailable = request.query().isEnabled("available");
         return pointInTime.snapshot(request, key.range()).thenCompose(snapshot -> {
-            Collection<RegisteredInstance> instances = snapshot.instances(key);
-            JsonStream json = JsonStream.text(head(snapshot).put("service", name))
+            Service service = snapshot.find(key);
+            Collection<RegisteredInstance> instances = service == null ? List.of() : service.instances();
+            List<Object> cacheKey = List.of(key, name, onlyAvailable);
+            Supplier<JsonStream> json = () -> JsonStream.text(head(snapshot).put("service", name))
                     .add(
                             "instances",
                             () -> instances,
                             one -> !onlyAvailable || one.instance().isAvailable() ? RegistryJson.of(one) : null);
-            return respond(request, snapshot, List.of(key, name, onlyAvailable), instances.size(), json);
+            WebResponse rendered =
+                    service == null || instances.size() > MAX_SMALL_ENTRIES || PointInTimeParser.isPast(request)
+                            ? null
+                            : renderedServices.get(
+                                    cacheKey,
+                                    service,
+                                    snapshot.revision(),
+                                    () -> json.get().renderer().renderIfSmall());
+            return rendered != null
+                    ? rendered.toFuture()
+                    : respond(request, snapshot, cacheKey, instances.size(), json.get());
         });
     }
 

@@ -66,6 +66,23 @@ class RegistryRoutesTest {
     }
 
     @Test
+    void repeated_lookup_shows_the_current_revision_and_every_change_of_its_service() {
+        registerInstance("repeated", "a", "");
+        JsonNode first = http.send("GET", SERVICES + "repeated?available").json();
+
+        long revision = registerInstance("unrelated", "a", "").path("revision").asLong();
+        JsonNode second = http.send("GET", SERVICES + "repeated?available").json();
+        assertThat(second.path("revision").asLong()).isGreaterThanOrEqualTo(revision);
+        assertThat(second.path("instances")).isEqualTo(first.path("instances"));
+
+        http.send("POST", SERVICES + "repeated/instances/a/drain");
+        assertThat(fetchInstanceIds("repeated", "?available")).isEmpty();
+        assertThat(fetchInstanceIds("repeated", "")).containsExactly("a");
+        registerInstance("repeated", "b", "");
+        assertThat(fetchInstanceIds("repeated", "?available")).containsExactly("b");
+    }
+
+    @Test
     void misspelled_namespace_is_refused_and_other_unknown_parameters_get_a_warning() {
         registerInstance("typos", "a", "");
         String instance = SERVICES + "typos/instances/a";
