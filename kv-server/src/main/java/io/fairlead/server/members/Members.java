@@ -27,6 +27,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the cluster members as this member knows them, and forwards membership changes to the leader.
@@ -51,6 +52,11 @@ public final class Members {
     private final String scheme;
     private final Member self;
     private final boolean isUpgradedFromPreview;
+
+    /** The last result of {@link #list()}, which every Consul lookup needs. */
+    private volatile @Nullable Listing listing;
+
+    private record Listing(Configuration configuration, List<Member> named, List<Member> members) {}
 
     /**
      * Creates the view of the members of {@code group}. Their published attributes are read from {@code store}.
@@ -100,8 +106,18 @@ public final class Members {
     }
 
     List<Member> list(Configuration configuration) {
+        List<Member> named = store.namedMembers();
+        Listing known = listing;
+        if (known == null || !known.configuration.equals(configuration) || !known.named.equals(named)) {
+            known = new Listing(configuration, named, merge(configuration, named));
+            listing = known;
+        }
+        return known.members;
+    }
+
+    private List<Member> merge(Configuration configuration, List<Member> named) {
         Map<Long, Member> published = new HashMap<>();
-        store.namedMembers().forEach(member -> published.put(member.getID(), member));
+        named.forEach(member -> published.put(member.getID(), member));
         // A member serves clients before its own publication is committed.
         published.put(self.getID(), self);
         return configuration.members().stream()

@@ -26,6 +26,8 @@ import java.util.stream.Stream;
  */
 record JsonBody(JsonNode json, Warnings warnings) {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
+    private static final List<String> BOOLEANS = List.of("true", "false", "1");
+    private static final List<String> EMPTY_VALUES = List.of("", "0");
 
     /** Parses a request body; an empty body yields an empty object. */
     static JsonBody parse(HttpBody body, Warnings warnings) {
@@ -87,7 +89,7 @@ record JsonBody(JsonNode json, Warnings warnings) {
     }
 
     boolean asBoolean() {
-        return require(json.asText().matches("true|false|1"), "true or false").asBoolean(false);
+        return require(BOOLEANS.contains(json.asText()), "true or false").asBoolean(false);
     }
 
     /** Returns the value as an integer, or the default if it is missing. */
@@ -150,7 +152,7 @@ record JsonBody(JsonNode json, Warnings warnings) {
     }
 
     private JsonNode require(boolean hasType, String type) {
-        if (!hasType && !(json.isEmpty() && json.asText("").matches("0?"))) {
+        if (!hasType && !(json.isEmpty() && EMPTY_VALUES.contains(json.asText("")))) {
             throw new WebException(400, "Request decode failed: '" + json + "' is not " + type);
         }
         return json;

@@ -41,7 +41,7 @@ public final class WebRoutes {
     /** A route whose last parameter matches everything after {@code prefix}. */
     private record WildcardRoute(Route route, String prefix, String name) {
         boolean matches(String path) {
-            return path.equals(prefix) || path.startsWith(prefix + "/");
+            return path.startsWith(prefix) && (path.length() == prefix.length() || path.charAt(prefix.length()) == '/');
         }
 
         String rest(String path) {
@@ -229,11 +229,13 @@ public final class WebRoutes {
                 return Optional.of(new Match(candidate.route, parameters(candidate.parts, parts)));
             }
         }
-        return wildcardRoutes.stream()
-                .filter(wildcard -> wildcard.route.method.equals(effectiveMethod) && wildcard.matches(path))
-                .findFirst()
-                .map(wildcard ->
+        for (WildcardRoute wildcard : wildcardRoutes) {
+            if (wildcard.route.method.equals(effectiveMethod) && wildcard.matches(path)) {
+                return Optional.of(
                         new Match(wildcard.route, Map.of(wildcard.name, UrlEncoding.decodePath(wildcard.rest(path)))));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the HTTP methods that are allowed for a path. */
@@ -260,7 +262,8 @@ public final class WebRoutes {
     }
 
     private static boolean matches(List<String> template, List<String> parts) {
-        for (int i = 0; i < parts.size(); i++) {
+        // Templates differ most at their ends.
+        for (int i = parts.size() - 1; i >= 0; i--) {
             String part = parts.get(i);
             if (isParameter(template.get(i)) ? part.isEmpty() : !template.get(i).equals(part)) {
                 return false;
@@ -270,13 +273,11 @@ public final class WebRoutes {
     }
 
     private static boolean isParameter(String part) {
-        return part.startsWith("{");
+        return !part.isEmpty() && part.charAt(0) == '{';
     }
 
     private static Map<String, String> parameters(List<String> template, List<String> parts) {
-        if (template.stream().noneMatch(WebRoutes::isParameter)) {
-            return Map.of();
-        }
+
         Map<String, String> parameters = new LinkedHashMap<>();
         for (int i = 0; i < parts.size(); i++) {
             String name = template.get(i);

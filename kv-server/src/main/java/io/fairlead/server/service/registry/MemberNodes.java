@@ -11,6 +11,12 @@ import org.jspecify.annotations.Nullable;
 /** Presents the cluster's members as nodes. <b>Threads:</b> any. */
 public final class MemberNodes {
     private final Replica replica;
+    private volatile View view = new View(List.of(), List.of(), null);
+
+    private record View(
+            List<Member> members,
+            List<Node> nodes,
+            @Nullable String ownAddress) {}
 
     MemberNodes(Replica replica) {
         this.replica = replica;
@@ -29,15 +35,33 @@ public final class MemberNodes {
 
     /** Ordered by name. A member that has never started has no name yet, and is left out. */
     List<Node> list() {
-        return membersOf(replica).stream()
+        return currentView().nodes;
+    }
+
+    @Nullable String ownAddress() {
+        return currentView().ownAddress;
+    }
+
+    private View currentView() {
+        List<Member> members = membersOf(replica);
+        View known = view;
+        if (!known.members.equals(members)) {
+            known = new View(members, nodesOf(members), ownAddressIn(members));
+            view = known;
+        }
+        return known;
+    }
+
+    private static List<Node> nodesOf(List<Member> members) {
+        return members.stream()
                 .filter(member -> !member.getName().isBlank())
                 .map(member -> Node.ofHost(member.getName(), addressOf(member)))
                 .sorted(Comparator.comparing(Node::name))
                 .toList();
     }
 
-    @Nullable String ownAddress() {
-        return membersOf(replica).stream()
+    private @Nullable String ownAddressIn(List<Member> members) {
+        return members.stream()
                 .filter(member -> member.getID() == replica.memberId())
                 .map(MemberNodes::addressOf)
                 .findFirst()
