@@ -129,15 +129,31 @@ class ProtocolMappingTest {
     @Test
     void zero_weight_makes_an_instance_unavailable() {
         registerNative("zero-field", "1", "'weight':0");
-        registerNative("zero-entry", "1", "'metadata':{'weight':'0'}");
 
-        for (String service : List.of("zero-field", "zero-entry")) {
-            assertConsul(service, "Weights/Passing", "1");
-            assertConsul(service + "?passing", "ID", "");
-            assertEureka(service, "status", "OUT_OF_SERVICE");
-            assertNacos(service, "weight", "0.0");
-            assertNative(service, "available", "false");
-        }
+        assertConsul("zero-field", "Weights/Passing", "1");
+        assertConsul("zero-field?passing", "ID", "");
+        assertEureka("zero-field", "status", "OUT_OF_SERVICE");
+        assertNacos("zero-field", "weight", "0.0");
+        assertNative("zero-field", "available", "false");
+    }
+
+    @Test
+    void reported_weight_entry_of_zero_drains_only_dubbo_providers() {
+        registerNative("zero-entry", "1", "'metadata':{'weight':'0'}");
+        registerNacos("providers:shop.Off::", 1, "protocol=dubbo,weight=0");
+
+        assertNative("zero-entry", "available", "true");
+        assertEureka("zero-entry", "status metadata/weight", "UP", "0");
+        assertNative("providers:shop.Off::", "available", "false");
+    }
+
+    @Test
+    void consul_filter_accepts_the_upper_case_name_of_a_eureka_application() {
+        registerEureka("FILTERED", "'port':80");
+
+        assertConsul("filtered?filter=Service.Service==FILTERED", "Port", "80");
+        assertConsul("filtered?filter=Service.Service==filtered", "Port", "80");
+        assertConsul("filtered?filter=Service.Service!=FILTERED", "Port", "");
     }
 
     @Test

@@ -9,7 +9,9 @@ import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.common.Json;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -33,6 +35,8 @@ final class FilterExpression {
     private static final Pattern UNFOLDABLE =
             Pattern.compile("[\u1c80-\u1c8f]|-[^\\x00-\u1c7f]|-\\\\[^\\x00-\u1c7f]|\\\\x\\{");
 
+    private static final Set<String> SERVICE_NAMES =
+            Set.of("Service", "Service.Service", "ServiceName", "Checks.ServiceName");
     private static final int MAX_QUICK_LENGTH = 1024;
     private static final long ELEMENT_STEPS = 4;
 
@@ -247,6 +251,10 @@ final class FilterExpression {
             }
             if (field.type == FieldType.NUMBER || field.type == FieldType.BOOLEAN) {
                 throw syntaxError("Failed to coerce value \"" + value + "\" for selector \"" + field.text + "\"");
+            }
+            if (SERVICE_NAMES.contains(field.text) && value.equals(value.toUpperCase(Locale.ROOT))) {
+                // Filters that were written for earlier releases have Eureka's application names in upper case.
+                return test(field, isNot, false, found -> found.asText("").equalsIgnoreCase(value));
             }
             return test(field, isNot, false, found -> hasElement(found, value));
         }

@@ -56,14 +56,14 @@ record PrometheusRoutes(Registry registry) {
                         WorkerPools.RENDER);
     }
 
-    /** Accepts the values of a parameter that may be repeated, or everything if it has none. */
+    /** Accepts the values of a parameter that may be repeated, or everything if it has none or is {@code *}. */
     private static Predicate<String> filter(WebRequest request, String parameter, UnaryOperator<String> normalizer) {
         Set<String> values = request.query().all().stream()
                 .filter(field -> field.getKey().equalsIgnoreCase(parameter)
                         && !field.getValue().isEmpty())
                 .map(field -> normalizer.apply(field.getValue()))
                 .collect(Collectors.toSet());
-        return value -> values.isEmpty() || values.contains(value);
+        return value -> values.isEmpty() || values.contains("*") || values.contains(value);
     }
 
     private static ObjectNode targetGroup(Instance instance) {

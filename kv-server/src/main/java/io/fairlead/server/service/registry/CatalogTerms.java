@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The terms by which the catalog finds instances in a snapshot. Only their hashes are kept, so callers must verify
- * what they find. Ids are indexed withof a host, because thousands of hosts can use the same id, and one host can have
+ * what they find. Ids are indexed with a host, because thousands of hosts can use the same id, and one host can have
  * thousands of ids. All namespaces share the terms, as they share the nodes.
  *
  * <p>Most instances have no link to a node, and only two terms: their host, and their id within {@link

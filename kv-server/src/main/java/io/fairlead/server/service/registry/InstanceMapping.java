@@ -109,7 +109,7 @@ public final class InstanceMapping {
                         && instance.weight() == 1
                         && instance.reported().api() == NACOS)
                 : instance.weight() != 1 && !hasOperatorEntry;
-        double entry = usesField ? Double.NaN : parseWeight(instance.metadata().get(WEIGHT));
+        double entry = usesField ? Double.NaN : weightEntry(instance);
         return Double.isNaN(entry)
                 ? instance.weight()
                 : Math.min(
@@ -146,6 +146,12 @@ public final class InstanceMapping {
     public static boolean hasOperatorWeight(Instance instance) {
         Overrides overrides = instance.overridesOrNone();
         return overrides.weight() != null || overrides.metadata().containsKey(WEIGHT);
+    }
+
+    /** The weight in the metadata, or NaN. Spring treats a reported 0 as absent, whereas Dubbo stops calling. */
+    private static double weightEntry(Instance instance) {
+        double entry = parseWeight(instance.metadata().get(WEIGHT));
+        return entry == 0 && !isDubbo(instance) && !hasOperatorWeight(instance) ? Double.NaN : entry;
     }
 
     /** Returns NaN for anything but a plain decimal number. Lookups call this, so it avoids exceptions and patterns. */
@@ -189,7 +195,7 @@ public final class InstanceMapping {
         }
         double weight = weight(instance);
         // Callers use their default if the entry is absent or is not a number.
-        boolean isDefault = weight == 1 && !service.isScaled() && Double.isNaN(parseWeight(entries.get(WEIGHT)));
+        boolean isDefault = weight == 1 && !service.isScaled() && Double.isNaN(weightEntry(instance));
         if (!isDefault && translatesWeight(instance, reader, service)) {
             int integer = WeightScaler.toInteger(weight, isDubbo(instance) ? DUBBO_DEFAULT_WEIGHT : service.factor());
             entries = with(entries, WEIGHT, Integer.toString(weight == 0 ? 0 : integer));
