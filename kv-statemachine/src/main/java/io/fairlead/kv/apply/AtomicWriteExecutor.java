@@ -1,5 +1,6 @@
 package io.fairlead.kv.apply;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.Feature;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
@@ -16,9 +17,11 @@ import io.fairlead.kv.table.LeaseTable;
 import io.fairlead.kv.table.LimitTable.Exemption;
 import io.fairlead.kv.txn.Txns;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Executes an {@link AtomicWriteRequest}. The store must not write its batch to RocksDB partway through the request: a
@@ -136,13 +139,17 @@ public final class AtomicWriteExecutor {
         return !(writesBatchFirst && write.getGrantsCount() > 0)
                 && !attachesKeyToAnyLease(write.getTxn().getSuccessList(), write.getRevokesList())
                 && !attachesKeyToAnyLease(write.getTxn().getSuccessList(), releases)
-                && write.getRemovalsList().stream()
-                        .noneMatch(removal -> removal.getKey().isEmpty())
-                && write.getRemovalsList().stream()
-                                .map(Removal::getKey)
-                                .distinct()
-                                .count()
-                        == write.getRemovalsCount();
+                && hasDistinctKeys(write.getRemovalsList());
+    }
+
+    private static boolean hasDistinctKeys(List<Removal> removals) {
+        Set<ByteString> keys = new HashSet<>();
+        for (Removal removal : removals) {
+            if (removal.getKey().isEmpty() || !keys.add(removal.getKey())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static boolean attachesKeyToAnyLease(List<RequestOp> branch, List<Long> leases) {

@@ -224,17 +224,21 @@ final class CatalogQueries {
         String service = selection.service;
         KeyRange range = selection.range;
         boolean isFiltered = !rights.mayRead(range);
-        NodeScope host = hosts.of(request, all);
-        View view = new View(request, all.readableBy(rights, range), rights, host);
+
         boolean isPersonal =
                 isFiltered || (audience != Audience.ALL && NodeScope.mayWriteOnlySome(rights, selection.scope));
-        boolean dependsOnHost = audience == Audience.HOST
-                || "_agent".equals(request.query().get("near"))
-                || (audience == Audience.KNOWN_HOSTS
-                        && (isFiltered || !all.hasNode(host.node().name())));
+        NodeScope host = audience != Audience.ALL || isNearAgent(request) ? hosts.of(request, all) : null;
+        boolean dependsOnHost = host != null
+                && (audience == Audience.HOST
+                        || isNearAgent(request)
+                        || isFiltered
+                        || !all.hasNode(host.node().name()));
         // Members come and go without a new revision.
         String variant = (isPersonal ? rights.revision() + " " + rights.user() : "") + "\n"
-                + (dependsOnHost ? host.node().name() + " " + host.address() + " " + host.linksInstances() : "") + "\n"
+                + (host != null && dependsOnHost
+                        ? host.node().name() + " " + host.address() + " " + host.linksInstances()
+                        : "")
+                + "\n"
                 + all.members().hashCode() + "\n"
                 + (selection.scope.isDefault() ? "" : new String(range.from(), UTF_8));
         return cache.get(
@@ -246,7 +250,15 @@ final class CatalogQueries {
                                         all.snapshot().nodes().stream(),
                                         all.snapshot().instances())
                                 : all.instances(service),
-                        () -> renderer.apply(view))
+                        () -> renderer.apply(new View(
+                                request,
+                                all.readableBy(rights, range),
+                                rights,
+                                host == null ? hosts.of(request, all) : host)))
                 .thenApply(response -> ConsulResponses.markFiltered(isFiltered, rights, response));
+    }
+
+    private static boolean isNearAgent(WebRequest request) {
+        return "_agent".equals(request.query().get("near"));
     }
 }

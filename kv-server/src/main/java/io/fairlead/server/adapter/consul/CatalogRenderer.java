@@ -10,6 +10,7 @@ import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.service.registry.RegisteredInstance;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -58,10 +59,11 @@ final class CatalogRenderer {
 
     private record Query(String audience, String path, List<Map.Entry<String, String>> parameters) {
         long heapBytes() {
-            return 2L * (audience.length() + path.length())
-                    + parameters.stream()
-                            .mapToLong(field -> 128 + 2L * field.getValue().length())
-                            .sum();
+            long bytes = 2L * (audience.length() + path.length());
+            for (Map.Entry<String, String> field : parameters) {
+                bytes += 128 + 2L * field.getValue().length();
+            }
+            return bytes;
         }
     }
 
@@ -82,13 +84,13 @@ final class CatalogRenderer {
             String audience,
             Supplier<Stream<RegisteredInstance>> scope,
             Supplier<Document> document) {
-        Query query = new Query(
-                acceptsText(request) + audience,
-                request.path(),
-                request.query().all().stream()
-                        .filter(field -> KEY_PARAMETERS.contains(field.getKey()))
-                        .map(field -> Map.entry(field.getKey(), field.getValue()))
-                        .toList());
+        List<Map.Entry<String, String>> parameters = new ArrayList<>();
+        for (Map.Entry<String, String> field : request.query().all()) {
+            if (KEY_PARAMETERS.contains(field.getKey())) {
+                parameters.add(Map.entry(field.getKey(), field.getValue()));
+            }
+        }
+        Query query = new Query(acceptsText(request) + audience, request.path(), parameters);
         boolean wantsHeader = request.query().get("cached") != null;
         boolean isHit = wantsHeader && cache.contains(query, revision);
         Rendering rendering = new Rendering(request, scope, document);

@@ -99,7 +99,7 @@ final class ConsulNamespaces {
             body.elements().forEach(element -> addMentions(element, mentions));
         }
         for (Map.Entry<String, JsonNode> field : body.json().properties()) {
-            if (field.getKey().replace("_", "").equalsIgnoreCase(FIELD)) {
+            if (JsonBody.isSameName(field.getKey(), FIELD)) {
                 String name = body.child(field.getValue()).text();
                 if (!name.isEmpty()) {
                     mentions.add(new Mention("field", field.getKey(), name));

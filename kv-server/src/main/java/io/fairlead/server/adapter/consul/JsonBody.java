@@ -16,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * A JSON request body, or a value within one. Field names may be written as {@code EnableTagOverride} or
@@ -52,15 +51,19 @@ record JsonBody(JsonNode json, Warnings warnings) {
         return name.replace("_", "").toLowerCase(Locale.ROOT);
     }
 
+    static boolean isSameName(String one, String other) {
+        return one.replace("_", "").equalsIgnoreCase(other.replace("_", ""));
+    }
+
     /** Returns a field, which may be missing. */
     JsonBody get(String name) {
         JsonNode exact = require(json.isObject(), "an object").path(name);
         if (!exact.isMissingNode() || !json.isObject()) {
             return child(exact.isNull() ? MissingNode.getInstance() : exact);
         }
-        String wanted = normalize(name);
+
         for (Map.Entry<String, JsonNode> field : json.properties()) {
-            if (normalize(field.getKey()).equals(wanted) && !field.getValue().isNull()) {
+            if (isSameName(field.getKey(), name) && !field.getValue().isNull()) {
                 return child(field.getValue());
             }
         }
@@ -69,7 +72,7 @@ record JsonBody(JsonNode json, Warnings warnings) {
 
     /** Whether a field is there, even if it is null. */
     boolean has(String name) {
-        return json.propertyStream().anyMatch(field -> normalize(field.getKey()).equals(normalize(name)));
+        return json.propertyStream().anyMatch(field -> isSameName(field.getKey(), name));
     }
 
     boolean isPresent() {
@@ -122,7 +125,9 @@ record JsonBody(JsonNode json, Warnings warnings) {
     }
 
     List<JsonBody> elements() {
-        return require(json.isArray(), "a list").valueStream().map(this::child).toList();
+        return require(json.isArray(), "a list").isEmpty()
+                ? List.of()
+                : json.valueStream().map(this::child).toList();
     }
 
     Map<String, String> asStringMap() {
@@ -160,12 +165,10 @@ record JsonBody(JsonNode json, Warnings warnings) {
 
     /** A copy of the object without these fields. */
     JsonBody without(String... names) {
-        List<String> removed = Stream.of(names).map(JsonBody::normalize).toList();
-        ObjectNode copy = Json.MAPPER.createObjectNode();
-        asObject()
-                .propertyStream()
-                .filter(field -> !removed.contains(normalize(field.getKey())))
-                .forEach(field -> copy.set(field.getKey(), field.getValue()));
+        ObjectNode copy = Json.MAPPER.createObjectNode().setAll(asObject());
+        for (String name : names) {
+            copy.properties().removeIf(field -> isSameName(field.getKey(), name));
+        }
         return child(copy);
     }
 }

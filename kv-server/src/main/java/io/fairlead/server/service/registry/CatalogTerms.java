@@ -1,6 +1,8 @@
 package io.fairlead.server.service.registry;
 
-import java.util.stream.IntStream;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -67,11 +69,12 @@ public final class CatalogTerms {
             int ofId = service(ANY_HOST, instance.id());
             return ofHost == ofId ? new int[] {ofHost} : new int[] {ofHost, ofId};
         }
-        IntStream.Builder terms = IntStream.builder();
+        Set<Integer> terms = new LinkedHashSet<>();
         if (instance.node() == null) {
-            terms.add(all(node)).add(service(ANY_HOST, instance.id()));
+            Collections.addAll(terms, all(node), service(ANY_HOST, instance.id()));
         } else {
-            hostsOf(instance).forEach(host -> terms.add(all(host)).add(service(host, instance.serviceId())));
+            hostsOf(instance)
+                    .forEach(host -> Collections.addAll(terms, all(host), service(host, instance.serviceId())));
         }
         for (String id : CatalogChecks.ids(instance)) {
             if (!CatalogChecks.isImplicitId(instance, id)) {
@@ -82,7 +85,12 @@ public final class CatalogTerms {
                 && (instance.node() == null || !instance.node().inheritsAddress())) {
             terms.add(host(instance.host()));
         }
-        return terms.build().distinct().toArray();
+        int[] distinct = new int[terms.size()];
+        int count = 0;
+        for (int term : terms) {
+            distinct[count++] = term;
+        }
+        return distinct;
     }
 
     /** The hosts within which an instance is found. */

@@ -95,12 +95,12 @@ public record InstanceKey(String namespace, String group, String service, String
 
     /** The instance's key in the store. */
     ByteString storeKey() {
-        return ByteString.copyFromUtf8(KEY_PREFIX + path());
+        return ByteString.copyFromUtf8(KEY_PREFIX.concat(path()));
     }
 
     /** The escaped names, separated by slashes: the store key without its prefix. */
     String path() {
-        return prefix(namespace, group, service).substring(KEY_PREFIX.length()) + escape(id);
+        return String.join("/", escape(namespace), escape(group), escape(service), escape(id));
     }
 
     /** The instance's key in the store, for permission checks. */
@@ -202,10 +202,12 @@ public record InstanceKey(String namespace, String group, String service, String
     }
 
     private static String unescape(String escaped) {
-        return escaped.replace("%2F", "/").replace("%25", "%");
+        return escaped.indexOf('%') < 0 ? escaped : escaped.replace("%2F", "/").replace("%25", "%");
     }
 
     private static String escape(String name) {
-        return name.replace("%", "%25").replace("/", "%2F");
+        return name.indexOf('%') < 0 && name.indexOf('/') < 0
+                ? name
+                : name.replace("%", "%25").replace("/", "%2F");
     }
 }

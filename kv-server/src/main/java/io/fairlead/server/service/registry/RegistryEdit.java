@@ -2,6 +2,7 @@ package io.fairlead.server.service.registry;
 
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Rights;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,7 +27,10 @@ public final class RegistryEdit {
     private final RegistrySnapshot original;
     private final Map<InstanceKey, Entry> entries = new LinkedHashMap<>();
     private RegistrySnapshot current;
-    private RegistrySnapshot.@Nullable Builder next;
+
+    /** Changes that {@link #current} lacks. Most edits never read their own changes. */
+    private final List<Entry> pending = new ArrayList<>();
+
     private boolean isStale;
 
     /** What the edit has read of one key, and what it does to it. */
@@ -76,9 +80,11 @@ public final class RegistryEdit {
 
     /** The registry with the changes so far. It is not filtered by the caller's permissions. */
     public RegistrySnapshot snapshot() {
-        if (next != null) {
+        if (!pending.isEmpty()) {
+            RegistrySnapshot.Builder next = new RegistrySnapshot.Builder(current);
+            pending.forEach(entry -> apply(entry.stored.key(), entry.value, next));
+            pending.clear();
             current = next.build();
-            next = null;
         }
         return current;
     }
@@ -147,7 +153,10 @@ public final class RegistryEdit {
         entry.kind = kind;
         entry.value = value;
         entry.permission = key;
-        next = next == null ? new RegistrySnapshot.Builder(current) : next;
+        pending.add(entry);
+    }
+
+    private void apply(InstanceKey key, @Nullable Instance value, RegistrySnapshot.Builder next) {
         var unused = next.remove(key, 0);
         if (value == null) {
             return;

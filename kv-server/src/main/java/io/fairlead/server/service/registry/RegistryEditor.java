@@ -4,12 +4,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
+import io.fairlead.kv.proto.Compare;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.service.registry.RegistryEdit.Entry;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -106,28 +108,26 @@ public final class RegistryEditor {
 
     private <T> CompletionStage<Optional<Prepared<T>>> toWrite(Caller caller, Draft<T> draft) {
         RegistryEdit edit = draft.edit;
-        List<Entry> written =
-                edit.entries().stream().filter(entry -> entry.kind != null).toList();
-        for (Entry entry : written) {
-            if (!edit.mayWrite(entry.permission)) {
+        for (Entry entry : edit.entries()) {
+            if (entry.kind != null && !edit.mayWrite(entry.permission)) {
                 return registry.authorizeWrite(caller, entry.permission).thenApply(grantedSince -> Optional.empty());
             }
         }
-        List<InstanceChange> changes =
-                written.stream().map(entry -> entry.toChange(writer)).toList();
-        AtomicWriteRequest.Builder write = InstanceChange.toWrite(changes);
+        List<InstanceChange> changes = new ArrayList<>();
+        List<Compare> reads = new ArrayList<>();
+        List<String> nodes = new ArrayList<>();
         for (Entry entry : edit.entries()) {
             if (entry.kind == null) {
-                write.getTxnBuilder()
-                        .addCompare(
-                                StoreOps.unchanged(entry.stored.recordKey().toStringUtf8(), entry.stored.revision()));
+                reads.add(StoreOps.unchanged(entry.stored.recordKey().toStringUtf8(), entry.stored.revision()));
+                continue;
+            }
+            changes.add(entry.toChange(writer));
+            if (entry.stored.key().isNode()) {
+                nodes.add(entry.stored.key().service());
             }
         }
-        List<String> nodes = written.stream()
-                .map(entry -> entry.stored.key())
-                .filter(InstanceKey::isNode)
-                .map(InstanceKey::service)
-                .toList();
+        AtomicWriteRequest.Builder write = InstanceChange.toWrite(changes);
+        write.getTxnBuilder().addAllCompare(reads);
         Prepared<T> prepared = new Prepared<>(draft.result, write.build(), nodes);
         return writer.prepare(caller, changes)
                 .thenApply(isCurrent -> isCurrent ? Optional.of(prepared) : Optional.empty());
