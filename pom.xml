@@ -55,6 +55,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp> <!-- makes builds reproducible; the release date -->
 
+    <asm.version>9.10.1</asm.version>
     <assertj.version>3.27.7</assertj.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <awaitility.version>4.3.0</awaitility.version>

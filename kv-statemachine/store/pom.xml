@@ -101,7 +101,7 @@
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <dependencies>
-          <dependency><groupId>org.ow2.asm</groupId><artifactId>asm-commons</artifactId><version>9.10.1</version></dependency>
+          <dependency><groupId>org.ow2.asm</groupId><artifactId>asm-commons</artifactId><version>${asm.version}</version></dependency>
         </dependencies>
         <executions>
           <execution>

@@ -5,9 +5,10 @@
   <fileSets>
     <fileSet><directory>src/dist/bin</directory><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode><lineEnding>unix</lineEnding></fileSet>
     <fileSet><directory>src/dist/lib/scripts</directory><outputDirectory>lib/scripts</outputDirectory><fileMode>0644</fileMode><lineEnding>unix</lineEnding></fileSet>
+    <fileSet><directory>${project.build.directory}/rewritten</directory><outputDirectory>lib</outputDirectory><fileMode>0644</fileMode></fileSet>
     <fileSet><directory>src/dist/conf</directory><outputDirectory>conf</outputDirectory></fileSet>
     <fileSet><directory>src/dist/monitoring</directory><outputDirectory>monitoring</outputDirectory></fileSet>
-    <fileSet><directory>src/dist</directory><outputDirectory>.</outputDirectory><includes><include>README.md</include><include>Dockerfile</include><include>.dockerignore</include><include>compose.yaml</include><include>kubernetes/**</include></includes></fileSet>
+    <fileSet><directory>src/dist</directory><outputDirectory>.</outputDirectory><includes><include>README.md</include><include>lib/defaults.options</include><include>Dockerfile</include><include>.dockerignore</include><include>compose.yaml</include><include>kubernetes/**</include></includes></fileSet>
     <fileSet><directory>${project.basedir}/../..</directory><outputDirectory>.</outputDirectory><includes><include>LICENSE</include><include>CHANGELOG.md</include><include>CONTRIBUTING.md</include><include>SECURITY.md</include></includes></fileSet>
     <fileSet><directory>${project.build.directory}</directory><outputDirectory>.</outputDirectory><includes><include>THIRD-PARTY-NOTICES.txt</include></includes></fileSet>
     <!-- The manual, with the sources of its examples but without what running them leaves behind. -->
@@ -28,7 +29,17 @@
     </fileSet>
   </fileSets>
   <dependencySets>
-    <dependencySet><outputDirectory>lib</outputDirectory><useProjectArtifact>false</useProjectArtifact><scope>runtime</scope></dependencySet>
+    <dependencySet>
+      <outputDirectory>lib</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <scope>runtime</scope>
+      <excludes> <!-- These come from target/rewritten. -->
+        <exclude>io.fairlead:raft-core</exclude>
+        <exclude>io.fairlead:raft-transport-netty</exclude>
+        <exclude>io.fairlead:kv-statemachine</exclude>
+        <exclude>io.fairlead:kv-server</exclude>
+      </excludes>
+    </dependencySet>
     <dependencySet>
       <outputDirectory>lib/native</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>

@@ -28,7 +28,7 @@ ENV ETCD_DATA_DIR=/var/lib/fairlead/data \
 USER 65532:0
 VOLUME /var/lib/fairlead
 EXPOSE 2379 2380
-ENTRYPOINT ["/usr/lib/fairlead/java/bin/java", \
+ENTRYPOINT ["/usr/lib/fairlead/java/bin/java", "@/usr/lib/fairlead/lib/defaults.options", \
   "@/usr/lib/fairlead/conf/jvm.options", "@/usr/lib/fairlead/lib/member.arguments"]
 HEALTHCHECK --start-period=60s \
   CMD ["/usr/lib/fairlead/java/bin/java", "@/usr/lib/fairlead/lib/health.arguments", "http://127.0.0.1:2381/livez"]

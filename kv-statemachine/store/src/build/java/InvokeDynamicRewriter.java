@@ -5,6 +5,7 @@ import static org.objectweb.asm.Opcodes.ACC_STATIC;
 import static org.objectweb.asm.Opcodes.ACC_SYNTHETIC;
 
 import java.io.BufferedOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.lang.invoke.MethodType;
 import java.nio.file.Files;
@@ -50,9 +51,15 @@ public final class InvokeDynamicRewriter {
 
     private InvokeDynamicRewriter() {}
 
-    /** Rewrites the jar {@code args[0]} in place. */
+    /** Rewrites the jars of the class path {@code args[0]} in place. */
     public static void main(String[] args) throws IOException {
-        Map<String, byte[]> files = readJar(Path.of(args[0]));
+        for (String jar : args[0].split(File.pathSeparator, -1)) {
+            rewrite(Path.of(jar));
+        }
+    }
+
+    private static void rewrite(Path jar) throws IOException {
+        Map<String, byte[]> files = readJar(jar);
         Map<String, ClassNode> classes = new TreeMap<>();
         files.forEach((name, bytes) -> {
             if (name.endsWith(".class")) {
@@ -78,7 +85,7 @@ public final class InvokeDynamicRewriter {
             type.accept(writer);
             files.put(type.name + ".class", writer.toByteArray());
         }
-        writeJar(Path.of(args[0]), files);
+        writeJar(jar, files);
     }
 
     private static Map<String, byte[]> readJar(Path path) throws IOException {

@@ -14,7 +14,7 @@ signals=
 env --default-signal=INT true 2>/dev/null && signals="env --default-signal=INT"
 # Java 17 ignores the class archive of a copied installation. -Xlog suppresses the harmless warning.
 # shellcheck disable=SC2086
-exec $signals "$java" "-Xmx${heap}m" $options "$natives" ${classes:+"$classes" "-Xlog:cds*=off"} \
+exec $signals "$java" "$defaults" "-Xmx${heap}m" $options "$natives" ${classes:+"$classes" "-Xlog:cds*=off"} \
   "-XX:OnOutOfMemoryError=echo '$advice'" ${FAIRLEAD_JAVA_OPTS:-} \
   ${log:+"-Dlogback.configurationFile=$log"} \
   "$main" "$@"

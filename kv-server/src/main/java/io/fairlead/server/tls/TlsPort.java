@@ -3,6 +3,7 @@ package io.fairlead.server.tls;
 import io.fairlead.raft.netty.Tls;
 import io.fairlead.server.StartException;
 import io.fairlead.server.common.Internal;
+import io.fairlead.server.common.JitCompiler;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
@@ -22,6 +23,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -32,6 +34,11 @@ import org.jspecify.annotations.Nullable;
  * such short messages (decision 14).
  */
 public final class TlsPort {
+
+    private static final List<String> CHACHA20 = List.of(
+            "TLS_CHACHA20_POLY1305_SHA256",
+            "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
+            "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
     private static final int MAX_THREADS = 4;
     private static final long IDLE_SECONDS = 10;
     /** Runs peer handshakes. Few members connect at a time, and idle threads exit. */
@@ -175,6 +182,15 @@ public final class TlsPort {
     private SslContext build(SslContextBuilder builder, String... protocols) {
         if (!encryption.ciphers().isEmpty()) {
             builder.ciphers(encryption.ciphers(), SupportedCipherSuiteFilter.INSTANCE);
+        } else if (JitCompiler.isQuickOnly()) {
+            // Only the optimizing compiler uses the CPU's AES instructions. Without them, ChaCha20 is five times as
+            // fast.
+            builder.ciphers(
+                    null,
+                    (none, defaults, supported) -> Stream.concat(
+                                    CHACHA20.stream().filter(supported::contains), defaults.stream())
+                            .distinct()
+                            .toArray(String[]::new));
         }
         if (protocols.length > 0) {
             builder.applicationProtocolConfig(new ApplicationProtocolConfig(

@@ -193,7 +193,12 @@ public final class Catalog {
     }
 
     private Optional<Node> member(String name) {
-        return members.stream().filter(member -> member.isNamed(name)).findFirst();
+        for (Node member : members) {
+            if (member.isNamed(name)) {
+                return Optional.of(member);
+            }
+        }
+        return Optional.empty();
     }
 
     /** The names of the nodes, in order. {@link #node} returns null for those that the user may not see. */

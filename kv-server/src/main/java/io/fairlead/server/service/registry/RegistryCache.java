@@ -59,6 +59,7 @@ final class RegistryCache implements WatchListener {
     private final Replica replica;
     private final long minReloadBacklog;
     private final IndexAllowance.Index index;
+    private final FleetSizeWarning sizeWarning = new FleetSizeWarning();
     private final Clock clock;
     private final Worker worker;
     private final SelfPreservation selfPreservation;
@@ -256,6 +257,11 @@ final class RegistryCache implements WatchListener {
     private void publish(RegistrySnapshot next, long revision) {
         state = new State(next, revision);
         index.markCurrent(revision);
+        if (sizeWarning.isDue(next.heapBytes())) {
+            sizeWarning.check(next.unsortedServices()
+                    .mapToInt(service -> service.instances().size())
+                    .sum());
+        }
         waiters.removeIf(this::tryComplete);
     }
 
