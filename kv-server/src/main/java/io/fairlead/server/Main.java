@@ -1,5 +1,6 @@
 package io.fairlead.server;
 
+import io.fairlead.server.bootstrap.HeapSizer;
 import io.fairlead.server.bootstrap.SystemdNotifier;
 import io.fairlead.server.logging.MemberLog;
 import io.fairlead.server.logging.Secrets;
@@ -52,6 +53,7 @@ public final class Main {
         if (config == null) {
             return;
         }
+        HeapSizer.start();
         ServerProcess process = new ServerProcess(program, config);
         if (!process.start()) {
             return;

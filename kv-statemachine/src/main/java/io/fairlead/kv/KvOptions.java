@@ -26,15 +26,13 @@ public record KvOptions(
 
     /**
      * Returns settings for a maximum heap size of {@code maxBytes}, on a machine with about four times that much
-     * memory. From 256 MiB the result equals the {@linkplain #defaults defaults}.
+     * memory. For 256 MiB the result equals the {@linkplain #defaults defaults}.
      */
     public static KvOptions forHeap(long maxBytes) {
-        // Caches fill up with deleted keys too. Blocks are not compressed, so the page cache serves a larger store.
-        long cacheBytes = Math.min(maxBytes / 4, 64L << 20);
         return new KvOptions(
-                cacheBytes,
+                maxBytes / 4,
                 Math.max(4L << 20, Math.min(maxBytes / 16, 16L << 20)), // Inserts into larger memtables are slower.
-                cacheBytes,
+                Math.min(maxBytes / 4, 256L << 20),
                 COMPACTION_BATCH,
                 COMPACTION_PAUSE_MILLIS);
     }

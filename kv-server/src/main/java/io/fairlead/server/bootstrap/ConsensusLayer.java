@@ -20,6 +20,7 @@ import io.fairlead.raft.spi.Workers;
 import io.fairlead.server.ClusterMember;
 import io.fairlead.server.ServerConfig;
 import io.fairlead.server.Version;
+import io.fairlead.server.common.JitCompiler;
 import io.fairlead.server.logging.KnownNames;
 import io.fairlead.server.members.LearnerPromoter;
 import io.fairlead.server.members.Members;
@@ -104,7 +105,7 @@ public record ConsensusLayer(
         Membership membership = membership(config);
         KvStateMachine machine = KvStateMachine.open(
                 config.dataDirectory().resolve("kv"),
-                KvOptions.forHeap(Runtime.getRuntime().maxMemory())
+                storeOptions()
                         .withCompaction(
                                 config.rules().compactionBatchLimit(),
                                 config.rules().compactionSleepInterval()));
@@ -222,6 +223,21 @@ public record ConsensusLayer(
         } catch (IOException e) {
             LOG.warn("cannot save a member's name in the data directory: name={} cause={}", name, e.toString());
         }
+    }
+
+    /**
+     * Caches fill up with deleted keys too, and the page cache has the same uncompressed blocks. So they grow with the
+     * heap only on a member that is set up for peak throughput.
+     */
+    private static KvOptions storeOptions() {
+        KvOptions full = KvOptions.forHeap(Runtime.getRuntime().maxMemory());
+        long maxCacheBytes = JitCompiler.isQuickOnly() ? 16 << 20 : Long.MAX_VALUE;
+        return new KvOptions(
+                Math.min(full.blockCacheBytes(), maxCacheBytes),
+                full.memtableBytes(),
+                Math.min(full.keyCacheBytes(), maxCacheBytes),
+                full.compactionBatch(),
+                full.compactionPauseMillis());
     }
 
     /** Builds the Raft configuration. Queues and the log cache are limited to a share of the heap. */
