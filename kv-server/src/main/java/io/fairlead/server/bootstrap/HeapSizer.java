@@ -11,7 +11,7 @@ import java.util.TimerTask;
 /**
  * Keeps G1's heap proportional to the live data. G1 resizes the heap at the end of marking, when it still counts the
  * garbage as used. Fixed free ratios therefore either enlarge the heap in every cycle, or let marking run all the time.
- * This class lets the heap grow only while collections fail to bring the old generation below the marking threshold.
+ * This class lets the heap grow only while most collections find the old generation above the marking threshold.
  *
  * <p><b>Threads:</b> its own timer.
  */
@@ -22,20 +22,23 @@ public final class HeapSizer {
     private static final long INTERVAL_MILLIS = 500;
 
     /** More young collections than a cycle usually takes, including its first mixed collections. */
-    private static final int MAX_COLLECTIONS_ABOVE_THRESHOLD = 12;
+    private static final int MAX_PRESSURE = 12;
 
     private final int thresholdPercent;
-    private long collectionsWhenBelow;
+    private long lastCollections;
+
+    /** The recent collections above the threshold, less those below it. */
+    private long pressure;
 
     HeapSizer(int thresholdPercent) {
         this.thresholdPercent = thresholdPercent;
     }
 
     boolean shouldGrow(long oldBytes, long heapBytes, long collections) {
-        if (oldBytes * 100 < heapBytes * thresholdPercent) {
-            collectionsWhenBelow = collections;
-        }
-        return collections - collectionsWhenBelow > MAX_COLLECTIONS_ABOVE_THRESHOLD;
+        int direction = oldBytes * 100 < heapBytes * thresholdPercent ? -1 : 1;
+        pressure = Math.max(0, Math.min(pressure + direction * (collections - lastCollections), MAX_PRESSURE + 1L));
+        lastCollections = collections;
+        return pressure > MAX_PRESSURE;
     }
 
     /** Starts sizing, unless the operator has chosen another collector, an adaptive threshold or the free ratios. */
@@ -67,7 +70,7 @@ public final class HeapSizer {
                     vm.setVMOption(MIN_FREE, "50");
                 } else {
                     vm.setVMOption(MIN_FREE, "20");
-                    vm.setVMOption(MAX_FREE, "30");
+                    vm.setVMOption(MAX_FREE, "35");
                 }
             }
         };

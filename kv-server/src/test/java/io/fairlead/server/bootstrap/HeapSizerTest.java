@@ -2,6 +2,7 @@ package io.fairlead.server.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class HeapSizerTest {
@@ -22,5 +23,11 @@ class HeapSizerTest {
         assertThat(sizer.shouldGrow(70, 100, 105)).isFalse();
         assertThat(sizer.shouldGrow(70, 100, 120)).isTrue();
         assertThat(sizer.shouldGrow(70, 140, 121)).isFalse();
+    }
+
+    @Test
+    void heap_grows_if_each_cycle_ends_only_just_below_the_threshold() {
+        assertThat(IntStream.range(0, 40).anyMatch(count -> sizer.shouldGrow(59 + count % 4, 100, count)))
+                .isTrue();
     }
 }
