@@ -4,7 +4,7 @@ name: fairlead
 
 x-member: &member
   image: fairlead
-  build: .
+  pull_policy: never
   restart: unless-stopped
   read_only: true
   tmpfs: /tmp
@@ -24,6 +24,7 @@ x-cluster: &cluster
 services:
   n1:
     <<: *member
+    build: . # Only here, because concurrent builds of one image can fail.
     environment: { <<: *cluster, ETCD_NAME: n1, ETCD_ADVERTISE_CLIENT_URLS: "http://127.0.0.1:2379" }
     ports: ["127.0.0.1:2379:2379"]
     volumes: [n1:/var/lib/fairlead]

@@ -58,7 +58,7 @@ public final class SettingSources {
 
     /**
      * For {@code kv-server}, a flag that conflicts with an {@code ETCD_} variable only causes a warning, because it did
-     * not read those variables originally.
+     * not read those variables originally. The same applies to {@code etcd} in the image, which sets such variables itself.
      */
     private Map<Option, SettingAssignment> merge(
             Map<Option, SettingAssignment> variables, Map<Option, SettingAssignment> flags) {
@@ -67,6 +67,7 @@ public final class SettingSources {
         flags.forEach((setting, flag) -> {
             SettingAssignment variable = variables.get(setting);
             if (variable != null
+                    && !(program == Program.ETCD && ImageDefaults.IS_IN_IMAGE)
                     && variable.source().startsWith(program.prefixes().get(0))) {
                 throw new StartException(
                         flag.source() + " is set both as a flag and as " + variable.source() + ": remove one of them");
@@ -97,6 +98,9 @@ public final class SettingSources {
         others.forEach(other -> ignored.add(other.source()));
         if (!ignored.isEmpty()) {
             warnings.add("--config-file is the only source of options, so these are ignored: " + ignored);
+        }
+        if (ImageDefaults.IS_IN_IMAGE) {
+            ImageDefaults.addTo(given, warnings);
         }
         return given.values();
     }

@@ -1,14 +1,20 @@
 package io.fairlead.cli.backup;
 
+import io.fairlead.cli.kvctl.file.FileErrors;
 import io.fairlead.kv.KvRestore;
 import io.fairlead.server.RestoredCluster;
 import io.fairlead.server.StartException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -44,7 +50,9 @@ public final class BackupTool {
             if (failure instanceof IOException
                     || failure instanceof UncheckedIOException
                     || failure instanceof StartException) {
-                command.getErr().println("kv-backup: " + failure.getMessage());
+                command.getErr()
+                        .println("kv-backup: "
+                                + (failure instanceof IOException e ? FileErrors.describe(e) : failure.getMessage()));
                 return FAILED;
             }
             throw failure;
@@ -61,7 +69,7 @@ public final class BackupTool {
         int status = 0;
         for (Path file : files) {
             try {
-                KvRestore.Content content = KvRestore.verify(file);
+                KvRestore.Content content = KvRestore.verify(BackupStreams.fileOrInput(file, System.in));
                 out().printf("%s: ok, revisions %d to %d%n", file, content.oldest(), content.newest());
             } catch (IOException e) {
                 out().println(e.getMessage());
@@ -72,12 +80,47 @@ public final class BackupTool {
         return status;
     }
 
+    @Command(description = "Lists the files in a backup directory, sorted by name.")
+    void list(@Parameters(paramLabel = "DIR", description = "The backup directory.") Path directory)
+            throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            files.filter(Files::isRegularFile).sorted().forEach(out()::println);
+        }
+        out().flush();
+    }
+
+    @Command(description = "Verifies a backup and copies it, for example into or out of a container.")
+    void copy(
+            @Parameters(paramLabel = "FROM", description = "A backup file, or - for standard input.") Path from,
+            @Parameters(paramLabel = "TO", description = "A new file, or - for standard output.") Path to)
+            throws IOException {
+        if (to.equals(BackupStreams.STANDARD)) {
+            Path file = BackupStreams.fileOrInput(from, System.in);
+            KvRestore.Content unused = KvRestore.verify(file);
+            Files.copy(file, BackupStreams.output(System.out));
+            return;
+        }
+        if (Files.exists(to)) {
+            throw new IOException(to + " already exists: specify a new file");
+        }
+        try (InputStream in = from.equals(BackupStreams.STANDARD) ? System.in : Files.newInputStream(from)) {
+            Path draft = BackupStreams.receive(
+                    in, Files.createDirectories(to.toAbsolutePath().resolveSibling(".")));
+            KvRestore.Content unused = KvRestore.verify(draft);
+            try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
+                channel.force(true);
+            }
+            Files.move(draft, to);
+        }
+    }
+
     @Command(description = "Restores a backup into the data directories of a new cluster.")
     int restore(
             @Parameters(
                             paramLabel = "FILE",
-                            description = "A backup file, or the data directory of a stopped etcd member.")
-                    Path file,
+                            description =
+                                    "A backup file, - for standard input, or the data directory of a stopped etcd member.")
+                    Path source,
             @Parameters(
                             paramLabel = "DIR",
                             description = "The directory in which one data directory per member is created.")
@@ -98,6 +141,7 @@ public final class BackupTool {
                     String token,
             @Mixin RestoreOptions restoreOptions)
             throws IOException {
+        Path file = BackupStreams.fileOrInput(source, System.in);
         List<Path> dataDirectories = RestoredCluster.restore(
                 file, restoreOptions.toRestoreParameters(file), initialCluster, token, directory);
         dataDirectories.forEach(data -> out().println("created " + data));

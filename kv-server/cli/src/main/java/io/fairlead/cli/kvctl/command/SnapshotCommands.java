@@ -1,5 +1,6 @@
 package io.fairlead.cli.kvctl.command;
 
+import io.fairlead.cli.backup.BackupStreams;
 import io.fairlead.cli.backup.RestoreOptions;
 import io.fairlead.cli.kvctl.client.ClientStream;
 import io.fairlead.cli.kvctl.client.ClusterClient;
@@ -44,7 +45,10 @@ public final class SnapshotCommands {
             description = "Downloads a snapshot from one member and verifies it.",
             footer = {"  kvctl snapshot save now.db", "  kvctl --endpoints 10.0.0.1:2379 snapshot save now.db"})
     void save(
-            @Parameters(paramLabel = "FILE", description = "The file to write. An existing file is replaced.")
+            @Parameters(
+                            paramLabel = "FILE",
+                            description = "The file to write. An existing file is replaced. With -, the snapshot"
+                                    + " goes to standard output and is not verified.")
                     Path file) {
         ClusterClient client = session.client();
         if (client.endpoints().size() > 1) {
@@ -55,11 +59,15 @@ public final class SnapshotCommands {
                             + client.endpoints().get(0) + " snapshot save "
                             + file);
         }
+        if (file.equals(BackupStreams.STANDARD)) {
+            saveToOutput(client);
+            return;
+        }
         Path target = file.toAbsolutePath();
         Path unfinished = target.resolveSibling(target.getFileName() + ".part");
         String version;
         try (TempPath draft = new TempPath(unfinished)) {
-            version = download(client, unfinished);
+            version = download(client, Files.newOutputStream(unfinished));
             KvRestore.Content unused = KvRestore.verify(unfinished);
             draft.moveTo(target);
         } catch (IOException e) {
@@ -71,11 +79,25 @@ public final class SnapshotCommands {
         }
     }
 
-    private String download(ClusterClient client, Path file) throws IOException {
+    private void saveToOutput(ClusterClient client) {
+        if (session.terminal().isStdoutTty()) {
+            throw new CommandException(
+                    CommandException.BAD_ARGUMENTS,
+                    "cannot write a snapshot to a terminal: redirect the output, and run docker or kubectl without -t");
+        }
+        try {
+            String unused =
+                    download(client, BackupStreams.output(session.terminal().out()));
+        } catch (IOException e) {
+            throw new CommandException(CommandException.FAILED, "cannot save the snapshot: " + FileErrors.describe(e));
+        }
+    }
+
+    private String download(ClusterClient client, OutputStream target) throws IOException {
         String version = "";
-        try (ClientStream<SnapshotResponse> parts =
-                        client.openStream("etcdserverpb.Maintenance/Snapshot", SnapshotResponse.parser());
-                OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), 1 << 20)) {
+        try (OutputStream out = new BufferedOutputStream(target, 1 << 20);
+                ClientStream<SnapshotResponse> parts =
+                        client.openStream("etcdserverpb.Maintenance/Snapshot", SnapshotResponse.parser())) {
             parts.send(SnapshotRequest.getDefaultInstance());
             parts.halfClose();
             SnapshotResponse part = parts.awaitNextResponse();
@@ -97,7 +119,8 @@ public final class SnapshotCommands {
             footer = {"  kvctl snapshot status now.db", "  kvctl snapshot status now.db -w table"})
     void status(@Parameters(paramLabel = "FILE", description = "The snapshot file.") Path file) {
         try {
-            session.print(new StatusResult(BackupFigures.of(file)));
+            session.print(new StatusResult(BackupFigures.of(
+                    BackupStreams.fileOrInput(file, session.terminal().in()))));
         } catch (IOException e) {
             throw new CommandException(CommandException.FAILED, FileErrors.describe(e));
         }
@@ -154,8 +177,9 @@ public final class SnapshotCommands {
     void restore(
             @Parameters(
                             paramLabel = "FILE",
-                            description = "A snapshot file, or the data directory of a stopped etcd member.")
-                    Path file,
+                            description =
+                                    "A snapshot file, - for standard input, or the data directory of a stopped etcd member.")
+                    Path source,
             @Option(
                             names = "--name",
                             paramLabel = "NAME",
@@ -211,6 +235,7 @@ public final class SnapshotCommands {
         String cluster = initialCluster == null ? name + "=" + peerUrl : initialCluster;
         Path target = data == null ? Path.of(name + ".fairlead") : data;
         try {
+            Path file = BackupStreams.fileOrInput(source, session.terminal().in());
             List<Path> dataDirectories = List.of(target);
             try (ProgressBar progress = new ProgressBar(session.terminal(), "key changes restored", 0)) {
                 if (all == null) {

@@ -54,8 +54,11 @@ public final class Keyboard implements AutoCloseable {
         }
     }
 
-    /** Runs {@code stty} on standard input. Has no effect if standard input is not a terminal. */
-    static void runStty(String... settings) {
+    /** Runs {@code stty} on standard input. Has no effect if standard input is not a terminal.
+     *
+     * @return false if there is no {@code stty}, as in the container image
+     */
+    static boolean runStty(String... settings) {
         List<String> command = new ArrayList<>(List.of("stty"));
         command.addAll(List.of(settings));
         try {
@@ -65,9 +68,10 @@ public final class Keyboard implements AutoCloseable {
                     .start()
                     .waitFor();
         } catch (IOException e) {
-            // Without stty, typed characters are still echoed.
+            return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        return true;
     }
 }

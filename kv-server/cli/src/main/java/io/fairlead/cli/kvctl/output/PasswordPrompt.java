@@ -1,5 +1,7 @@
 package io.fairlead.cli.kvctl.output;
 
+import java.io.Console;
+
 /** Reads a password from the terminal without echo. */
 public final class PasswordPrompt {
     private PasswordPrompt() {}
@@ -7,7 +9,12 @@ public final class PasswordPrompt {
     /** Reads a password without showing it. */
     public static String read(Terminal terminal, String question) {
         terminal.out().flush();
-        Keyboard.runStty("-echo"); // Disable echo before the prompt, so that early keystrokes are not shown.
+        // Disable echo before the prompt, so that early keystrokes are not shown.
+        Console console = Keyboard.runStty("-echo") || !terminal.isStdoutTty() ? null : System.console();
+        if (console != null) {
+            char[] password = console.readPassword("%s", question);
+            return password == null ? "" : new String(password);
+        }
         terminal.err().print(question);
         terminal.err().flush();
         try {
