@@ -1,28 +1,15 @@
 package io.fairlead.server;
 
-import io.fairlead.kv.FeatureLevel;
-import io.fairlead.kv.KvOptions;
 import io.fairlead.kv.KvRestore;
-import io.fairlead.kv.KvStateMachine;
 import io.fairlead.kv.maintenance.DurableFiles;
-import io.fairlead.raft.ClusterSeed;
-import io.fairlead.raft.message.Member;
-import io.fairlead.raft.spi.StateMachine;
-import io.fairlead.server.bootstrap.DataDirectory;
+import io.fairlead.server.bootstrap.MemberSeeder;
 import io.fairlead.server.bootstrap.TempDirectory;
 import io.fairlead.server.settings.Program;
 import io.fairlead.server.settings.ServerConfigParser;
 import io.fairlead.server.settings.SettingSources;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,31 +100,9 @@ public final class RestoredCluster {
         if (Files.exists(data)) {
             throw new IOException(data + " already exists: remove it or choose another directory");
         }
-        long clusterId = all.size() == 1
-                ? RANDOM.nextLong()
-                : deriveClusterId(
-                        backup,
-                        terms.revision() + " " + terms.skipped() + " " + terms.skipsToClock() + " "
-                                + ClusterMember.clusterId(all) + " " + FeatureLevel.SUPPORTED);
+        long clusterId = all.size() == 1 ? RANDOM.nextLong() : MemberSeeder.deriveClusterId(backup, terms, all);
         Path directory = Objects.requireNonNull(data.toAbsolutePath().getParent());
         build(backup, terms, directory, all, clusterId, own, member -> data, progress);
-    }
-
-    /** Derives the cluster ID from all that determines the store, so that members with different stores reject each other. */
-    private static long deriveClusterId(Path backup, String parameters) throws IOException {
-        if (Files.isDirectory(backup)) {
-            throw new IOException(
-                    backup + " is a data directory, not a backup file: restore all members in one command, or"
-                            + " restore a single-member cluster");
-        }
-        try (InputStream file = Files.newInputStream(backup)) {
-            MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-            file.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), sha256));
-            return ByteBuffer.wrap(sha256.digest(parameters.getBytes(StandardCharsets.UTF_8)))
-                    .getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this JVM lacks the algorithm SHA-256: check its security providers", e);
-        }
     }
 
     /** Builds the data directories in a temporary directory, and moves them into place when all are complete. */
@@ -154,13 +119,8 @@ public final class RestoredCluster {
         try (TempDirectory temp = new TempDirectory(directory, ".restoring-")) {
             Path restored = temp.path().resolve("store");
             KvRestore.restore(backup, terms, restored, progress);
-            KvStateMachine store = KvStateMachine.open(
-                    restored, KvOptions.forHeap(Runtime.getRuntime().maxMemory()));
-            try (StateMachine.Snapshot snapshot = store.snapshot()) {
-                seedMembers(all, clusterId, members, snapshot, temp.path());
-            } finally {
-                store.close();
-            }
+            MemberSeeder.seed(
+                    restored, all, clusterId, members, name -> temp.path().resolve("member-" + name));
             for (ClusterMember member : members) {
                 DurableFiles.move(temp.path().resolve("member-" + member.name()), targetOf.apply(member.name()));
             }
@@ -172,24 +132,5 @@ public final class RestoredCluster {
         return ServerConfigParser.readMembers(
                 SettingSources.read(Program.KV_SERVER, options, Map.of(), new ArrayList<>())
                         .orElseThrow());
-    }
-
-    private static void seedMembers(
-            List<ClusterMember> all,
-            long clusterId,
-            List<ClusterMember> members,
-            StateMachine.Snapshot snapshot,
-            Path directory)
-            throws IOException {
-        List<Member> voters = all.stream()
-                .map(member -> Member.of(member.id(), member.address()))
-                .toList();
-        ClusterSeed seed = new ClusterSeed(clusterId, ClusterMember.clusterId(all), voters, DataDirectory.KV_GROUP);
-        for (ClusterMember member : members) {
-            Path data = directory.resolve("member-" + member.name());
-            DataDirectory.prepare(data);
-            seed.plant(data, member.id(), RANDOM.nextLong(), snapshot);
-            DataDirectory.recordFeatureLevel(data, FeatureLevel.SUPPORTED);
-        }
     }
 }

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * @param auth authentication settings
  * @param encryption TLS settings for {@code https://} URLs
  * @param registry settings of the service registry
- * @param adapterOptions the protocol adapter options that are set, by flag name. If {@code clients} has a component
+ * @param adapterOptions the adapter and other options that are set, by flag name. If {@code clients} has a component
  *     for an option, that component takes precedence
  * @param otherListenPeers further addresses on which the member listens for other members
  */
@@ -173,7 +173,16 @@ public record ServerConfig(
     /** Returns the port on each host that serves clients; empty if the port is not positive. */
     @Internal
     public List<HostPortUrl> onClientHosts(int port) {
-        return HostPortUrl.onHostsOf(listenClients, port);
+        return HostPortUrl.onHostsOf(listenClients, port, tlsOnlyPorts().contains(port));
+    }
+
+    /** The adapters' ports that use TLS whatever the schemes of the client URLs. */
+    @Internal
+    public List<Integer> tlsOnlyPorts() {
+        String ports = adapterOptions.get("tls-only-ports");
+        return ports == null
+                ? List.of()
+                : Stream.of(ports.split(",", -1)).map(Integer::valueOf).toList();
     }
 
     /** Returns a copy with the given cluster and member ids instead of those derived from the options. */
@@ -226,16 +235,22 @@ public record ServerConfig(
         /** Returns the port on each host, or on loopback if there are only Unix sockets; empty if it is not positive. */
         @Internal
         public static List<HostPortUrl> onHostsOf(List<HostPortUrl> addresses, int port) {
+            return onHostsOf(addresses, port, false);
+        }
+
+        /** As above, and with TLS on every host if {@code isTlsOnly}. */
+        @Internal
+        public static List<HostPortUrl> onHostsOf(List<HostPortUrl> addresses, int port, boolean isTlsOnly) {
             if (port <= 0 || addresses.isEmpty()) {
                 return List.of();
             }
             Map<String, HostPortUrl> byHost = new LinkedHashMap<>();
             addresses.stream()
                     .filter(address -> !address.isUnixSocket())
-                    .forEach(address ->
-                            byHost.putIfAbsent(address.host, new HostPortUrl(address.host, port, address.isSecure)));
+                    .forEach(address -> byHost.putIfAbsent(
+                            address.host, new HostPortUrl(address.host, port, isTlsOnly || address.isSecure)));
             return byHost.isEmpty()
-                    ? List.of(new HostPortUrl("127.0.0.1", port, addresses.get(0).isSecure))
+                    ? List.of(new HostPortUrl("127.0.0.1", port, isTlsOnly || addresses.get(0).isSecure))
                     : List.copyOf(byHost.values());
         }
 

@@ -1,5 +1,6 @@
 package io.fairlead.kv;
 
+import io.fairlead.kv.apply.AuthExecutor;
 import io.fairlead.kv.apply.StoreWriter;
 import io.fairlead.kv.backup.EtcdBuckets;
 import io.fairlead.kv.bolt.BoltFile;
@@ -142,6 +143,32 @@ public final class KvRestore {
             } finally {
                 db.release();
             }
+        }
+    }
+
+    /**
+     * Sets the password of the user root and enables authentication, in the store from which a new cluster will start.
+     *
+     * @param directory a restored store; an empty one is created if there is none
+     * @param bcryptHash the hash of the password
+     * @throws IOException if the store cannot be written
+     */
+    public static void enableAuthentication(Path directory, String bcryptHash) throws IOException {
+        KvOptions options = KvOptions.forHeap(Runtime.getRuntime().maxMemory());
+        KvDatabase db = KvDatabase.open(Directories.open(directory).currentDatabasePath(), options);
+        try {
+            StoreWriter store = new StoreWriter(db, options);
+            View before = store.lastWrittenView();
+            try {
+                new AuthExecutor(store).enableWithRoot(bcryptHash);
+                store.writeBatch().release();
+            } finally {
+                before.release();
+            }
+            raiseFeatureLevel(db, options);
+            db.flush(true);
+        } finally {
+            db.release();
         }
     }
 

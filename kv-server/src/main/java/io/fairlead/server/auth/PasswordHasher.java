@@ -1,6 +1,7 @@
 package io.fairlead.server.auth;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.server.common.Internal;
 import io.fairlead.server.limits.Limit;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -83,8 +84,14 @@ public final class PasswordHasher {
         return submitFairly(source, isCancelled, () -> {
             byte[] salt = new byte[SALT_BYTES];
             random.nextBytes(salt);
-            return ByteString.copyFromUtf8(OpenBSDBCrypt.generate("2a", bytes(password), salt, cost));
+            return ByteString.copyFromUtf8(hash(password, salt, cost));
         });
+    }
+
+    /** Hashes a password on the calling thread, with a salt of 16 bytes. */
+    @Internal
+    public static String hash(String password, byte[] salt, int cost) {
+        return OpenBSDBCrypt.generate("2a", bytes(password), salt, cost);
     }
 
     /**

@@ -22,6 +22,7 @@ import io.fairlead.server.ServerConfig;
 import io.fairlead.server.Version;
 import io.fairlead.server.common.JitCompiler;
 import io.fairlead.server.logging.KnownNames;
+import io.fairlead.server.members.InitialStoreQuery;
 import io.fairlead.server.members.LearnerPromoter;
 import io.fairlead.server.members.Members;
 import io.fairlead.server.members.PeerHttpHandler;
@@ -50,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * @param config the configuration, with the ids from the data directory or from the cluster that was joined
  * @param onMemberName receives the names that members publish
  * @param isJoining whether the member had no data and has found its cluster
- * @param otherIdsFound completes if a member without data finds its cluster later, and must restart to join it
+ * @param needsRestart completes if a member without data must restart: true to join its cluster, false to create it
  */
 public record ConsensusLayer(
         ServerConfig config,
@@ -64,7 +65,7 @@ public record ConsensusLayer(
         Supplier<Map<Long, PeerStats>> peerStats,
         BiConsumer<Long, String> onMemberName,
         boolean isJoining,
-        CompletableFuture<Boolean> otherIdsFound) {
+        CompletableFuture<Boolean> needsRestart) {
     private static final Logger LOG = LoggerFactory.getLogger(ConsensusLayer.class);
 
     /** Each API checks its own limit first. None can be set above 16 MiB, and the rest is for the command's envelope. */
@@ -84,7 +85,8 @@ public record ConsensusLayer(
             StartupResources startup)
             throws IOException {
         ClusterSearch search = new ClusterSearch(options, tls.peers());
-        MemberIdentity identity = MemberIdentity.resolve(options, search, tls.peers());
+        ClusterCreation creation = new ClusterCreation(options, tls.peers());
+        MemberIdentity identity = creation.resolve(search);
         ServerConfig config = identity.config();
         RaftConfig raft = raftConfig(config);
         registerLogNames(config);
@@ -94,7 +96,7 @@ public record ConsensusLayer(
         LatencyTracker latencies =
                 new LatencyTracker(new RaftMetrics(registry, DataDirectory.KV_GROUP), DataDirectory.KV_GROUP);
         NettyTransport transport = transport(config, tls.peers(), peerHandler);
-        RaftNode node = openNode(config, raft, latencies, network.apply(transport));
+        RaftNode node = openNode(config, raft, latencies, network.apply(creation.guard(transport)));
         startup.track(node);
         ClusterFile cluster = ClusterFile.read(config.dataDirectory());
         cluster.saveTokenIfAbsent(config.clusterToken());
@@ -102,7 +104,7 @@ public record ConsensusLayer(
             // A restart during the resynchronization recognizes the directory by this name.
             cluster.saveName(config.self().id(), config.name());
         }
-        Membership membership = membership(config);
+        Membership membership = creation.isRequested() ? Membership.of() : membership(config);
         KvStateMachine machine = KvStateMachine.open(
                 config.dataDirectory().resolve("kv"),
                 storeOptions()
@@ -131,6 +133,8 @@ public record ConsensusLayer(
                 PeerHttpHandler.HAS_TOKEN,
                 query -> CompletableFuture.completedFuture(Boolean.toString(
                         ClusterSearch.acceptsToken(config, cluster, query.getOrDefault("token", "")))));
+        peerHandler.add(
+                InitialStoreQuery.PATH, query -> CompletableFuture.completedFuture(creation.describe(group.status())));
         MemberMetrics.register(registry, group, transport::peerStats);
         group.addListener(new LeaderLossLogger(group, members, config.electionTimeout()));
         group.addListener(
@@ -138,13 +142,14 @@ public record ConsensusLayer(
         identity.peers().forEach(node::addPeer);
         cluster.forEachName(onMemberName);
         node.start();
-        CompletableFuture<Boolean> otherIdsFound = new CompletableFuture<>();
+        CompletableFuture<Boolean> needsRestart = new CompletableFuture<>();
         if (group.status().lastIndex() == 0
                 && !cluster.hasPeerNames(config.self().id())
                 && !search.peerUrls().isEmpty()) {
             Worker worker = node.workers().start("cluster-search");
             startup.addBackgroundTask(worker::close);
-            search.repeat(config, group, worker, () -> otherIdsFound.complete(true));
+            creation.awaitPeers(group, worker, () -> needsRestart.complete(false));
+            search.repeat(config, group, worker, () -> needsRestart.complete(true));
         }
 
         return new ConsensusLayer(
@@ -159,7 +164,7 @@ public record ConsensusLayer(
                 transport::peerStats,
                 onMemberName.andThen((id, name) -> persistName(cluster, id, name)),
                 identity.isFromCluster(),
-                otherIdsFound);
+                needsRestart);
     }
 
     public KvStore store() {

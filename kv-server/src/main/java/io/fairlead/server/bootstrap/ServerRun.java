@@ -9,6 +9,7 @@ import io.fairlead.server.common.Failures;
 import io.fairlead.server.ops.Figure;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Rpcs;
+import io.fairlead.server.settings.Setting;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.util.List;
@@ -51,10 +52,26 @@ public final class ServerRun implements AutoCloseable {
                 .replica()
                 .setServedIndex(RecoveryMarkers.takeCleanStop(config.dataDirectory())
                         .orElse(consensus.group().status().lastIndex()));
+        boolean hasRootPassword =
+                InitialStore.fileOf(config, Setting.INITIAL_ROOT_PASSWORD_FILE).isPresent();
+        if (hasRootPassword) {
+            storeServices.replica().expectAuthentication();
+        }
         endpoints = ClientEndpoints.open(consensus, storeServices, tls, adapterPorts, registry, startup);
+        PortLogger.log(config);
         StoreServices.startDeferred(consensus, registry, startup);
         caughtUp = consensus.publishMemberInfo(storeServices.maintenance());
         backgroundTasks = startup.backgroundTasks();
+        if (hasRootPassword) {
+            var unused = caughtUp.thenRun(this::warnIfOpen);
+        }
+    }
+
+    private void warnIfOpen() {
+        if (!consensus.store().accounts().isEnabled()) {
+            LOG.warn("authentication is disabled: --initial-root-password-file applies only to a new cluster; run"
+                    + " 'kvctl auth enable'");
+        }
     }
 
     /** Starts a member without regard to {@code --force-new-cluster}. */
@@ -103,8 +120,11 @@ public final class ServerRun implements AutoCloseable {
 
     /** Reports when this run cannot continue. */
     public void reportTo(MemberSupervisor.Reports reports) {
-        var unusedRestart = consensus.otherIdsFound().thenRun(() -> {
-            LOG.info("found the running cluster; restarting to join it");
+        var unusedRestart = consensus.needsRestart().thenAccept(isJoining -> {
+            LOG.info(
+                    isJoining
+                            ? "found the running cluster; restarting to join it"
+                            : "restarting as a member of the new cluster");
             reports.needsRestart();
         });
         var unusedMismatch = storeServices.storeMismatch().thenAccept(mismatch -> {

@@ -25,7 +25,9 @@ public record TlsContexts(Optional<TlsPort> clients, Optional<TlsPort> peers) {
     public static TlsContexts open(ServerConfig config) {
         Path selfSignedDirectory =
                 config.dataDirectory().resolve("fixtures"); // where etcd keeps its self-signed certificates
-        List<HostPortUrl> clients = Stream.of(config.listenClients(), config.listenMetrics())
+        List<HostPortUrl> clients = Stream.concat(
+                        Stream.of(config.listenClients(), config.listenMetrics()),
+                        config.tlsOnlyPorts().stream().map(config::onClientHosts))
                 .flatMap(Collection::stream)
                 .filter(HostPortUrl::isSecure)
                 .toList();

@@ -38,6 +38,11 @@ final class UnusedIdentity {
                 || wanted.hasIds(stored.get().clusterId(), stored.get().memberId())) {
             return;
         }
+        discard(data);
+    }
+
+    /** Deletes unused IDs and their empty log. */
+    static void discard(Path data) throws IOException {
         try (DisasterRecovery locked = DisasterRecovery.open(data)) {
             if (!hasEmptyLog(locked.survivor())) {
                 return; // Another process has used the directory. Opening the node reports the other IDs.

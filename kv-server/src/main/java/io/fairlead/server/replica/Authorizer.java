@@ -19,6 +19,7 @@ import io.fairlead.server.auth.Tokens;
 import io.fairlead.server.limits.MemoryBudget;
 import java.time.Clock;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,8 @@ final class Authorizer {
     private final RequestLimiter limiter;
     private final MemoryBudget memory;
     private final Clock clock;
+    private final Accounts noUsers = new Accounts();
+    private volatile BooleanSupplier hasAccounts = () -> true;
 
     /** Uses the users and roles in {@code store}. */
     Authorizer(KvStore store, Tokens tokens, RequestLimiter limiter, MemoryBudget memory, Clock clock) {
@@ -51,13 +54,31 @@ final class Authorizer {
         this.tokens = tokens;
     }
 
+    /** Rejects all clients while authentication appears disabled and {@code hasCaughtUp} is false. */
+    void denyUntil(BooleanSupplier hasCaughtUp) {
+        noUsers.set(noUsers.state().toBuilder().setEnabled(true).build());
+        hasAccounts = hasCaughtUp;
+    }
+
+    /** The users and roles against which clients are checked. */
+    Accounts accounts() {
+        boolean isKnown = hasAccounts.getAsBoolean(); // First, because a snapshot replaces the store's accounts.
+        Accounts stored = store.accounts();
+        return isKnown || stored.isEnabled() ? stored : noUsers;
+    }
+
+    private Optional<KvError> refusalOf(Caller caller, Accounts accounts, Need need) {
+        String user = authenticate(caller, accounts);
+        return accounts == noUsers ? Optional.of(KvError.USER_EMPTY) : store.refusal(user, need);
+    }
+
     /**
      * Whether the caller is the server, or authentication is disabled on this member and the caller has no token that
      * would suggest otherwise.
      */
     boolean canSkipChecks(Caller caller) {
         return caller == Caller.SERVER
-                || (caller.token().isEmpty() && !store.accounts().isEnabled());
+                || (caller.token().isEmpty() && !accounts().isEnabled());
     }
 
     /**
@@ -69,7 +90,7 @@ final class Authorizer {
         if (token.isEmpty()) {
             return false;
         }
-        Accounts accounts = store.accounts();
+        Accounts accounts = accounts();
         if (ApiTokens.find(token, accounts) != null) {
             return false;
         }
@@ -157,7 +178,7 @@ final class Authorizer {
 
     /** Returns a caller's current permissions; none if its credentials are missing or invalid. */
     Rights rights(Caller caller) {
-        Accounts accounts = store.accounts();
+        Accounts accounts = accounts();
         if (caller == Caller.SERVER || !accounts.isEnabled()) {
             return Rights.ALL;
         }
@@ -168,7 +189,7 @@ final class Authorizer {
     /** The caller's user name for reports; also empty if the credentials are invalid. */
     String userName(Caller caller) {
         try {
-            return caller == Caller.SERVER ? "" : authenticate(caller, store.accounts());
+            return caller == Caller.SERVER ? "" : authenticate(caller, accounts());
         } catch (AuthException e) {
             return "";
         }
@@ -176,7 +197,7 @@ final class Authorizer {
 
     /** The name of a login for reports. An API token appears by its name, also if it was sent as the user name. */
     String loginName(String name, String password) {
-        Accounts accounts = store.accounts();
+        Accounts accounts = accounts();
         User inPassword = ApiTokens.find(password, accounts);
         User apiToken = inPassword == null ? ApiTokens.find(name, accounts) : inPassword;
         if (apiToken != null) {
@@ -194,7 +215,7 @@ final class Authorizer {
         if (caller == Caller.SERVER) {
             return new KvCommand.Origin(requestId, clockMillis, "", 0);
         }
-        Accounts accounts = store.accounts();
+        Accounts accounts = accounts();
         return new KvCommand.Origin(
                 requestId,
                 clockMillis,
@@ -211,9 +232,9 @@ final class Authorizer {
         if (caller == Caller.SERVER || need == Need.NOTHING) {
             return;
         }
-        Accounts accounts = store.accounts();
+        Accounts accounts = accounts();
         if (accounts.isEnabled()) {
-            Optional<KvError> refusal = store.refusal(authenticate(caller, accounts), need);
+            Optional<KvError> refusal = refusalOf(caller, accounts, need);
             if (refusal.isPresent()) {
                 throw new AuthException(refusal.get());
             }
@@ -249,7 +270,7 @@ final class Authorizer {
         CallerWatchRights(Caller caller, Function<KeyRange, Need> need) {
             this.need = need;
             this.caller = caller;
-            this.apiToken = ApiTokens.find(caller.token(), store.accounts());
+            this.apiToken = ApiTokens.find(caller.token(), accounts());
         }
 
         @Override
@@ -264,12 +285,12 @@ final class Authorizer {
 
         @Override
         public boolean isEnforced() {
-            return store.accounts().isEnabled();
+            return accounts().isEnabled();
         }
 
         @Override
         public long revision() {
-            AuthState state = store.accounts().state();
+            AuthState state = accounts().state();
             return state.getRevision() << 2
                     | (apiToken != null && hasExpired(apiToken) ? 2 : 0)
                     | (state.getEnabled() ? 1 : 0);
@@ -301,12 +322,12 @@ final class Authorizer {
 
         @Override
         public Optional<KvError> refusal(KeyRange range) {
-            Accounts accounts = store.accounts();
+            Accounts accounts = accounts();
             if (!accounts.isEnabled()) {
                 return Optional.empty();
             }
             try {
-                return store.refusal(authenticate(caller, accounts), need.apply(range));
+                return refusalOf(caller, accounts, need.apply(range));
             } catch (AuthException e) {
                 return Optional.of(e.reason());
             }

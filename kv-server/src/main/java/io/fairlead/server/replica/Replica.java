@@ -691,7 +691,7 @@ public final class Replica implements AutoCloseable {
     /** {@return this member's users and roles, for checking an owner that the server has stored} */
     @Internal
     public Accounts accounts() {
-        return store.accounts();
+        return authorizer.accounts();
     }
 
     /** Returns the {@link Owner} of a request, for what outlives the request. The server is its own owner. */
@@ -793,6 +793,15 @@ public final class Replica implements AutoCloseable {
     /** {@return whether the cluster's {@link #featureLevel} includes a feature} */
     public boolean supports(Feature feature) {
         return feature.isAvailableAt(featureLevel());
+    }
+
+    /** Keeps a member without data from serving clients as if authentication were disabled. Call it before they connect. */
+    @Internal
+    public void expectAuthentication() {
+        if (isInRepair() || store.appliedIndex() == 0) {
+            servedIndex = Math.max(1, servedIndex);
+            authorizer.denyUntil(this::isWhole);
+        }
     }
 
     /** Makes requests wait until a new cluster has raised its feature level. To be called before clients are served. */

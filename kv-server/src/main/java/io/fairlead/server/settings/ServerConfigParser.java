@@ -34,6 +34,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -136,15 +137,18 @@ public final class ServerConfigParser {
         AuthRules authRules = RulesParser.authRules(values, problems);
         RegistryRules registryRules = registryRules();
         List<HostPort> moreClients = values.isSet(LISTEN_CLIENT_HTTP_URLS) ? urls(LISTEN_CLIENT_HTTP_URLS) : List.of();
+        Set<Integer> tlsOnly = TlsOnlyPorts.read(values, problems);
         List<HostPortUrl> listenClients = Stream.concat(
                         Stream.concat(clients.stream(), moreClients.stream()).map(HostPortUrl::of),
-                        adapterAddresses(clients))
+                        adapterAddresses(clients, tlsOnly))
                 .distinct()
                 .toList();
+        TlsOnlyPorts.check(tlsOnly, listenClients, encryption, problems);
         UrlSchemeValidator.checkClients(
                 listenClients,
                 clientRules.listenMetrics().stream().map(HostPortUrl::of).toList(),
                 encryption,
+                !tlsOnly.isEmpty(),
                 problems);
         if (!problems.isEmpty()) {
             throw new StartException(String.join("; ", problems));
@@ -170,10 +174,24 @@ public final class ServerConfigParser {
                 authRules,
                 encryption,
                 registryRules,
-                OptionTable.OF_ADAPTERS.stream()
-                        .filter(values::isSet)
-                        .collect(Collectors.toUnmodifiableMap(Option::label, values::text)),
+                otherOptions(tlsOnly),
                 listenPeers.subList(1, listenPeers.size()));
+    }
+
+    /** The options for which {@link ServerConfig} has no component. */
+    private Map<String, String> otherOptions(Set<Integer> tlsOnly) {
+        Map<String, String> options = new LinkedHashMap<>();
+        Stream.concat(
+                        OptionTable.OF_ADAPTERS.stream(),
+                        Stream.of(Setting.INITIAL_ROOT_PASSWORD_FILE, Setting.INITIAL_BACKUP_FILE))
+                .filter(values::isSet)
+                .forEach(option -> options.put(option.label(), values.text(option)));
+        if (!tlsOnly.isEmpty()) {
+            options.put(
+                    Setting.TLS_ONLY_PORTS.label(),
+                    tlsOnly.stream().map(String::valueOf).collect(Collectors.joining(",")));
+        }
+        return Map.copyOf(options);
     }
 
     private RegistryRules registryRules() {
@@ -188,12 +206,12 @@ public final class ServerConfigParser {
     }
 
     /** The client ports that adapters add, on each client host. */
-    private Stream<HostPortUrl> adapterAddresses(List<HostPort> clients) {
+    private Stream<HostPortUrl> adapterAddresses(List<HostPort> clients, Set<Integer> tlsOnly) {
         List<Integer> ports = AdapterModules.ALL.stream()
                 .flatMap(module -> module.clientPorts(values).stream())
                 .toList();
         List<HostPortUrl> addresses = clients.stream().map(HostPortUrl::of).toList();
-        return ports.stream().flatMap(port -> HostPortUrl.onHostsOf(addresses, port).stream());
+        return ports.stream().flatMap(port -> HostPortUrl.onHostsOf(addresses, port, tlsOnly.contains(port)).stream());
     }
 
     private List<HostPort> urls(Option setting) {

@@ -56,6 +56,12 @@ public enum Setting implements Option {
             URLS,
             "",
             "Additional URLs that serve only the health, version and metrics endpoints, for probes and Prometheus."),
+    TLS_ONLY_PORTS(
+            OptionGroup.MEMBER,
+            LIST,
+            "",
+            "Numbers of the console, Eureka, Consul, Nacos and ZooKeeper ports that accept only TLS, or all. A port that"
+                    + " is not listed has the scheme of the first client URL of each host."),
     LISTEN_PEER_URLS(
             OptionGroup.MEMBER,
             URLS,
@@ -86,6 +92,18 @@ public enum Setting implements Option {
             "Text from which the cluster ID and the member IDs are derived. Use the same token on"
                     + " all members, and a different token for each cluster, so that clusters with the same"
                     + " URLs cannot be confused."),
+    INITIAL_ROOT_PASSWORD_FILE(
+            OptionGroup.BOOTSTRAP,
+            TEXT,
+            "",
+            "File with the password of the user root. A new cluster then starts with authentication enabled. Give all"
+                    + " initial members the same password. It never changes an existing cluster."),
+    INITIAL_BACKUP_FILE(
+            OptionGroup.BOOTSTRAP,
+            TEXT,
+            "",
+            "Backup or etcd snapshot from which a new cluster is restored. Give all initial members the same backup."
+                    + " It never changes an existing cluster."),
     HEARTBEAT_INTERVAL(
             OptionGroup.CLUSTER, NUMBER, "100", "Time between Raft heartbeats from an idle leader, in milliseconds."),
     ELECTION_TIMEOUT(

@@ -24,7 +24,11 @@ final class UrlSchemeValidator {
 
     /** Checks the client and metrics URLs. */
     static void checkClients(
-            List<HostPortUrl> clients, List<HostPortUrl> metrics, Encryption encryption, List<String> problems) {
+            List<HostPortUrl> clients,
+            List<HostPortUrl> metrics,
+            Encryption encryption,
+            boolean hasTlsOnlyPorts,
+            List<String> problems) {
         TlsRules rules = encryption.clients();
         List<HostPortUrl> all =
                 Stream.concat(clients.stream(), metrics.stream()).toList();
@@ -46,7 +50,7 @@ final class UrlSchemeValidator {
                 .findFirst()
                 .ifPresent(url -> problems.add(url + " is listed with both http:// and https://: use one scheme per"
                         + " port in --listen-metrics-urls"));
-        if (secure.isEmpty() && isTlsConfigured(rules)) {
+        if (secure.isEmpty() && !hasTlsOnlyPorts && isTlsConfigured(rules)) {
             LOG.warn("client TLS options have no effect: --listen-client-urls has no https:// URL");
         } else if (!plain.isEmpty() && rules.asksForCertificates()) {
             LOG.warn(

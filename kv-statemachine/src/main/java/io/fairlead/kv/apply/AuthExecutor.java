@@ -161,6 +161,23 @@ public final class AuthExecutor {
         return true;
     }
 
+    /** Replaces the user root and enables authentication. The cluster sets the key for login tokens once it runs. */
+    public void enableWithRoot(String bcryptHash) {
+        ByteString name = ByteString.copyFromUtf8(Accounts.ROOT);
+        if (accounts.role(Accounts.ROOT) == null) {
+            table.put(Role.newBuilder().setName(name).build());
+        }
+        table.put(User.newBuilder()
+                .setName(name)
+                .setPassword(ByteString.copyFromUtf8(bcryptHash))
+                .addRoles(Accounts.ROOT)
+                .build());
+        table.setAuthState(AuthState.newBuilder()
+                .setEnabled(true)
+                .setRevision(accounts.state().getRevision() + 1)
+                .build());
+    }
+
     private boolean disableAuth() {
         if (!accounts.isEnabled()) {
             return false;
