@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.fairlead.server.common.JitCompiler;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
@@ -430,6 +431,14 @@ class TlsPortTest {
             assertEchoes(first);
             assertThat(SubjectAltNames.of(serverCertificate(first))).contains("localhost", "127.0.0.1");
             assertThat(serverCertificate(second)).isEqualTo(serverCertificate(first));
+        }
+    }
+
+    @Test
+    void chacha20_is_preferred_only_without_the_optimizing_compiler() throws Exception {
+        int port = startEchoServer(buildTlsRules(false, List.of(), List.of(), ""));
+        try (SSLSocket socket = connect(port, certificates.clientContext())) {
+            assertThat(socket.getSession().getCipherSuite()).contains(JitCompiler.isQuickOnly() ? "CHACHA20" : "AES");
         }
     }
 }
