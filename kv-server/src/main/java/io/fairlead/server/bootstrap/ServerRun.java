@@ -41,6 +41,9 @@ public final class ServerRun implements AutoCloseable {
             throws IOException {
         SocketFiles.prepare(options);
         TlsContexts tls = TlsContexts.open(options);
+        if (ClusterScaler.sizeFile(options).isPresent()) {
+            new ScaledStart(options, tls.peers()).prepare();
+        }
         adapterPorts = new AdapterPorts(options, tls.clients());
         startup.addBackgroundTask(adapterPorts::close); // Closed first, so that their clients reconnect early.
         consensus = ConsensusLayer.start(options, tls, network, registry, startup);
@@ -60,6 +63,7 @@ public final class ServerRun implements AutoCloseable {
         endpoints = ClientEndpoints.open(consensus, storeServices, tls, adapterPorts, registry, startup);
         PortLogger.log(config);
         StoreServices.startDeferred(consensus, registry, startup);
+        ClusterScaler.start(consensus, tls.peers(), startup);
         caughtUp = consensus.publishMemberInfo(storeServices.maintenance());
         backgroundTasks = startup.backgroundTasks();
         if (hasRootPassword) {

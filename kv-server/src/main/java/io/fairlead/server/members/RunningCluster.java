@@ -44,7 +44,7 @@ public record RunningCluster(JoinInfo members, long appliedIndex, boolean hasTok
                         .toList());
     }
 
-    private static void startThread(Runnable query) {
+    static void startThread(Runnable query) {
         Thread thread = new Thread(query, "peer-query");
         thread.setDaemon(true);
         thread.start();

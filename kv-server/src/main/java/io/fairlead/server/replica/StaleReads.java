@@ -80,6 +80,11 @@ public final class StaleReads {
                 && age().filter(age -> age.compareTo(maxAge) <= 0).isPresent();
     }
 
+    /** {@return whether this member has found no quorum, and serves clients that cannot choose an age from its own data} */
+    public boolean isServing() {
+        return hasBarrierFailed && !hasLeader.getAsBoolean() && isWithin(defaultMaxAge);
+    }
+
     /** {@return the number of requests that have read without a quorum} */
     public long served() {
         return served.sum();

@@ -27,6 +27,8 @@ import io.fairlead.server.StartException;
 import io.fairlead.server.adapter.AdapterModules;
 import io.fairlead.server.common.option.Option;
 import io.fairlead.server.tls.Encryption;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -68,7 +70,8 @@ public final class ServerConfigParser {
      */
     public static List<ClusterMember> readMembers(SettingValues values) {
         ServerConfigParser parser = new ServerConfigParser(values);
-        List<ClusterMember> members = parser.members(values.text(INITIAL_CLUSTER), values.text(INITIAL_CLUSTER_TOKEN));
+        List<ClusterMember> members =
+                members(values.text(INITIAL_CLUSTER), values.text(INITIAL_CLUSTER_TOKEN), parser.problems);
         if (!parser.problems.isEmpty()) {
             throw new StartException(String.join("; ", parser.problems));
         }
@@ -83,7 +86,7 @@ public final class ServerConfigParser {
         List<String> advertised = advertisedUrls(ADVERTISE_CLIENT_URLS, clients, "clients");
         List<String> tlsProblems = new ArrayList<>();
         int otherProblems = problems.size();
-        List<ClusterMember> members = members(values.text(INITIAL_CLUSTER), token);
+        List<ClusterMember> members = limitToSize(members(values.text(INITIAL_CLUSTER), token, problems), name);
         Optional<ClusterMember> named =
                 members.stream().filter(member -> member.name().equals(name)).findFirst();
         List<String> advertisedPeers = !values.isSet(INITIAL_ADVERTISE_PEER_URLS) && named.isPresent()
@@ -186,6 +189,10 @@ public final class ServerConfigParser {
                         Stream.of(Setting.INITIAL_ROOT_PASSWORD_FILE, Setting.INITIAL_BACKUP_FILE))
                 .filter(values::isSet)
                 .forEach(option -> options.put(option.label(), values.text(option)));
+        if (values.isSet(Setting.CLUSTER_SIZE_FILE)) {
+            Stream.of(Setting.CLUSTER_SIZE_FILE, INITIAL_CLUSTER)
+                    .forEach(option -> options.put(option.label(), values.text(option)));
+        }
         if (!tlsOnly.isEmpty()) {
             options.put(
                     Setting.TLS_ONLY_PORTS.label(),
@@ -248,7 +255,36 @@ public final class ServerConfigParser {
         return addresses.stream().map(HostPort::url).toList();
     }
 
-    private List<ClusterMember> members(String initialCluster, String token) {
+    /** All entries of {@code --initial-cluster}, of which {@code --cluster-size-file} selects the first. */
+    public static List<ClusterMember> possibleMembers(ServerConfig config) {
+        return members(
+                config.adapterOptions().getOrDefault(INITIAL_CLUSTER.label(), ""),
+                config.clusterToken(),
+                new ArrayList<>());
+    }
+
+    private List<ClusterMember> limitToSize(List<ClusterMember> listed, String name) {
+        if (!values.isSet(Setting.CLUSTER_SIZE_FILE)) {
+            return listed;
+        }
+        if (listed.isEmpty()) {
+            throw new StartException("--cluster-size-file needs all possible members in --initial-cluster");
+        }
+        try {
+            int size = ClusterSize.read(Path.of(values.text(Setting.CLUSTER_SIZE_FILE)), listed.size());
+            if (listed.stream().skip(size).anyMatch(member -> member.name().equals(name))) {
+                throw new StartException(
+                        "'" + name + "' is not among the first " + size
+                                + " members of --initial-cluster: raise the number in"
+                                + " --cluster-size-file. With the Helm chart, set the value replicas instead of using kubectl scale");
+            }
+            return listed.subList(0, size);
+        } catch (IOException e) {
+            throw new StartException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static List<ClusterMember> members(String initialCluster, String token, List<String> problems) {
         Map<String, List<String>> urlsByName = new LinkedHashMap<>();
         for (String part : Arrays.asList(initialCluster.split("[,\n]", -1))) {
             if (part.isBlank()) {

@@ -212,6 +212,12 @@ public enum Setting implements Option {
             DURATION,
             "0s",
             "Pause between compaction batches. After a slow batch it is up to 10 times as long. 0s means 2ms."),
+    CLUSTER_SIZE_FILE(
+            OptionGroup.CLUSTER,
+            TEXT,
+            "",
+            "File with a number N, which may change at any time. Only the first N entries of --initial-cluster are members."
+                    + " The leader adds those that are missing, and removes the later entries once they have stopped."),
     MAX_LEARNERS(OptionGroup.CLUSTER, NUMBER, "1", "Maximum number of learners (non-voting members) in the cluster."),
     FORCE_NEW_CLUSTER(
             OptionGroup.CLUSTER,

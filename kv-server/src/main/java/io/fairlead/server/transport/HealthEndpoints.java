@@ -18,6 +18,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,7 +86,11 @@ final class HealthEndpoints implements Handler<HttpServerRequest> {
     @Override
     public void handle(HttpServerRequest request) {
         String path = requireNonNull(request.path());
-        List<String> excluded = QueryFields.of(request).getAll("exclude");
+        List<String> excluded = new ArrayList<>(QueryFields.of(request).getAll("exclude"));
+        String stale = QueryFields.of(request).get("stale");
+        if (stale != null && !stale.equals("false") && replica.staleReads().isServing()) {
+            excluded.addAll(List.of("linearizable_read", "indexes_loaded"));
+        }
         if (path.equals("/health")) {
             handleHealth(request, excluded);
             return;
