@@ -1,5 +1,5 @@
 # A three-member cluster, for installation without Helm: kubectl apply -f fairlead.yaml
-# Generated from the chart in this directory: helm template fairlead ./fairlead
+# Generated from the chart in this directory: helm template fairlead ./fairlead --kube-version 1.25.0
 ---
 # Source: fairlead/templates/disruption-budget.yaml
 # Allows only one member to be evicted at a time, so that the cluster keeps its quorum.
@@ -17,6 +17,22 @@ spec:
     matchLabels:
       app.kubernetes.io/name: fairlead
       app.kubernetes.io/instance: fairlead
+
+---
+# Source: fairlead/templates/size.yaml
+# The leader adds and removes members to match this number. Keep it equal to the replicas of the StatefulSet.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: fairlead-size
+  labels:
+    app.kubernetes.io/name: fairlead
+    app.kubernetes.io/instance: fairlead
+    app.kubernetes.io/version: "0.1.0"
+  annotations:
+    fairlead.io/pod-checksum: 82c94c974de8ad291a35be241bea669cdfdae4781ccc64247e9372261e3696fe
+data:
+  replicas: "3"
 
 ---
 # Source: fairlead/templates/services.yaml
@@ -53,7 +69,7 @@ spec:
     app.kubernetes.io/name: fairlead
     app.kubernetes.io/instance: fairlead
   ports:
-    - { name: clients, port: 2379 }
+    - { name: clients, port: 2379, protocol: TCP }
 
 ---
 # Source: fairlead/templates/statefulset.yaml
@@ -77,19 +93,27 @@ spec:
   template:
     metadata:
       labels:
-        app.kubernetes.io/name: fairlead
         app.kubernetes.io/instance: fairlead
-        app.kubernetes.io/version: "0.1.0"
+        app.kubernetes.io/name: fairlead
+        app.kubernetes.io/version: 0.1.0
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 30
+      terminationGracePeriodSeconds: 35
       securityContext:
         fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
         runAsNonRoot: true
         seccompProfile:
           type: RuntimeDefault
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: fairlead
+              app.kubernetes.io/instance: fairlead
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -106,26 +130,33 @@ spec:
           imagePullPolicy: IfNotPresent
           env:
             - name: ETCD_NAME
-              valueFrom: { fieldRef: { fieldPath: metadata.name } }
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
             - name: NAMESPACE
-              valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
+            - name: ETCD_ADVERTISE_CLIENT_URLS
+              value: http://$(ETCD_NAME).fairlead.$(NAMESPACE).svc:2379
+            - name: ETCD_CLUSTER_SIZE_FILE
+              value: /etc/fairlead/size/replicas
             - name: ETCD_INITIAL_CLUSTER
-              value: fairlead-0=http://fairlead-0.fairlead.$(NAMESPACE).svc:2380,fairlead-1=http://fairlead-1.fairlead.$(NAMESPACE).svc:2380,fairlead-2=http://fairlead-2.fairlead.$(NAMESPACE).svc:2380
+              value: fairlead-0=http://fairlead-0.fairlead.$(NAMESPACE).svc:2380,fairlead-1=http://fairlead-1.fairlead.$(NAMESPACE).svc:2380,fairlead-2=http://fairlead-2.fairlead.$(NAMESPACE).svc:2380,fairlead-3=http://fairlead-3.fairlead.$(NAMESPACE).svc:2380,fairlead-4=http://fairlead-4.fairlead.$(NAMESPACE).svc:2380,fairlead-5=http://fairlead-5.fairlead.$(NAMESPACE).svc:2380,fairlead-6=http://fairlead-6.fairlead.$(NAMESPACE).svc:2380,fairlead-7=http://fairlead-7.fairlead.$(NAMESPACE).svc:2380,fairlead-8=http://fairlead-8.fairlead.$(NAMESPACE).svc:2380
             - name: ETCD_INITIAL_CLUSTER_STATE
               value: new
             - name: ETCD_INITIAL_CLUSTER_TOKEN
               value: $(NAMESPACE)/fairlead
             - name: ETCD_LISTEN_CLIENT_URLS
               value: http://0.0.0.0:2379
-            - name: ETCD_LISTEN_PEER_URLS
-              value: http://0.0.0.0:2380
-            # Health and metrics endpoints without TLS, because probes have no client certificates.
             - name: ETCD_LISTEN_METRICS_URLS
               value: http://0.0.0.0:2381
-            - name: ETCD_ADVERTISE_CLIENT_URLS
+            - name: ETCD_LISTEN_PEER_URLS
+              value: http://0.0.0.0:2380
+            - name: KVCTL_ENDPOINTS
               value: http://$(ETCD_NAME).fairlead.$(NAMESPACE).svc:2379
           ports:
-            - { name: clients, containerPort: 2379 }
+            - { name: clients, containerPort: 2379, protocol: TCP }
             - { name: peers, containerPort: 2380 }
             - { name: metrics, containerPort: 2381 }
           # Allows 10 minutes to start, for a member that opens a large store or waits for the other members.
@@ -139,9 +170,14 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            httpGet: { path: /readyz, port: metrics }
+            httpGet: { path: "/readyz", port: metrics }
             periodSeconds: 5
             timeoutSeconds: 5
+          # The member keeps serving until the nodes have removed it from the Service.
+          lifecycle:
+            preStop:
+              exec:
+                command: [/usr/lib/fairlead/java/bin/java, -cp, "/usr/lib/fairlead/lib/*", io.fairlead.server.common.Delay, "5"]
           resources:
             limits:
               memory: 1Gi
@@ -155,9 +191,12 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /var/lib/fairlead }
             - { name: tmp, mountPath: /tmp }
+            - { name: size, mountPath: /etc/fairlead/size, readOnly: true }
       volumes:
         - name: tmp
           emptyDir: {}
+        - name: size
+          configMap: { name: fairlead-size }
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -5,14 +5,19 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: [] # names of image pull secrets
 
-# The number of members. Use an odd number. To change it later, first add or remove the member with etcdctl. The steps
-# are in the Fairlead manual (docs/deployment/kubernetes.md in the source repository).
+# The number of members. Use an odd number. A reduction must keep a majority of the current members: 5, 3, 2.
 replicas: 3
+scaling:
+  # Makes the API server refuse a reduction that would lose the quorum, also from Argo CD or kubectl. Needs Kubernetes
+  # 1.30, and the permission to create a ValidatingAdmissionPolicy.
+  admissionPolicy: false
+  force: false # skips the checks
+  manual: false # members are added and removed only with kvctl
 # A member with an empty volume joins a running cluster with either value. With existing, it never bootstraps one.
 clusterState: new
 
 # Other server options, as environment variables, for example ETCD_QUOTA_BACKEND_BYTES: "8589934592".
-# Set JVM options with JDK_JAVA_OPTIONS.
+# Ports such as ETCD_NACOS_PORT are added to the Service. Set JVM options with _JAVA_OPTIONS.
 settings: {}
 
 # Names of secrets with tls.crt, tls.key and ca.crt, as cert-manager creates them. Without them, TLS is disabled.
@@ -22,6 +27,36 @@ tls:
   clientCertificates: true
   # The peer certificate must cover the DNS names of all pods: fairlead-0.fairlead.default.svc, fairlead-1...
   peers: ""
+  # With an issuer, such as { name: my-ca, kind: ClusterIssuer }, cert-manager creates the secrets named above.
+  issuerRef: {}
+  extraDnsNames: [] # further names in the certificate for clients
+clusterDomain: cluster.local
+
+# A secret with the password of root. A new cluster then starts with authentication enabled.
+auth: { secret: "", key: password }
+# A secret with the keys for {cipher} values.
+encryption: { secret: "", key: keys }
+
+# Scheduled backups. Each of the first three values enables them.
+backup:
+  enabled: false # on the data volume, unless claim or size is set
+  claim: "" # an existing ReadWriteMany claim for all members
+  size: "" # a second volume for each member; only for a new StatefulSet
+  className: ""
+
+# The backup from which a new cluster starts: a path in a claim that all pods can mount, or else an absolute path.
+restore: { claim: "", file: "" }
+
+# The Service for clients. It also takes type, externalTrafficPolicy, loadBalancerClass and loadBalancerSourceRanges.
+service:
+  annotations: {}
+
+# Only members reach the peer port. The lists contain NetworkPolicy peers; an empty list allows all sources.
+networkPolicy: { enabled: false, clients: [], metrics: [] }
+
+# For the Prometheus Operator. The job has the name of the StatefulSet.
+podMonitor: { enabled: false, interval: 30s, labels: {} }
+prometheusRule: { enabled: false, labels: {} }
 
 storage:
   size: 8Gi
@@ -35,6 +70,12 @@ resources:
 # Members on the same node fail together. With preferred, they run on different nodes if possible. With required, a pod
 # stays pending until a separate node is available.
 antiAffinity: preferred
+affinity: {} # a podAntiAffinity here replaces antiAffinity
+zoneSpread: preferred # or required, or none
+topologySpreadConstraints: [] # replaces zoneSpread
+
+# How long a terminating pod keeps serving, while it is removed from the Service.
+preStopSeconds: 5
 
 # On OpenShift, set fsGroup to null, because OpenShift assigns the group.
 podSecurityContext:
@@ -47,3 +88,15 @@ podAnnotations: {}
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
+serviceAccountName: ""
+podLabels: {}
+commonLabels: {}
+extraEnv: []
+extraEnvFrom: []
+extraVolumes: []
+extraVolumeMounts: []
+initContainers: []
+extraContainers: []
+
+# Replaces the release name in the names of all objects, for example in a subchart. Never change it after the installation.
+fullnameOverride: ""

@@ -17,7 +17,12 @@ kind: Service
 metadata:
   name: {{ include "fairlead.name" . }}-client
   labels: {{- include "fairlead.labels" . | nindent 4 }}
+  {{- with (.Values.service).annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
+  {{- with omit (.Values.service | default dict) "annotations" }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
   selector: {{- include "fairlead.selector" . | nindent 4 }}
-  ports:
-    - { name: clients, port: 2379 }
+  ports: {{- include "fairlead.clientPorts" . | nindent 4 }}
