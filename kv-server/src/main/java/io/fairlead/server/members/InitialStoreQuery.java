@@ -28,7 +28,7 @@ public final class InitialStoreQuery {
                         case "" -> " has no usable --initial-backup-file or --initial-root-password-file";
                         default ->
                             " differs in --initial-backup-file, --initial-root-password-file, --bcrypt-cost,"
-                                    + " --initial-cluster or its token: use the same on all members, and restart them";
+                                    + " --initial-cluster or --initial-cluster-token (use the same on all members)";
                     });
         } catch (IOException e) {
             return Optional.of(peer.name() + " does not respond (" + e.getMessage() + ")");
