@@ -34,6 +34,14 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <resource> <!-- for kvctl cluster init -->
+        <directory>../dist/src/dist/monitoring</directory>
+        <includes><include>alerts.yml</include></includes>
+        <targetPath>io/fairlead/cli/kvctl/cluster</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>

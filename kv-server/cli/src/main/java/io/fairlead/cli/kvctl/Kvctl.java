@@ -7,6 +7,7 @@ import io.fairlead.cli.kvctl.command.AuthCommands;
 import io.fairlead.cli.kvctl.command.BenchCommand;
 import io.fairlead.cli.kvctl.command.CanaryCommands;
 import io.fairlead.cli.kvctl.command.CheckCommands;
+import io.fairlead.cli.kvctl.command.ClusterCommands;
 import io.fairlead.cli.kvctl.command.CommandContext;
 import io.fairlead.cli.kvctl.command.CompactionCommand;
 import io.fairlead.cli.kvctl.command.ConfigCommands;
@@ -96,6 +97,7 @@ public final class Kvctl {
             "bench",
             "snapshot",
             "hashkv",
+            "cluster",
             "member",
             "move-leader",
             "alarm",
@@ -147,6 +149,7 @@ public final class Kvctl {
             case "member" ->
                 new CommandLine(new MemberCommands(session))
                         .addSubcommand("replace", new MemberReplaceCommand(session));
+            case "cluster" -> new ClusterCommands(session);
             case "move-leader" -> new MoveLeaderCommand(session);
             case "alarm" -> new AlarmCommands(session);
             case "compaction" -> new CompactionCommand(session);
