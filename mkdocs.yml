@@ -97,6 +97,7 @@ nav:
       - ZooKeeper: compatibility/zookeeper.md
       - Tested integrations: compatibility/integrations.md
   - Deployment:
+      - Secure cluster on hosts: deployment/hosts.md
       - Production checklist: deployment/checklist.md
       - Hardware and sizing: deployment/sizing.md
       - Ports: deployment/ports.md
