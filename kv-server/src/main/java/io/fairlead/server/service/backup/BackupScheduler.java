@@ -47,6 +47,9 @@ public final class BackupScheduler implements AutoCloseable {
     private volatile @Nullable KvBackup inProgress;
     private volatile boolean isClosed;
 
+    /** The retry delay while there is no leader, as at the first start. It doubles. Only the worker uses it. */
+    private Duration leaderRetry = Duration.ofSeconds(1);
+
     /**
      * Starts the schedule if backups are enabled. The first backup starts immediately unless a recent one exists.
      *
@@ -106,12 +109,13 @@ public final class BackupScheduler implements AutoCloseable {
             if (failure == null) {
                 worker.execute(this::save);
             } else {
-                worker.execute(() -> onFailure(failure));
+                worker.execute(() -> onNoLeader(failure));
             }
         });
     }
 
     private void save() {
+        leaderRetry = Duration.ofSeconds(1);
         Instant startedAt = clock.instant();
         try (KvBackup backup = store.backup(members.get(), BLOB_BYTES)) {
             inProgress = backup;
@@ -133,17 +137,23 @@ public final class BackupScheduler implements AutoCloseable {
                     Duration.between(startedAt, clock.instant()).toSeconds());
             schedule(interval);
         } catch (IOException | RuntimeException e) {
-            onFailure(e);
+            onFailure(e, interval.dividedBy(RETRY_DIVISOR));
         } finally {
             inProgress = null;
         }
     }
 
-    private void onFailure(Throwable cause) {
+    private void onNoLeader(Throwable cause) {
+        Duration limit = interval.dividedBy(RETRY_DIVISOR);
+        Duration delay = leaderRetry.compareTo(limit) < 0 ? leaderRetry : limit;
+        leaderRetry = delay.multipliedBy(2);
+        onFailure(cause, delay);
+    }
+
+    private void onFailure(Throwable cause, Duration delay) {
         if (isClosed) {
             return;
         }
-        Duration delay = interval.dividedBy(RETRY_DIVISOR);
         LOG.warn("backup failed; retrying in {} s: cause={}", delay.toSeconds(), cause.toString());
         schedule(delay);
     }
