@@ -119,7 +119,7 @@ class ClusterCommandsTest {
                 "--web.listen-address=" + web);
         eventually(() -> assertThat(succeed(kvctl("get greeting --endpoints=https://127.0.0.4:" + client)))
                 .contains("hello"));
-        eventually(() -> succeed(shell("ls hosts/*/backups/*.db")));
+        eventually(() -> succeed(shell("for host in hosts/*; do ls $host/backups/*.db || exit; done")));
         succeed(shell("openssl s_client -connect 127.0.0.2:" + client
                 + " | openssl x509 | cmp - renewed-1/127.0.0.2/server.crt"));
 

@@ -1,5 +1,7 @@
 package io.fairlead.cli.kvctl.cluster;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
@@ -12,12 +14,13 @@ import java.util.regex.Pattern;
  *
  * @param address a DNS name in lower case, or an IP address in its shortest form
  */
-public record Host(String address) {
+public record Host(@JsonValue String address) {
     private static final String LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
     /** A last label of only digits is a mistyped IP address. */
     private static final Pattern DNS_NAME = Pattern.compile("(?=.{1,253}$)(" + LABEL + "\\.)*(?![0-9]+$)" + LABEL);
 
     /** Validates and normalizes a name or an address. */
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public static Host parse(String text) {
         String host = text.strip().toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
         if (DNS_NAME.matcher(host).matches()) {

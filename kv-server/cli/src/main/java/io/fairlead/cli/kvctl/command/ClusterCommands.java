@@ -140,7 +140,7 @@ public final class ClusterCommands {
 
     private void printStart(ClusterDirectory cluster, List<Host> hosts) {
         if (hosts.get(0).isLoopback()) {
-            print("Start on this machine:");
+            print("Start on this machine (in the Debian package, kv-server is called fairlead):");
             hosts.forEach(host -> print("  kv-server --config-file "
                     + Templates.shellWord(cluster.folder(host).resolve("local.yaml")) + " &"));
         } else {
