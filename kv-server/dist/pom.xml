@@ -146,6 +146,18 @@
       <build>
         <plugins>
           <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <!-- These tests need the packaged distribution. -->
+              <execution>
+                <id>containers</id>
+                <phase>integration-test</phase>
+                <goals><goal>test</goal></goals>
+                <configuration><includes><include>**/*IT.java</include></includes></configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
             <executions>

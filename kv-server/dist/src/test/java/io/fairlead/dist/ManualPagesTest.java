@@ -64,7 +64,7 @@ class ManualPagesTest {
             "README.zh-CN.md",
             // The commands need root and systemd; .ci/packages tests the package.
             "docs/deployment/debian.md",
-            // The commands need a container runtime; .ci/packages tests the image.
+            // The commands need a container runtime; ContainersIT tests the image.
             "docs/deployment/docker.md",
             // The commands need a Kubernetes cluster; .ci/packages checks the chart.
             "docs/deployment/kubernetes.md",
