@@ -1,3 +1,4 @@
+{{- if eq (toString .Values.enabled) "false" }}{{ fail "enabled=false needs a condition in the dependencies of the parent chart" }}{{ end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
