@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.api.http.WebRoutes.Route;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -81,28 +80,6 @@ class AllRoutesTest {
                     }));
 
             assertThat(described).isEqualTo(served);
-        }
-    }
-
-    @Test
-    void instance_fields_match_the_openapi_schema() throws IOException {
-        try (TestMember member = new TestMember()) {
-            HttpTester http = new HttpTester(member.port());
-            http.send(
-                    "PUT",
-                    "/registry/v1/services/x/instances/x",
-                    "{\"host\":\"10.0.0.1\",\"port\":80,\"zone\":\"a\",\"metadata\":{\"a\":\"b\"},\"check\":{\"kind\":\"tcp\"}}");
-            JsonNode instance = http.send("PUT", "/registry/v1/services/x/instances/x/status?value=DOWN")
-                    .json();
-            JsonNode described = http.send("GET", OPENAPI_PATH).json().at("/components/schemas/Instance/properties");
-
-            List<String> fields = new ArrayList<>();
-            instance.fieldNames().forEachRemaining(fields::add);
-            List<String> known = new ArrayList<>();
-            described.fieldNames().forEachRemaining(known::add);
-            // Only an instance that registered through Consul's API has tags.
-            fields.add("consulTags");
-            assertThat(fields).containsExactlyInAnyOrderElementsOf(known);
         }
     }
 

@@ -58,6 +58,7 @@ public final class ConfigRoutes {
         addRead(routes, ROOT + "/events", this::events);
         addRead(routes, DOCUMENTS, this::list);
         addRead(routes, DOCUMENT, this::read);
+        addRead(routes, DOCUMENT + "/content", this::readAsJson);
         addChange(routes.forDocuments(), "PUT", DOCUMENT, CONTENT_PARAMETERS, this::publish);
         addChange(routes, "DELETE", DOCUMENT, "", configRequest -> changeResponse(center.delete(configRequest.edit())));
         addRead(routes, DOCUMENT + "/events", this::events);
@@ -143,26 +144,45 @@ public final class ConfigRoutes {
         return ConfigJson.response(json).withHeader("etag", etag(changed.version()));
     }
 
-    /** Returns the client's version. A long poll waits until it differs from the version that the client has. */
+    /** A long poll waits until the client's version differs from the one that it has. */
+    private CompletionStage<DocumentSnapshot> awaitVersion(
+            ConfigRequest configRequest, ConfigClient client, OptionalLong known) {
+        return center.awaitChange(
+                configRequest.request().caller(),
+                configRequest.documentId(),
+                now -> known.orElse(0)
+                        != (now.isPublished() ? now.forClient(client).number() : 0),
+                client.heapBytes(),
+                configRequest.waitTimeout());
+    }
+
+    /** Generated clients decode by media type, so they reject a bare YAML document and parse a JSON one. */
+    private CompletionStage<WebResponse> readAsJson(ConfigRequest configRequest) {
+        ConfigClient client = configRequest.client();
+        return awaitVersion(configRequest, client, configRequest.knownVersion("if-none-match"))
+                .thenCompose(now -> {
+                    DocumentVersion version = now.forClient(client);
+                    center.versionTracker().recordRead(now.id(), client, version.number());
+                    return CostlyWork.render(memory, version.heapBytes(), () -> {
+                        ObjectNode json = ConfigJson.of(now.id()).put("revision", now.revision());
+                        json.setAll(ConfigJson.of(version).put("content", version.content()));
+                        return ConfigJson.response(json).withHeader("cache-control", "no-cache");
+                    });
+                });
+    }
+
     private CompletionStage<WebResponse> read(ConfigRequest configRequest) {
         OptionalLong known = configRequest.knownVersion("if-none-match");
         ConfigClient client = configRequest.client();
-        return center.awaitChange(
-                        configRequest.request().caller(),
-                        configRequest.documentId(),
-                        now -> known.orElse(0)
-                                != (now.isPublished() ? now.forClient(client).number() : 0),
-                        client.heapBytes(),
-                        configRequest.waitTimeout())
-                .thenCompose(now -> {
-                    if (configRequest.wantsJson()) {
-                        // The stage may complete on the watch thread.
-                        return CostlyWork.render(memory, now.heapBytes(), () -> jsonResponse(now));
-                    }
-                    DocumentVersion version = now.forClient(client);
-                    center.versionTracker().recordRead(now.id(), client, version.number());
-                    return textResponse(version, known).toFuture();
-                });
+        return awaitVersion(configRequest, client, known).thenCompose(now -> {
+            if (configRequest.wantsJson()) {
+                // The stage may complete on the watch thread.
+                return CostlyWork.render(memory, now.heapBytes(), () -> jsonResponse(now));
+            }
+            DocumentVersion version = now.forClient(client);
+            center.versionTracker().recordRead(now.id(), client, version.number());
+            return textResponse(version, known).toFuture();
+        });
     }
 
     private WebResponse textResponse(DocumentVersion version, OptionalLong known) {

@@ -135,7 +135,7 @@ final class RegistryJson {
         return text.asText(defaultValue);
     }
 
-    /** The object in a request's body; an empty one if there is no body. */
+    /** The object in a request's body; an empty one for no body, which generated clients send as {@code null}. */
     static ObjectNode read(HttpBody body) {
         if (body.plain().length == 0) {
             return object();
@@ -144,6 +144,9 @@ final class RegistryJson {
             JsonNode json = RequestJson.parse(body.plain());
             if (json instanceof ObjectNode object) {
                 return object;
+            }
+            if (json.isNull()) {
+                return object();
             }
             throw new WebException(400, "the body must be a JSON object");
         } catch (JsonProcessingException e) {

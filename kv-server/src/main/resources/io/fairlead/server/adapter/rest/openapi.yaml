@@ -52,6 +52,7 @@ paths:
     get:
       tags: [Service discovery]
       summary: List services
+      operationId: listServices
       parameters:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/q'
@@ -68,12 +69,14 @@ paths:
                 $ref: '#/components/schemas/Services'
         '410':
           description: The requested point in time has been compacted.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /registry/v1/prometheus:
     get:
       tags: [Service discovery]
       summary: List Prometheus targets
+      operationId: listPrometheusTargets
       description: >-
         Lists the instances that the caller may read, for Prometheus' `http_sd_configs`. The read is linearizable,
         so a member without a quorum returns an error, and Prometheus keeps its targets.
@@ -96,13 +99,13 @@ paths:
         - $ref: '#/components/parameters/available'
       responses:
         '200':
-          description: An array with the `targets` and `labels` of each instance.
+          description: The Prometheus target of each instance.
           content:
             application/json:
               schema:
                 type: array
                 items:
-                  type: object
+                  $ref: '#/components/schemas/TargetGroup'
         default:
           $ref: '#/components/responses/Problem'
   /registry/v1/services/{service}:
@@ -111,6 +114,7 @@ paths:
     get:
       tags: [Service discovery]
       summary: List the instances of a service
+      operationId: listInstances
       parameters:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/group'
@@ -128,6 +132,7 @@ paths:
                 $ref: '#/components/schemas/Service'
         '410':
           description: The requested point in time has been compacted.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /registry/v1/services/{service}/resolve:
@@ -136,6 +141,7 @@ paths:
     get:
       tags: [Service discovery]
       summary: Select instances with load balancing
+      operationId: resolveService
       description: >-
         Use this endpoint if the client does no load balancing itself. Each member keeps its own round-robin
         state.
@@ -156,8 +162,10 @@ paths:
                 $ref: '#/components/schemas/Service'
         '404':
           description: The service does not exist.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         '503':
           description: No instance of the service is available.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /registry/v1/services/{service}/watchers:
@@ -166,6 +174,7 @@ paths:
     get:
       tags: [Service discovery]
       summary: List the watchers of a service
+      operationId: listServiceWatchers
       description: >-
         Lists the connections that are notified when the service changes, at most 1000 per member. Clients
         that only poll are not listed. A user who may not write the service sees only its own connections, and an
@@ -175,12 +184,11 @@ paths:
         - $ref: '#/components/parameters/group'
       responses:
         '200':
-          description: >-
-            An object whose array `watchers` has the `user`, `address`, `revision` and `member` of each watcher.
+          description: The watchers of a service.
           content:
             application/json:
               schema:
-                type: object
+                $ref: '#/components/schemas/Watchers'
         default:
           $ref: '#/components/responses/Problem'
   /registry/v1/services/{service}/instances/{id}:
@@ -190,6 +198,7 @@ paths:
     get:
       tags: [Service discovery]
       summary: Get an instance
+      operationId: getInstance
       parameters:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/group'
@@ -206,13 +215,16 @@ paths:
                 $ref: '#/components/schemas/Instance'
         '404':
           description: The instance is not registered.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         '410':
           description: The requested point in time has been compacted.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
     put:
       tags: [Instance registration]
       summary: Register an instance
+      operationId: registerInstance
       description: >-
         Registering again replaces the reported values and keeps the overrides. If the values are unchanged,
         nothing is written and the request counts as a heartbeat.
@@ -220,6 +232,7 @@ paths:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/group'
       requestBody:
+        required: true
         description: The address and other values of the instance.
         content:
           application/json:
@@ -234,15 +247,18 @@ paths:
                 $ref: '#/components/schemas/Instance'
         '400':
           description: The body has an unknown field or an invalid value.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
     patch:
       tags: [Operator overrides]
       summary: Override weight, zone or metadata
+      operationId: overrideInstance
       parameters:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/group'
       requestBody:
+        required: true
         description: The overrides to set.
         content:
           application/json:
@@ -257,11 +273,13 @@ paths:
                 $ref: '#/components/schemas/Instance'
         '404':
           description: The instance is not registered.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
     delete:
       tags: [Instance registration]
       summary: Deregister an instance
+      operationId: deregisterInstance
       description: Removes the instance and its overrides.
       parameters:
         - $ref: '#/components/parameters/namespace'
@@ -272,6 +290,7 @@ paths:
           description: The instance was deregistered.
         '404':
           description: The instance is not registered.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /registry/v1/services/{service}/instances/{id}/heartbeat:
@@ -281,6 +300,7 @@ paths:
     post:
       tags: [Instance registration]
       summary: Send a heartbeat
+      operationId: sendHeartbeat
       description: >-
         Renews the TTL of the instance. Send a heartbeat to any member after each third of `ttlSeconds`.
       parameters:
@@ -297,6 +317,7 @@ paths:
           description: The TTL was renewed.
         '404':
           description: The instance is not registered and must register again.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /registry/v1/services/{service}/instances/{id}/checks/{check}/status:
@@ -307,6 +328,7 @@ paths:
     put:
       tags: [Instance registration]
       summary: Report the status of a check
+      operationId: reportCheckStatus
       description: >-
         Sets the status of a check of the kind `ttl` or `none`, and restarts the time of a TTL check. A report
         that repeats the previous one writes nothing.
@@ -325,6 +347,7 @@ paths:
           description: The status was recorded.
         '404':
           description: The instance is not registered, or has no such check.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /registry/v1/services/{service}/instances/{id}/drain:
@@ -334,6 +357,7 @@ paths:
     post:
       tags: [Operator overrides]
       summary: Drain an instance
+      operationId: drainInstance
       description: The instance stays registered but receives no new requests, even after it registers again.
       parameters:
         - $ref: '#/components/parameters/namespace'
@@ -347,11 +371,13 @@ paths:
                 $ref: '#/components/schemas/Instance'
         '404':
           description: The instance is not registered.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
     delete:
       tags: [Operator overrides]
       summary: Undo a drain
+      operationId: undrainInstance
       parameters:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/group'
@@ -364,6 +390,7 @@ paths:
                 $ref: '#/components/schemas/Instance'
         '404':
           description: The instance is not registered.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /registry/v1/services/{service}/instances/{id}/overrides:
@@ -373,6 +400,7 @@ paths:
     delete:
       tags: [Operator overrides]
       summary: Remove overrides
+      operationId: removeOverrides
       description: The values that the instance reports apply again.
       parameters:
         - name: field
@@ -392,6 +420,7 @@ paths:
                 $ref: '#/components/schemas/Instance'
         '404':
           description: The instance is not registered.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /registry/v1/services/{service}/instances/{id}/status:
@@ -401,6 +430,7 @@ paths:
     put:
       tags: [Operator overrides]
       summary: Override the status
+      operationId: overrideStatus
       description: >-
         For example, `OUT_OF_SERVICE` stops requests to the instance. The override applies while the instance
         reports `UP` or `OUT_OF_SERVICE`.
@@ -417,11 +447,13 @@ paths:
                 $ref: '#/components/schemas/Instance'
         '404':
           description: The instance is not registered.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
     delete:
       tags: [Operator overrides]
       summary: Remove the status override
+      operationId: removeStatusOverride
       parameters:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/group'
@@ -434,12 +466,14 @@ paths:
                 $ref: '#/components/schemas/Instance'
         '404':
           description: The instance is not registered.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /registry/v1/summary:
     get:
       tags: [Service discovery]
       summary: Summarize the health of services
+      operationId: summarizeServices
       description: >-
         Uses this member's own data, so it needs no quorum.
       parameters:
@@ -448,38 +482,34 @@ paths:
         - $ref: '#/components/parameters/serviceSearch'
       responses:
         '200':
-          description: >-
-            An object with two arrays. Each entry of `services` has the numbers of `instances`, `available`,
-            `outOfService` and `warningChecks`, and the numbers of instances by `zones`, `versions` and
-            `protocols`. `lost` has the services that have lost all instances lately, with the time in
-            `lostMillis`.
+          description: The health of the services.
           content:
             application/json:
               schema:
-                type: object
+                $ref: '#/components/schemas/RegistrySummary'
         default:
           $ref: '#/components/responses/Problem'
   /registry/v1/namespaces:
     get:
       tags: [Service discovery]
       summary: List the namespaces that have services
+      operationId: listServiceNamespaces
       description: >-
         Uses this member's own data, so it needs no quorum.
       responses:
         '200':
-          description: >-
-            An object whose array `namespaces` has each `namespace` with its numbers of `services` and
-            `instances`.
+          description: The namespaces that have services.
           content:
             application/json:
               schema:
-                type: object
+                $ref: '#/components/schemas/ServiceNamespaces'
         default:
           $ref: '#/components/responses/Problem'
   /registry/v1/events:
     get:
       tags: [Registry events]
       summary: List or watch registry events
+      operationId: listRegistryEvents
       description: >-
         Returns a list by default. With `Accept: text/event-stream` the response is a stream of server-sent
         events, which starts at `from`, or now if `from` is omitted. A client that reconnects with its last
@@ -505,12 +535,14 @@ paths:
           description: >-
             The revision in `from` has been compacted. If `from` is a time, the events start at the oldest
             revision instead.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /registry/v1/diff:
     get:
       tags: [Registry events]
       summary: Compare the registry at two points in time
+      operationId: diffRegistry
       parameters:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/allNamespaces'
@@ -527,12 +559,14 @@ paths:
                 $ref: '#/components/schemas/Difference'
         '410':
           description: The requested point in time has been compacted.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /registry/v1/brake:
     get:
       tags: [Self-preservation]
       summary: Get the self-preservation state
+      operationId: getSelfPreservation
       parameters:
         - name: namespace
           in: query
@@ -551,6 +585,7 @@ paths:
     delete:
       tags: [Self-preservation]
       summary: End self-preservation
+      operationId: endSelfPreservation
       description: The instances whose removal is due are then removed.
       parameters:
         - name: namespace
@@ -567,12 +602,14 @@ paths:
     post:
       tags: [Atomic releases]
       summary: Apply an atomic release
+      operationId: applyRelease
       description: >-
         Sets overrides on instances and publishes documents at one revision. Either all changes are applied
         or none is.
       parameters:
         - $ref: '#/components/parameters/validate'
       requestBody:
+        required: true
         description: The changes to apply.
         content:
           application/json:
@@ -587,16 +624,20 @@ paths:
                 $ref: '#/components/schemas/Released'
         '404':
           description: An instance is not registered. Nothing was changed.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         '409':
           description: The current version of a document is not `known`. Nothing was changed.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         '413':
           description: The release has more than 1000 changes or exceeds the request size limit.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /registry/v1/subscribe:
     post:
       tags: [Service discovery]
       summary: Follow services and documents in one stream
+      operationId: subscribe
       description: >-
         Sends the current state of the named services and documents, and then their changes. A client collects the
         events and applies them at each `commit`, so it never sees a part of an atomic release. The request needs
@@ -613,6 +654,7 @@ paths:
           schema:
             type: string
       requestBody:
+        required: true
         description: What to follow.
         content:
           application/json:
@@ -628,12 +670,14 @@ paths:
                 type: string
         '413':
           description: The request names more than 1000 services and documents, or the documents exceed 8 MiB.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /registry/v1/openapi.json:
     get:
       tags: [OpenAPI]
       summary: Get the OpenAPI description
+      operationId: getApiDescription
       description: This endpoint requires no authentication.
       responses:
         '200':
@@ -642,12 +686,14 @@ paths:
             application/json:
               schema:
                 type: object
+                additionalProperties: true
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/events:
     get:
       tags: [Configuration documents]
       summary: Watch a namespace or group
+      operationId: watchDocuments
       description: >-
         Each change is an event whose data is a `Document` without content. Event IDs are revisions, so a
         client that reconnects with its last ID misses no change. The first event is `ready`. The event `reset`
@@ -670,6 +716,7 @@ paths:
     get:
       tags: [Configuration documents]
       summary: List recent changes of documents
+      operationId: listDocumentChanges
       description: >-
         Needs `from`.
       parameters:
@@ -679,19 +726,18 @@ paths:
         - $ref: '#/components/parameters/limit'
       responses:
         '200':
-          description: >-
-            An object whose array `changes` has the new versions without content, each with its document and
-            `revision`.
+          description: Recent changes of documents.
           content:
             application/json:
               schema:
-                type: object
+                $ref: '#/components/schemas/DocumentChanges'
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/documents:
     get:
       tags: [Configuration documents]
       summary: List documents
+      operationId: listDocuments
       parameters:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/groupFilter'
@@ -706,6 +752,7 @@ paths:
                 $ref: '#/components/schemas/Documents'
         '410':
           description: The requested point in time has been compacted.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/documents/{document}:
@@ -714,6 +761,7 @@ paths:
     get:
       tags: [Configuration documents]
       summary: Read a document
+      operationId: downloadDocument
       description: >-
         Returns the canary release if it selects this client, and otherwise the current version. With `known`
         and `wait`, the request is a long poll that returns as soon as the client has a different version
@@ -731,23 +779,23 @@ paths:
         '200':
           description: >-
             The content, with the media type of its format and the version number in the `ETag` header. With
-            `format=json`, both the current version and the canary release.
+            `format=json`, a `Document` with both the current version and the canary release.
           content:
-            text/plain:
+            '*/*':
               schema:
                 type: string
-            application/json:
-              schema:
-                $ref: '#/components/schemas/Document'
+                format: binary
         '304':
           description: The version is still `known`. Not used with `format=json`.
         '404':
           description: The document does not exist.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
     put:
       tags: [Configuration documents]
       summary: Publish a document
+      operationId: publishDocument
       description: >-
         Validates the syntax and publishes a new version. If content and format are unchanged, nothing is
         written. An active canary release stays active.
@@ -762,6 +810,7 @@ paths:
         - $ref: '#/components/parameters/application'
         - $ref: '#/components/parameters/expected'
       requestBody:
+        required: true
         description: >-
           The content of the file. The charset is taken from a byte order mark or the `Content-Type` header,
           or else it is detected.
@@ -779,16 +828,20 @@ paths:
         '400':
           description: A parameter or the content is invalid. A syntax error is reported with its line and
             column.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         '409':
           description: The current version is not `known`. Nothing was changed.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         '413':
           description: >-
             The document is too large. The limit is 2.5 MiB by default.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
     delete:
       tags: [Configuration documents]
       summary: Delete a document
+      operationId: deleteDocument
       description: The history is kept, so a rollback can restore the document.
       parameters:
         - $ref: '#/components/parameters/namespace'
@@ -804,8 +857,40 @@ paths:
                 $ref: '#/components/schemas/Document'
         '404':
           description: The document does not exist.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         '409':
           description: The current version is not `known`. Nothing was changed.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/documents/{document}/content:
+    parameters:
+      - $ref: '#/components/parameters/documentInPath'
+    get:
+      tags: [Configuration documents]
+      summary: Read a document with its version
+      operationId: getDocument
+      description: >-
+        Selects the version and waits like `GET /config/v1/documents/{document}`. The response has the same form for
+        every format, which suits generated clients.
+      parameters:
+        - $ref: '#/components/parameters/namespace'
+        - $ref: '#/components/parameters/group'
+        - $ref: '#/components/parameters/known'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/client'
+        - $ref: '#/components/parameters/label'
+        - $ref: '#/components/parameters/stale'
+      responses:
+        '200':
+          description: This client's version with its `content`, even if it is still `known`.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Document'
+        '404':
+          description: The document does not exist.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/documents/{document}/events:
@@ -814,6 +899,7 @@ paths:
     get:
       tags: [Configuration documents]
       summary: Watch a document
+      operationId: watchDocument
       description: The events are the same as for `GET /config/v1/events`.
       parameters:
         - $ref: '#/components/parameters/namespace'
@@ -834,6 +920,7 @@ paths:
     get:
       tags: [Document history]
       summary: List the versions of a document
+      operationId: listVersions
       description: The history keeps at most the last 100 versions, even after the document is deleted.
       parameters:
         - $ref: '#/components/parameters/namespace'
@@ -848,6 +935,7 @@ paths:
                 $ref: '#/components/schemas/History'
         '404':
           description: The document has no history.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/documents/{document}/history/{version}:
@@ -857,6 +945,7 @@ paths:
     get:
       tags: [Document history]
       summary: Read a version
+      operationId: downloadVersion
       parameters:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/group'
@@ -865,17 +954,16 @@ paths:
       responses:
         '200':
           description: >-
-            The content of the version. The response is JSON with `format=json`, or if the version has no
+            The content of the version. The response is a `Version` with `format=json`, or if the version has no
             content.
           content:
-            text/plain:
+            '*/*':
               schema:
                 type: string
-            application/json:
-              schema:
-                $ref: '#/components/schemas/Version'
+                format: binary
         '404':
           description: The version is not in the history.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/documents/{document}/readers:
@@ -884,6 +972,7 @@ paths:
     get:
       tags: [Configuration documents]
       summary: List the clients of a document
+      operationId: listDocumentClients
       description: >-
         Shows which version each client last received, and which connections watch the document. Each member
         reports at most 1000 readers and 1000 watchers. A user who may not write the document sees only its own
@@ -893,13 +982,11 @@ paths:
         - $ref: '#/components/parameters/group'
       responses:
         '200':
-          description: >-
-            An object with two arrays. `readers` has the `client`, `address`, `version`, `atMillis` and `member`
-            of each reader. `watchers` has the `user`, `address`, `revision` and `member` of each watcher.
+          description: The clients of a document.
           content:
             application/json:
               schema:
-                type: object
+                $ref: '#/components/schemas/DocumentClients'
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/documents/{document}/diff:
@@ -908,6 +995,7 @@ paths:
     get:
       tags: [Document history]
       summary: Compare two versions
+      operationId: diffVersions
       parameters:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/group'
@@ -923,6 +1011,7 @@ paths:
                 type: string
         '404':
           description: A version is not in the history, or there is no earlier published version.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/documents/{document}/validate:
@@ -931,6 +1020,7 @@ paths:
     post:
       tags: [Configuration documents]
       summary: Check the syntax of a text
+      operationId: validateDocument
       description: >-
         Stores nothing.
       parameters:
@@ -938,6 +1028,7 @@ paths:
         - $ref: '#/components/parameters/group'
         - $ref: '#/components/parameters/type'
       requestBody:
+        required: true
         description: The text.
         content:
           text/plain:
@@ -945,12 +1036,11 @@ paths:
               type: string
       responses:
         '200':
-          description: >-
-            An object with `valid`, and with `problem` if the text is invalid.
+          description: The result of a syntax check.
           content:
             application/json:
               schema:
-                type: object
+                $ref: '#/components/schemas/Validation'
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/documents/{document}/rollback:
@@ -959,6 +1049,7 @@ paths:
     post:
       tags: [Document history]
       summary: Roll back to a version
+      operationId: rollBackDocument
       description: >-
         Publishes the content of an earlier version as a new version. This also restores a deleted document.
         An active canary release stays active, and the response then has `gray` and `warning`.
@@ -977,10 +1068,13 @@ paths:
                 $ref: '#/components/schemas/Document'
         '400':
           description: '`to` is missing, or that version has no content.'
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         '404':
           description: The version is not in the history.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         '409':
           description: The current version is not `known`. Nothing was changed.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/documents/{document}/gray:
@@ -989,6 +1083,7 @@ paths:
     put:
       tags: [Canary releases]
       summary: Start or update a canary release
+      operationId: publishCanary
       description: >-
         At least one of `label`, `address` and `percent` is required. A client receives the canary release
         if it matches any of them.
@@ -1003,6 +1098,7 @@ paths:
         - $ref: '#/components/parameters/percent'
         - $ref: '#/components/parameters/expectedGray'
       requestBody:
+        required: true
         description: >-
           The content of the file. The charset is taken from a byte order mark or the `Content-Type` header,
           or else it is detected.
@@ -1020,15 +1116,19 @@ paths:
         '400':
           description: A parameter or the content is invalid. A syntax error is reported with its line and
             column.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         '404':
           description: The document does not exist. Publish it first.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         '409':
           description: The version of the canary release is not `known`. Nothing was changed.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
     delete:
       tags: [Canary releases]
       summary: Withdraw a canary release
+      operationId: withdrawCanary
       description: All clients receive the current version again.
       parameters:
         - $ref: '#/components/parameters/namespace'
@@ -1044,8 +1144,10 @@ paths:
                 $ref: '#/components/schemas/Document'
         '404':
           description: The document does not exist or has no canary release.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         '409':
           description: The version of the canary release is not `known`. Nothing was changed.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/documents/{document}/gray/promote:
@@ -1054,6 +1156,7 @@ paths:
     post:
       tags: [Canary releases]
       summary: Promote a canary release
+      operationId: promoteCanary
       description: Publishes the content of the canary release to all clients, and ends the canary release.
       parameters:
         - $ref: '#/components/parameters/namespace'
@@ -1069,25 +1172,26 @@ paths:
                 $ref: '#/components/schemas/Document'
         '404':
           description: The document does not exist or has no canary release.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         '409':
           description: The version of the canary release is not `known`. Nothing was changed.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/namespaces:
     get:
       tags: [Environments]
       summary: List namespaces
+      operationId: listNamespaces
       parameters:
         - $ref: '#/components/parameters/details'
       responses:
         '200':
-          description: >-
-            An object whose array `namespaces` names every namespace that has a description, or has or had
-            documents and was not deleted. With `details`, each item is a `Namespace`.
+          description: The namespaces that have a description, or have or had documents and were not deleted.
           content:
             application/json:
               schema:
-                type: object
+                $ref: '#/components/schemas/Namespaces'
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/namespaces/{namespace}:
@@ -1096,6 +1200,7 @@ paths:
     get:
       tags: [Environments]
       summary: Read a namespace
+      operationId: getNamespace
       responses:
         '200':
           description: >-
@@ -1109,6 +1214,7 @@ paths:
     put:
       tags: [Environments]
       summary: Describe a namespace
+      operationId: updateNamespace
       description: >-
         Creates the namespace if necessary. A parameter that is left out keeps its value.
       parameters:
@@ -1127,6 +1233,7 @@ paths:
     delete:
       tags: [Environments]
       summary: Delete a namespace
+      operationId: deleteNamespace
       description: >-
         Deletes its description and its documents, and keeps their history.
       parameters:
@@ -1135,20 +1242,21 @@ paths:
         - $ref: '#/components/parameters/comment'
       responses:
         '200':
-          description: >-
-            An object with `applied`, `plan` and the array `documents`.
+          description: What was deleted, or would be.
           content:
             application/json:
               schema:
-                type: object
+                $ref: '#/components/schemas/NamespaceDeletion'
         '409':
           description: Nothing was deleted, because documents have changed since the preview.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/export:
     get:
       tags: [Environments]
       summary: Export documents
+      operationId: exportDocuments
       description: >-
         Returns the current versions at one revision. Status 404 if there are none.
       parameters:
@@ -1163,12 +1271,14 @@ paths:
             application/zip:
               schema:
                 type: string
+                format: binary
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/import:
     post:
       tags: [Environments]
       summary: Import documents
+      operationId: importDocuments
       description: >-
         Publishes the documents of an archive as new versions.
       parameters:
@@ -1196,12 +1306,14 @@ paths:
                 $ref: '#/components/schemas/Transfer'
         '409':
           description: Nothing was written, because of a conflict or because documents have changed since the preview.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Transfer'}}}
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/clone:
     post:
       tags: [Environments]
       summary: Clone documents
+      operationId: cloneDocuments
       description: >-
         Publishes documents as new versions in another namespace or group.
       parameters:
@@ -1224,12 +1336,14 @@ paths:
                 $ref: '#/components/schemas/Transfer'
         '409':
           description: Nothing was written, because of a conflict or because documents have changed since the preview.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Transfer'}}}
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/compare:
     get:
       tags: [Environments]
       summary: Compare two namespaces or groups
+      operationId: compareNamespaces
       parameters:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/groupFilter'
@@ -1237,14 +1351,11 @@ paths:
         - $ref: '#/components/parameters/toGroup'
       responses:
         '200':
-          description: >-
-            An object with the number `same` and the array `documents` of all others. Each has a `state`
-            (`only-source`, `only-target` or `different`), and as applicable `sourceVersion`, `targetVersion`
-            and `differences`.
+          description: The differences between two namespaces or groups.
           content:
             application/json:
               schema:
-                type: object
+                $ref: '#/components/schemas/Comparison'
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/documents/{document}/compare:
@@ -1253,6 +1364,7 @@ paths:
     get:
       tags: [Environments]
       summary: Compare a document with its copy
+      operationId: compareDocument
       parameters:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/group'
@@ -1272,6 +1384,7 @@ paths:
     get:
       tags: [Environments]
       summary: Search documents
+      operationId: searchDocuments
       description: >-
         Needs `text`, `tags` or both.
       parameters:
@@ -1282,19 +1395,18 @@ paths:
         - $ref: '#/components/parameters/tagFilter'
       responses:
         '200':
-          description: >-
-            An object whose array `documents` has each match without content, with `lineCount` and the first 10
-            `lines`. Each line has `line`, `text` and `gray`.
+          description: The documents that match a search.
           content:
             application/json:
               schema:
-                type: object
+                $ref: '#/components/schemas/SearchResult'
         default:
           $ref: '#/components/responses/Problem'
   /cluster/v1/members:
     get:
       tags: [Cluster diagnostics]
       summary: Get the status of all members
+      operationId: listMembers
       parameters:
         - $ref: '#/components/parameters/stale'
       responses:
@@ -1310,24 +1422,25 @@ paths:
     get:
       tags: [Cluster diagnostics]
       summary: Diagnose the cluster
+      operationId: diagnoseCluster
       description: >-
         Reports what `kvctl explain` does, as this member sees it.
       parameters:
         - $ref: '#/components/parameters/stale'
       responses:
         '200':
-          description: >-
-            An object whose array `findings` has each `problem` with its `remedy`.
+          description: The problems of the cluster.
           content:
             application/json:
               schema:
-                type: object
+                $ref: '#/components/schemas/Diagnosis'
         default:
           $ref: '#/components/responses/Problem'
   /cluster/v1/new-member:
     get:
       tags: [Cluster diagnostics]
       summary: Check whether a member can be added
+      operationId: checkNewMember
       description: >-
         Changes nothing, and needs the `root` role. The status is 400 for an unusable URL, and 409 if too few
         members are running.
@@ -1344,6 +1457,7 @@ paths:
     get:
       tags: [Cluster diagnostics]
       summary: Get the statistics of the last hour
+      operationId: getStatistics
       description: Each member takes a sample every 5 seconds and keeps the last hour in memory.
       parameters:
         - $ref: '#/components/parameters/afterSecond'
@@ -1360,24 +1474,24 @@ paths:
     get:
       tags: [Cluster diagnostics]
       summary: List slow requests
+      operationId: listSlowCalls
       description: >-
         Lists the recent slow requests of all members. A user without the `root` role sees only its own
         requests, and an anonymous caller sees none.
       responses:
         '200':
-          description: >-
-            An object whose array `calls` has one entry per request, with `atMillis`, `tookMillis`, `because`
-            (the cause of the delay), `call`, `user`, `address` and `member`.
+          description: Recent slow requests.
           content:
             application/json:
               schema:
-                type: object
+                $ref: '#/components/schemas/SlowCalls'
         default:
           $ref: '#/components/responses/Problem'
   /cluster/v1/times:
     get:
       tags: [Cluster diagnostics]
       summary: Convert between times and revisions
+      operationId: convertTimes
       description: >-
         Returns the revision that was current at a time or, with `revisions`, the time of each revision.
       parameters:
@@ -1386,6 +1500,7 @@ paths:
           description: 'The time, in Unix milliseconds. Default: now.'
           schema:
             type: integer
+            format: int64
         - name: revisions
           in: query
           description: Up to 100 revisions, separated by commas.
@@ -1393,19 +1508,18 @@ paths:
             type: string
       responses:
         '200':
-          description: >-
-            An object with `revision` or, if `revisions` is given, with the array `millis`. It has the time
-            of each revision in Unix milliseconds, accurate to 1 second, or 0 if the time is unknown.
+          description: The revision at a time, or the times of revisions.
           content:
             application/json:
               schema:
-                type: object
+                $ref: '#/components/schemas/Times'
         default:
           $ref: '#/components/responses/Problem'
   /auth/v1/self:
     get:
       tags: [Access control]
       summary: Get the identity of the caller
+      operationId: getIdentity
       description: >-
         Every caller may request this, also with an API token or an anonymous role.
       parameters:
@@ -1432,6 +1546,7 @@ paths:
     get:
       tags: [Access control]
       summary: List the grants of a role
+      operationId: listGrants
       description: >-
         The caller needs this role or the `root` role.
       responses:
@@ -1445,11 +1560,13 @@ paths:
         '404':
           description: >-
             The role does not exist.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
     post:
       tags: [Access control]
       summary: Grant a resource to a role
+      operationId: addGrant
       description: >-
         Replaces an earlier grant of the same resource, so the request is safe to repeat.
       requestBody:
@@ -1470,11 +1587,13 @@ paths:
         '404':
           description: >-
             The role does not exist.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
     delete:
       tags: [Access control]
       summary: Revoke a grant
+      operationId: revokeGrant
       description: >-
         Name the resource exactly as it was granted. Other grants that overlap it stay in effect.
       parameters:
@@ -1511,12 +1630,14 @@ paths:
         '404':
           description: >-
             The role does not exist, or has no grant of exactly this resource.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /auth/v1/tokens:
     get:
       tags: [Access control]
       summary: List API tokens
+      operationId: listTokens
       responses:
         '200':
           description: >-
@@ -1530,6 +1651,7 @@ paths:
     post:
       tags: [Access control]
       summary: Create or import an API token
+      operationId: createToken
       description: >-
         A request that has a `token` is safe to repeat. If the response to a request without one is lost, revoke
         the token and create it again.
@@ -1539,7 +1661,7 @@ paths:
         content:
           application/json:
             schema:
-              $ref: '#/components/schemas/NewToken'
+              $ref: '#/components/schemas/TokenRequest'
       responses:
         '201':
           description: >-
@@ -1551,9 +1673,11 @@ paths:
         '404':
           description: >-
             The user or role does not exist.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         '409':
           description: >-
             A different token has this name.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /auth/v1/tokens/{name}:
@@ -1568,6 +1692,7 @@ paths:
     delete:
       tags: [Access control]
       summary: Revoke an API token
+      operationId: revokeToken
       responses:
         '204':
           description: >-
@@ -1575,20 +1700,21 @@ paths:
         '404':
           description: >-
             No token has this name.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /auth/v1/anonymous:
     get:
       tags: [Access control]
       summary: List anonymous roles
+      operationId: listAnonymousRoles
       responses:
         '200':
-          description: >-
-            An object whose field `roles` maps each protocol that has an anonymous role to that role.
+          description: The roles of callers without credentials.
           content:
             application/json:
               schema:
-                type: object
+                $ref: '#/components/schemas/AnonymousRoles'
         default:
           $ref: '#/components/responses/Problem'
   /auth/v1/anonymous/{protocol}:
@@ -1604,6 +1730,7 @@ paths:
     put:
       tags: [Access control]
       summary: Set the anonymous role of a protocol
+      operationId: setAnonymousRole
       description: >-
         Callers of the protocol that send no credentials get this role.
       requestBody:
@@ -1620,11 +1747,13 @@ paths:
         '404':
           description: >-
             The role does not exist.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
     delete:
       tags: [Access control]
       summary: Remove the anonymous role of a protocol
+      operationId: removeAnonymousRole
       responses:
         '204':
           description: >-
@@ -1632,6 +1761,7 @@ paths:
         '404':
           description: >-
             The protocol has no anonymous role.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
 components:
@@ -1685,7 +1815,8 @@ components:
       required: true
       description: The version number.
       schema:
-        type: string
+        type: integer
+        format: int64
     namespace:
       name: namespace
       in: query
@@ -2089,11 +2220,7 @@ components:
       content:
         application/json:
           schema:
-            type: object
-            properties:
-              error:
-                type: string
-                description: The error message.
+            $ref: '#/components/schemas/Problem'
   schemas:
     Status:
       type: string
@@ -2118,6 +2245,7 @@ components:
           description: 'The status that the instance reports. Default: `UP`.'
         weight:
           type: number
+          format: double
           description: >-
             The share of requests relative to other instances, from 0 to 1000000. With 0 the instance receives
             no requests. Default: 1.
@@ -2131,6 +2259,7 @@ components:
           description: User-defined key-value pairs.
         ttlSeconds:
           type: integer
+          format: int64
           description: >-
             How long the instance stays registered without a heartbeat. With 0 it never expires. Default:
             30.
@@ -2172,11 +2301,12 @@ components:
             again. Default: 3.
         leaveAfterSeconds:
           type: integer
+          format: int64
           description: 'How long an unhealthy instance stays registered. Default: 0, which means no limit.'
         further:
           type: array
           items:
-            type: object
+            $ref: '#/components/schemas/Check'
           description: >-
             Up to 7 additional checks with the same fields except `further`. They run together with this check,
             and all must succeed.
@@ -2229,6 +2359,10 @@ components:
           description: 'The HTTP method. Default: `GET`.'
         headers:
           type: object
+          additionalProperties:
+            type: array
+            items:
+              type: string
           description: 'The HTTP headers, each with a list of values. They are never returned.'
         body:
           type: string
@@ -2250,12 +2384,15 @@ components:
           description: 'The name that is sent and verified. Default: the host of the target.'
         intervalMillis:
           type: integer
+          format: int64
           description: 'The time between probes, at least 1000. Default: 10000.'
         timeoutMillis:
           type: integer
+          format: int64
           description: 'The timeout of one probe. Default: 10000.'
         ttlMillis:
           type: integer
+          format: int64
           description: 'How long a reported status lasts.'
         successesBeforePassing:
           type: integer
@@ -2268,6 +2405,7 @@ components:
           description: 'The number of consecutive failures that make the check critical. Default: 1.'
         deregisterAfterMillis:
           type: integer
+          format: int64
           description: 'How long the instance stays registered while the check is critical. Default: no limit.'
       required: [kind]
     CheckReport:
@@ -2310,7 +2448,8 @@ components:
             - $ref: '#/components/schemas/Overrides'
           description: Everything that an operator has set. Absent if there are no overrides.
         reported:
-          type: object
+          allOf:
+            - $ref: '#/components/schemas/ReportedValues'
           description: >-
             The `status`, `weight`, `zone` and `metadata` that the instance reported. Absent if there are
             no overrides.
@@ -2325,6 +2464,17 @@ components:
           items:
             type: string
           description: The tags of an instance that registered through Consul's API. Absent if it has none.
+        node:
+          allOf:
+            - $ref: '#/components/schemas/ConsulNode'
+          description: The node of an instance that registered through Consul's API.
+        nodeDown:
+          type: boolean
+          description: Present if a check of that node is critical.
+        silence:
+          allOf:
+            - $ref: '#/components/schemas/Silence'
+          description: Present if missed heartbeats make the instance unavailable before it expires, as in Nacos.
         effectiveStatus:
           allOf:
             - $ref: '#/components/schemas/Status'
@@ -2366,6 +2516,7 @@ components:
           description: Whether the instance is drained.
         weight:
           type: number
+          format: double
           description: The weight override.
         zone:
           type: string
@@ -2400,6 +2551,7 @@ components:
       properties:
         weight:
           type: number
+          format: double
           description: The new weight. `null` removes the override.
           nullable: true
         zone:
@@ -2417,6 +2569,7 @@ components:
       properties:
         connections:
           type: integer
+          format: int64
           description: >-
             The number of open connections, which the `least-connections` and `weighted-least-connections`
             policies use.
@@ -2447,20 +2600,7 @@ components:
         services:
           type: array
           items:
-            type: object
-            properties:
-              service:
-                type: string
-                description: The service name.
-              group:
-                type: string
-                description: The group.
-              instances:
-                type: integer
-                description: The number of registered instances.
-              available:
-                type: integer
-                description: The number of instances that can receive requests.
+            $ref: '#/components/schemas/ServiceCounts'
           description: One entry per service.
     Event:
       type: object
@@ -2517,16 +2657,7 @@ components:
         changed:
           type: array
           items:
-            type: object
-            properties:
-              before:
-                allOf:
-                  - $ref: '#/components/schemas/Instance'
-                description: The instance at the start.
-              after:
-                allOf:
-                  - $ref: '#/components/schemas/Instance'
-                description: The instance at the end.
+            $ref: '#/components/schemas/ChangedInstance'
           description: The instances that exist at both points and were changed.
     Brake:
       type: object
@@ -2547,9 +2678,9 @@ components:
           description: How long it has been active, rounded down by up to 10 seconds.
         namespaces:
           type: array
-          description: An object for each affected namespace, with its name in `namespace` and the four fields above.
+          description: The affected namespaces.
           items:
-            type: object
+            $ref: '#/components/schemas/NamespaceBrake'
     Subscription:
       type: object
       description: 'What a client follows: 1 to 1000 services and documents in total.'
@@ -2557,41 +2688,12 @@ components:
         services:
           type: array
           items:
-            type: object
-            properties:
-              namespace:
-                type: string
-                description: 'The namespace. Default: `public`.'
-              group:
-                type: string
-                description: 'The group. Default: `DEFAULT_GROUP`.'
-              service:
-                type: string
-                description: The service name.
-              after:
-                type: integer
-                format: int64
-                description: The revision of the client's last `commit`. Instances that have not changed since are only listed.
-            required: [service]
+            $ref: '#/components/schemas/SubscribedService'
           description: The services. They need not exist.
         documents:
           type: array
           items:
-            type: object
-            properties:
-              namespace:
-                type: string
-                description: 'The namespace. Default: `public`.'
-              group:
-                type: string
-                description: 'The group. Default: `DEFAULT_GROUP`.'
-              name:
-                type: string
-                description: The document name.
-              md5:
-                type: string
-                description: The digest of the content that the client has. That content is not sent again.
-            required: [name]
+            $ref: '#/components/schemas/SubscribedDocument'
           description: The documents. They need not be published.
     Release:
       type: object
@@ -2603,60 +2705,12 @@ components:
         instances:
           type: array
           items:
-            type: object
-            properties:
-              namespace:
-                type: string
-                description: 'The namespace. Default: `public`.'
-              group:
-                type: string
-                description: 'The group. Default: `DEFAULT_GROUP`.'
-              service:
-                type: string
-                description: The service name.
-              id:
-                type: string
-                description: The instance ID.
-              status:
-                type: string
-                description: The status override. `null` removes it.
-                nullable: true
-              weight:
-                type: number
-                description: The weight override.
-              zone:
-                type: string
-                description: The zone override.
-              metadata:
-                type: object
-                description: The metadata entries to add or replace. An entry with the value `null` is hidden.
-            required: [service, id]
+            $ref: '#/components/schemas/InstanceUpdate'
           description: The overrides to set on registered instances.
         documents:
           type: array
           items:
-            type: object
-            properties:
-              namespace:
-                type: string
-                description: 'The namespace. Default: `public`.'
-              group:
-                type: string
-                description: 'The group. Default: `DEFAULT_GROUP`.'
-              name:
-                type: string
-                description: The document name.
-              type:
-                type: string
-                description: 'The format. Default: the format that the extension of the name indicates.'
-              content:
-                type: string
-                description: The new content.
-              known:
-                type: integer
-                format: int64
-                description: Applies the release only if this is the current version of the document.
-            required: [name, content]
+            $ref: '#/components/schemas/DocumentUpdate'
           description: The documents to publish.
     Released:
       type: object
@@ -2674,7 +2728,7 @@ components:
         documents:
           type: array
           items:
-            type: object
+            $ref: '#/components/schemas/ReleasedDocument'
           description: The `namespace`, `group`, `name` and `version` of each document.
     Version:
       type: object
@@ -2793,6 +2847,9 @@ components:
       type: object
       description: The report of an import or clone.
       properties:
+        error:
+          type: string
+          description: Why nothing was written. Present only with status 409.
         applied:
           type: boolean
           description: 'False for a preview.'
@@ -2801,11 +2858,13 @@ components:
           description: 'Identifies the source and these outcomes.'
         counts:
           type: object
+          additionalProperties:
+            type: integer
           description: 'The number of documents for each outcome: `new`, `changed`, `unchanged`, `skipped`, `conflict`.'
         documents:
           type: array
           items:
-            type: object
+            $ref: '#/components/schemas/TransferredDocument'
           description: 'Each document with its `outcome`, and with `differences` and `notes` if there are any.'
         ignored:
           type: array
@@ -2856,77 +2915,7 @@ components:
         members:
           type: array
           items:
-            type: object
-            properties:
-              id:
-                type: string
-                description: The member ID, in hexadecimal.
-              name:
-                type: string
-                description: The member name.
-              answers:
-                type: boolean
-                description: Whether the member responded.
-              isSelf:
-                type: boolean
-                description: Whether it is the member that serves this request.
-              isLearner:
-                type: boolean
-                description: Whether the member is a learner (non-voting member).
-              clientURLs:
-                type: array
-                items:
-                  type: string
-                description: The client URLs.
-              peerURLs:
-                type: array
-                items:
-                  type: string
-                description: The peer URLs.
-              leader:
-                type: string
-                description: The ID of the leader that this member knows, in hexadecimal.
-              term:
-                type: integer
-                format: int64
-                description: The Raft term.
-              applied:
-                type: integer
-                format: int64
-                description: The index of the last applied log entry.
-              behind:
-                type: integer
-                format: int64
-                description: How many log entries this member lags behind the most up-to-date member that
-                  responded.
-              revision:
-                type: integer
-                format: int64
-                description: The store revision.
-              storeBytes:
-                type: integer
-                format: int64
-                description: The size of the store.
-              freeBytes:
-                type: integer
-                format: int64
-                description: The free disk space. 0 if it is unknown.
-              version:
-                type: string
-                description: The server version.
-              startedMillis:
-                type: integer
-                format: int64
-                description: When the member started, in Unix milliseconds.
-              clockMillis:
-                type: integer
-                format: int64
-                description: The current time on the member's clock, in Unix milliseconds.
-              alarms:
-                type: array
-                items:
-                  type: string
-                description: The active alarms.
+            $ref: '#/components/schemas/Member'
           description: One entry per member.
     Samples:
       type: object
@@ -2935,50 +2924,7 @@ components:
         members:
           type: array
           items:
-            type: object
-            properties:
-              id:
-                type: string
-                description: The member ID, in hexadecimal.
-              name:
-                type: string
-                description: The member name.
-              answers:
-                type: boolean
-                description: Whether the member responded. If not, the arrays are absent.
-              seconds:
-                type: array
-                items:
-                  type: integer
-                  format: int64
-                description: The time of the sample, in Unix seconds.
-              writes:
-                type: array
-                items:
-                  type: number
-                description: The log entries applied per second.
-              syncMillis:
-                type: array
-                items:
-                  type: number
-                description: The average duration of a disk sync.
-              longestSyncMillis:
-                type: array
-                items:
-                  type: number
-                description: The longest duration of a disk sync.
-              behind:
-                type: array
-                items:
-                  type: integer
-                  format: int64
-                description: The number of committed log entries that are not yet applied.
-              storeBytes:
-                type: array
-                items:
-                  type: integer
-                  format: int64
-                description: The size of the store.
+            $ref: '#/components/schemas/MemberSamples'
           description: One entry per member.
     Identity:
       type: object
@@ -3006,24 +2952,13 @@ components:
         readable:
           type: array
           items:
-            type: object
-            properties:
-              key:
-                type: string
-                format: byte
-                description: >-
-                  The first key, in base64.
-              rangeEnd:
-                type: string
-                format: byte
-                description: >-
-                  The key after the last one, in base64. A single zero byte means that there is no end.
+            $ref: '#/components/schemas/KeyRange'
           description: >-
             The key ranges that the caller may read, in key order.
         writable:
           type: array
           items:
-            type: object
+            $ref: '#/components/schemas/KeyRange'
           description: The key ranges that the caller may write, in the same form.
     ResourceType:
       type: string
@@ -3074,24 +3009,10 @@ components:
         keyPermissions:
           type: array
           items:
-            type: object
-            properties:
-              key:
-                type: string
-                description: >-
-                  The first key.
-              rangeEnd:
-                type: string
-                description: >-
-                  The key after the last one. Empty for a single key.
-              access:
-                type: string
-                enum: [read, write, readwrite]
-                description: >-
-                  The permission type, as in etcd.
+            $ref: '#/components/schemas/KeyPermission'
           description: >-
             The permissions on keys, including what is left of a grant that was changed with etcd's tools.
-    NewToken:
+    TokenRequest:
       type: object
       description: A request for an API token.
       required: [name]
@@ -3186,3 +3107,781 @@ components:
           type: string
           description: >-
             The role name. It cannot be `root`.
+    TargetGroup:
+      type: object
+      description: The Prometheus target of each instance.
+      properties:
+        targets:
+          type: array
+          items:
+            type: string
+          description: The address of the instance.
+        labels:
+          type: object
+          additionalProperties:
+            type: string
+          description: The labels.
+    Watchers:
+      type: object
+      description: The watchers of a service.
+      properties:
+        watchers:
+          type: array
+          items:
+            $ref: '#/components/schemas/Watcher'
+          description: The watchers.
+    Watcher:
+      type: object
+      description: A connection that is notified of changes.
+      properties:
+        user:
+          type: string
+          description: The user, if known.
+        address:
+          type: string
+          description: The client address.
+        revision:
+          type: integer
+          format: int64
+          description: The store revision that the watcher has reached.
+        member:
+          type: string
+          description: The name of the member that reports it.
+    RegistrySummary:
+      type: object
+      description: The health of the services.
+      properties:
+        revision:
+          type: integer
+          format: int64
+          description: The store revision of this state.
+        services:
+          type: array
+          items:
+            $ref: '#/components/schemas/ServiceHealth'
+          description: The services that have instances.
+        lost:
+          type: array
+          items:
+            $ref: '#/components/schemas/LostService'
+          description: The services that have recently lost all instances.
+    ServiceHealth:
+      type: object
+      description: The instance counts of a service.
+      properties:
+        namespace:
+          type: string
+          description: The namespace.
+        group:
+          type: string
+          description: The group.
+        service:
+          type: string
+          description: The service name.
+        instances:
+          type: integer
+          description: The number of instances.
+        available:
+          type: integer
+          description: The number that can receive requests.
+        outOfService:
+          type: integer
+          description: The number that are out of service.
+        warningChecks:
+          type: integer
+          description: The number of checks with a warning.
+        zones:
+          type: object
+          additionalProperties:
+            type: integer
+          description: The number of instances by zone.
+        versions:
+          type: object
+          additionalProperties:
+            type: integer
+          description: The number of instances by the metadata entry `version`.
+        protocols:
+          type: object
+          additionalProperties:
+            type: integer
+          description: The number of instances by protocol.
+    LostService:
+      type: object
+      description: A service that has lost all instances.
+      properties:
+        namespace:
+          type: string
+          description: The namespace.
+        group:
+          type: string
+          description: The group.
+        service:
+          type: string
+          description: The service name.
+        lostMillis:
+          type: integer
+          format: int64
+          description: When it lost the last one, in Unix milliseconds.
+    ServiceNamespaces:
+      type: object
+      description: The namespaces that have services.
+      properties:
+        namespaces:
+          type: array
+          items:
+            $ref: '#/components/schemas/ServiceNamespace'
+          description: The namespaces.
+    ServiceNamespace:
+      type: object
+      description: The size of a namespace in the registry.
+      properties:
+        namespace:
+          type: string
+          description: The namespace.
+        services:
+          type: integer
+          description: The number of services.
+        instances:
+          type: integer
+          description: The number of instances.
+    ReportedValues:
+      type: object
+      description: The values of an instance before overrides.
+      properties:
+        status:
+          allOf:
+            - $ref: '#/components/schemas/Status'
+          description: The status.
+        weight:
+          type: number
+          format: double
+          description: The weight.
+        zone:
+          type: string
+          description: The zone.
+        metadata:
+          type: object
+          additionalProperties:
+            type: string
+          description: The metadata.
+    NamespaceBrake:
+      type: object
+      description: The state of self-preservation in one namespace.
+      properties:
+        namespace:
+          type: string
+          description: The namespace.
+        held:
+          type: integer
+          description: The number of instances whose removal is suspended.
+        of:
+          type: integer
+          description: The number of instances that can be removed automatically.
+        sinceMillis:
+          type: integer
+          format: int64
+          description: When it started, in Unix milliseconds.
+        activeSeconds:
+          type: integer
+          description: How long it has been active.
+    ReleasedDocument:
+      type: object
+      description: A document that a release has published.
+      properties:
+        namespace:
+          type: string
+          description: The namespace.
+        group:
+          type: string
+          description: The group.
+        name:
+          type: string
+          description: The document name.
+        version:
+          type: integer
+          format: int64
+          description: The version number.
+    DocumentChanges:
+      type: object
+      description: Recent changes of documents.
+      properties:
+        compactedRevision:
+          type: integer
+          format: int64
+          description: The oldest revision that is kept. Present only if the requested time is earlier.
+        changes:
+          type: array
+          items:
+            $ref: '#/components/schemas/Document'
+          description: The new versions, without content.
+    DocumentClients:
+      type: object
+      description: The clients of a document.
+      properties:
+        readers:
+          type: array
+          items:
+            $ref: '#/components/schemas/DocumentReader'
+          description: The clients that have read it.
+        watchers:
+          type: array
+          items:
+            $ref: '#/components/schemas/Watcher'
+          description: The connections that watch it.
+    DocumentReader:
+      type: object
+      description: The last read of a document by one client.
+      properties:
+        client:
+          type: string
+          description: The client name.
+        address:
+          type: string
+          description: The client address.
+        version:
+          type: integer
+          format: int64
+          description: The version that it received.
+        atMillis:
+          type: integer
+          format: int64
+          description: The time, in Unix milliseconds.
+        member:
+          type: string
+          description: The name of the member that reports it.
+    Validation:
+      type: object
+      description: The result of a syntax check.
+      properties:
+        valid:
+          type: boolean
+          description: Whether the text is valid.
+        problem:
+          type: string
+          description: The error, if the text is invalid.
+    Namespaces:
+      type: object
+      description: The namespaces that have a description, or have or had documents and were not deleted.
+      properties:
+        namespaces:
+          type: array
+          items:
+            description: A name or a `Namespace`.
+          description: The names. With `details`, each item is a `Namespace` instead.
+    NamespaceDeletion:
+      type: object
+      description: What was deleted, or would be.
+      properties:
+        applied:
+          type: boolean
+          description: False for a preview.
+        plan:
+          type: string
+          description: Identifies these documents and their versions.
+        documents:
+          type: array
+          items:
+            $ref: '#/components/schemas/Document'
+          description: The `namespace`, `group` and `document` of each document.
+    TransferredDocument:
+      type: object
+      description: One document of an import or clone.
+      properties:
+        namespace:
+          type: string
+          description: The namespace.
+        group:
+          type: string
+          description: The group.
+        document:
+          type: string
+          description: The document name.
+        outcome:
+          type: string
+          enum: [new, changed, unchanged, skipped, conflict]
+          description: The effect on the target.
+        differences:
+          type: array
+          items:
+            type: string
+          description: The parts that differ, if any.
+        notes:
+          type: array
+          items:
+            type: string
+          description: Remarks about the document, if any.
+    Comparison:
+      type: object
+      description: The differences between two namespaces or groups.
+      properties:
+        same:
+          type: integer
+          description: The number of equal documents.
+        documents:
+          type: array
+          items:
+            $ref: '#/components/schemas/ComparedDocument'
+          description: All other documents.
+    ComparedDocument:
+      type: object
+      description: A document that differs between source and target.
+      properties:
+        namespace:
+          type: string
+          description: The namespace.
+        group:
+          type: string
+          description: The group.
+        document:
+          type: string
+          description: The document name.
+        state:
+          type: string
+          enum: [only-source, only-target, different]
+          description: Where the document exists.
+        sourceVersion:
+          type: integer
+          format: int64
+          description: The version in the source, if any.
+        targetVersion:
+          type: integer
+          format: int64
+          description: The version in the target, if any.
+        differences:
+          type: array
+          items:
+            type: string
+          description: The parts that differ, if any.
+    SearchResult:
+      type: object
+      description: The documents that match a search.
+      properties:
+        documents:
+          type: array
+          items:
+            $ref: '#/components/schemas/SearchMatch'
+          description: The matches.
+    SearchMatch:
+      type: object
+      description: A matching document, without content.
+      properties:
+        namespace:
+          type: string
+          description: The namespace.
+        group:
+          type: string
+          description: The group.
+        document:
+          type: string
+          description: The document name.
+        <<: *version
+        lineCount:
+          type: integer
+          description: The number of matching lines.
+        lines:
+          type: array
+          items:
+            $ref: '#/components/schemas/MatchingLine'
+          description: The first 10 of them.
+    MatchingLine:
+      type: object
+      description: A line that contains the search text.
+      properties:
+        line:
+          type: integer
+          description: The line number.
+        text:
+          type: string
+          description: An excerpt of the line.
+        gray:
+          type: boolean
+          description: Whether the line is in the canary release.
+    Diagnosis:
+      type: object
+      description: The problems of the cluster.
+      properties:
+        findings:
+          type: array
+          items:
+            $ref: '#/components/schemas/Finding'
+          description: The problems. Empty if there are none.
+    Finding:
+      type: object
+      description: A problem of the cluster.
+      properties:
+        problem:
+          type: string
+          description: What is wrong.
+        remedy:
+          type: string
+          description: What to do.
+    SlowCalls:
+      type: object
+      description: Recent slow requests.
+      properties:
+        calls:
+          type: array
+          items:
+            $ref: '#/components/schemas/SlowCall'
+          description: The requests.
+    SlowCall:
+      type: object
+      description: A slow request.
+      properties:
+        atMillis:
+          type: integer
+          format: int64
+          description: The time, in Unix milliseconds.
+        tookMillis:
+          type: integer
+          format: int64
+          description: The duration.
+        because:
+          type: string
+          description: The cause of the delay.
+        call:
+          type: string
+          description: The request.
+        user:
+          type: string
+          description: The user, if known.
+        address:
+          type: string
+          description: The client address.
+        member:
+          type: string
+          description: The name of the member that reports it.
+    Times:
+      type: object
+      description: The revision at a time, or the times of revisions.
+      properties:
+        revision:
+          type: integer
+          format: int64
+          description: The revision. Absent if `revisions` is given.
+        millis:
+          type: array
+          items:
+            type: integer
+            format: int64
+          description: The time of each of `revisions` in Unix milliseconds, accurate to 1 second, or 0 if unknown.
+    AnonymousRoles:
+      type: object
+      description: The roles of callers without credentials.
+      properties:
+        roles:
+          type: object
+          additionalProperties:
+            type: string
+          description: The role of each protocol that has one.
+    Problem:
+      type: object
+      description: The response to a failed request.
+      properties:
+        error:
+          type: string
+          description: The error message.
+    ServiceCounts:
+      type: object
+      description: A service with its instance counts.
+      properties:
+        service:
+          type: string
+          description: The service name.
+        group:
+          type: string
+          description: The group.
+        instances:
+          type: integer
+          description: The number of registered instances.
+        available:
+          type: integer
+          description: The number of instances that can receive requests.
+    ChangedInstance:
+      type: object
+      description: An instance at two points in time.
+      properties:
+        before:
+          allOf:
+            - $ref: '#/components/schemas/Instance'
+          description: The instance at the start.
+        after:
+          allOf:
+            - $ref: '#/components/schemas/Instance'
+          description: The instance at the end.
+    SubscribedService:
+      type: object
+      description: A service to follow.
+      properties:
+        namespace:
+          type: string
+          description: 'The namespace. Default: `public`.'
+        group:
+          type: string
+          description: 'The group. Default: `DEFAULT_GROUP`.'
+        service:
+          type: string
+          description: The service name.
+        after:
+          type: integer
+          format: int64
+          description: The revision of the client's last `commit`. Instances that have not changed since are only listed.
+      required: [service]
+    SubscribedDocument:
+      type: object
+      description: A document to follow.
+      properties:
+        namespace:
+          type: string
+          description: 'The namespace. Default: `public`.'
+        group:
+          type: string
+          description: 'The group. Default: `DEFAULT_GROUP`.'
+        name:
+          type: string
+          description: The document name.
+        md5:
+          type: string
+          description: The digest of the content that the client has. That content is not sent again.
+      required: [name]
+    InstanceUpdate:
+      type: object
+      description: The overrides that a release sets on an instance.
+      properties:
+        namespace:
+          type: string
+          description: 'The namespace. Default: `public`.'
+        group:
+          type: string
+          description: 'The group. Default: `DEFAULT_GROUP`.'
+        service:
+          type: string
+          description: The service name.
+        id:
+          type: string
+          description: The instance ID.
+        status:
+          type: string
+          description: The status override. `null` removes it.
+          nullable: true
+        weight:
+          type: number
+          format: double
+          description: The weight override.
+        zone:
+          type: string
+          description: The zone override.
+        metadata:
+          type: object
+          additionalProperties:
+            type: string
+            nullable: true
+          description: The metadata entries to add or replace. An entry with the value `null` is hidden.
+      required: [service, id]
+    DocumentUpdate:
+      type: object
+      description: A document that a release publishes.
+      properties:
+        namespace:
+          type: string
+          description: 'The namespace. Default: `public`.'
+        group:
+          type: string
+          description: 'The group. Default: `DEFAULT_GROUP`.'
+        name:
+          type: string
+          description: The document name.
+        type:
+          type: string
+          description: 'The format. Default: the format that the extension of the name indicates.'
+        content:
+          type: string
+          description: The new content.
+        known:
+          type: integer
+          format: int64
+          description: Applies the release only if this is the current version of the document.
+      required: [name, content]
+    Member:
+      type: object
+      description: The status of a member.
+      properties:
+        id:
+          type: string
+          description: The member ID, in hexadecimal.
+        name:
+          type: string
+          description: The member name.
+        answers:
+          type: boolean
+          description: Whether the member responded.
+        isSelf:
+          type: boolean
+          description: Whether it is the member that serves this request.
+        isLearner:
+          type: boolean
+          description: Whether the member is a learner (non-voting member).
+        clientURLs:
+          type: array
+          items:
+            type: string
+          description: The client URLs.
+        peerURLs:
+          type: array
+          items:
+            type: string
+          description: The peer URLs.
+        leader:
+          type: string
+          description: The ID of the leader that this member knows, in hexadecimal.
+        term:
+          type: integer
+          format: int64
+          description: The Raft term.
+        applied:
+          type: integer
+          format: int64
+          description: The index of the last applied log entry.
+        behind:
+          type: integer
+          format: int64
+          description: How many log entries this member lags behind the most up-to-date member that
+            responded.
+        revision:
+          type: integer
+          format: int64
+          description: The store revision.
+        storeBytes:
+          type: integer
+          format: int64
+          description: The size of the store.
+        freeBytes:
+          type: integer
+          format: int64
+          description: The free disk space. 0 if it is unknown.
+        version:
+          type: string
+          description: The server version.
+        startedMillis:
+          type: integer
+          format: int64
+          description: When the member started, in Unix milliseconds.
+        clockMillis:
+          type: integer
+          format: int64
+          description: The current time on the member's clock, in Unix milliseconds.
+        alarms:
+          type: array
+          items:
+            type: string
+          description: The active alarms.
+    MemberSamples:
+      type: object
+      description: Recent statistics of a member.
+      properties:
+        id:
+          type: string
+          description: The member ID, in hexadecimal.
+        name:
+          type: string
+          description: The member name.
+        answers:
+          type: boolean
+          description: Whether the member responded. If not, the arrays are absent.
+        seconds:
+          type: array
+          items:
+            type: integer
+            format: int64
+          description: The time of the sample, in Unix seconds.
+        writes:
+          type: array
+          items:
+            type: number
+            format: double
+          description: The log entries applied per second.
+        syncMillis:
+          type: array
+          items:
+            type: number
+            format: double
+          description: The average duration of a disk sync.
+        longestSyncMillis:
+          type: array
+          items:
+            type: number
+            format: double
+          description: The longest duration of a disk sync.
+        behind:
+          type: array
+          items:
+            type: integer
+            format: int64
+          description: The number of committed log entries that are not yet applied.
+        storeBytes:
+          type: array
+          items:
+            type: integer
+            format: int64
+          description: The size of the store.
+    KeyRange:
+      type: object
+      description: A range of keys.
+      properties:
+        key:
+          type: string
+          format: byte
+          description: >-
+            The first key, in base64.
+        rangeEnd:
+          type: string
+          format: byte
+          description: >-
+            The key after the last one, in base64. A single zero byte means that there is no end.
+    KeyPermission:
+      type: object
+      description: A permission on keys.
+      properties:
+        key:
+          type: string
+          description: >-
+            The first key.
+        rangeEnd:
+          type: string
+          description: >-
+            The key after the last one. Empty for a single key.
+        access:
+          type: string
+          enum: [read, write, readwrite]
+          description: >-
+            The permission type, as in etcd.
+    ConsulNode:
+      type: object
+      description: The node on which an instance was registered.
+      properties:
+        name:
+          type: string
+          description: The node name.
+        address:
+          type: string
+          description: The address of the node at that time.
+        serviceId:
+          type: string
+          description: The ID on the node, if it differs from the instance ID.
+        byAgent:
+          type: boolean
+          description: Whether the node registered the instance itself.
+        inheritsAddress:
+          type: boolean
+          description: Whether the instance uses the address of the node.
+    Silence:
+      type: object
+      description: The time without heartbeats after which an instance is unavailable.
+      properties:
+        afterSeconds:
+          type: integer
+          format: int64
+          description: The time.
+        isOver:
+          type: boolean
+          description: Whether it has passed.

@@ -64,6 +64,32 @@ class HttpApiPageTest {
         });
     }
 
+    @Test
+    void every_operation_has_a_unique_id_and_typed_responses() {
+        assertThat(listEndpoints())
+                .extracting(endpoint -> endpoint.operation().path("operationId").asText())
+                .doesNotHaveDuplicates()
+                .allMatch(id -> id.matches("[a-z][A-Za-z]+"));
+        for (Endpoint endpoint : listEndpoints()) {
+            endpoint.operation()
+                    .get("responses")
+                    .forEachEntry((status, response) -> assertThat(status.matches("204|304|default")
+                                    || response.path("content").findValue("schema") != null)
+                            .as("%s has a schema for %s", endpoint.request(), status)
+                            .isTrue());
+        }
+        assertObjectsAreTyped("", api);
+    }
+
+    /** An object is a map or a named schema, because generators make up poor names for inline ones. */
+    private static void assertObjectsAreTyped(String path, JsonNode node) {
+        if (node.path("type").asText().equals("object") && !node.has("additionalProperties")) {
+            assertThat(path).matches("/components/schemas/[A-Za-z]+");
+            assertThat(node.path("properties")).as(path).isNotEmpty();
+        }
+        node.forEachEntry((name, child) -> assertObjectsAreTyped(path + "/" + name, child));
+    }
+
     private List<Endpoint> listEndpoints() {
         List<Endpoint> endpoints = new ArrayList<>();
         for (Map.Entry<String, JsonNode> path : api.get("paths").properties()) {
@@ -88,7 +114,8 @@ class HttpApiPageTest {
     private void appendEndpoint(Endpoint endpoint) {
         JsonNode operation = endpoint.operation();
         appendParagraph("### " + operation.get("summary").asText());
-        appendParagraph(formatAsCode(endpoint.request()));
+        appendParagraph(formatAsCode(endpoint.request()) + " (operation "
+                + formatAsCode(operation.path("operationId").asText()) + ")");
         if (operation.has("description")) {
             appendParagraph(requireDescription(operation));
         }
@@ -140,29 +167,28 @@ class HttpApiPageTest {
         appendParagraph(requireDescription(schema));
         if (schema.has("properties")) {
             appendTableHeader("Field", "Type", "Description");
-            appendFields("", schema);
+            appendFields(schema);
         } else {
             appendParagraph("Values: " + describeType(schema) + ".");
         }
     }
 
-    private void appendFields(String prefix, JsonNode schema) {
+    private void appendFields(JsonNode schema) {
         for (Map.Entry<String, JsonNode> field : schema.path("properties").properties()) {
-            String name = prefix + field.getKey();
+            String name = field.getKey();
             boolean isRequired =
                     schema.path("required").valueStream().map(JsonNode::asText).anyMatch(field.getKey()::equals);
             appendTableRow(
                     formatLabel(name, isRequired),
                     describeType(field.getValue()),
                     requireDescription(field.getValue()));
-            appendFields(name + "[].", field.getValue().path("items"));
         }
     }
 
     /** Lists the media types of a body, and names the schema instead where there is one. */
     private static String describeMediaTypes(JsonNode body) {
         return body.path("content").properties().stream()
-                .map(media -> media.getValue().get("schema").has("$ref")
+                .map(media -> media.getValue().get("schema").findValue("$ref") != null
                         ? describeType(media.getValue().get("schema"))
                         : formatAsCode(media.getKey()))
                 .collect(Collectors.joining(" or "));
@@ -184,7 +210,7 @@ class HttpApiPageTest {
         }
         return schema.has("items")
                 ? "array of " + describeType(schema.get("items"))
-                : schema.get("type").asText();
+                : schema.path("type").asText("any");
     }
 
     private static String requireDescription(JsonNode item) {
