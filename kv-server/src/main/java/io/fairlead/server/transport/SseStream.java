@@ -33,6 +33,7 @@ final class SseStream implements EventSink {
         this.response = response;
         this.context = context;
         response.setChunked(true);
+        response.putHeader("x-accel-buffering", "no"); // nginx would hold the events back
         write(": \n\n"); // sends the response headers immediately
         timer = context.owner().setPeriodic(KEEP_ALIVE_MILLIS, id -> {
             if (!hasSent) {

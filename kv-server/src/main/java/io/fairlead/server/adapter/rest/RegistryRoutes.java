@@ -27,10 +27,13 @@ import io.fairlead.server.service.registry.RegistrySnapshot;
 import io.fairlead.server.service.registry.Service;
 import io.fairlead.server.service.registry.ServiceKey;
 import java.lang.ref.WeakReference;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -262,7 +265,28 @@ public final class RegistryRoutes {
     private CompletionStage<WebResponse> register(WebRequest request, InstanceKey key, ObjectNode json) {
         RegistrationJson body = validated(() -> new RegistrationJson(request, key, json));
         return registry.register(request.caller(), key, stored -> validated(() -> body.toInstance(stored)))
-                .thenApply(registered -> instanceOrNotFound(registered, key));
+                .thenApply(registered -> withDigest(instanceOrNotFound(registered, key), registered));
+    }
+
+    /** Lets an instance see in a heartbeat that its registration was overwritten. Overrides do not change the digest. */
+    private WebResponse withDigest(WebResponse response, @Nullable RegisteredInstance registered) {
+        if (registered == null || !registry.separatesOverrides()) {
+            return response;
+        }
+        Instance own = registered.instance().withoutOverrides();
+        String values = List.of(
+                        own.host(),
+                        own.port(),
+                        own.securePort(),
+                        own.status(),
+                        Double.doubleToLongBits(own.weight()),
+                        own.zone(),
+                        own.ttlSeconds(),
+                        new TreeMap<>(own.metadata()))
+                .toString();
+        return response.withHeader(
+                "x-fairlead-registration",
+                UUID.nameUUIDFromBytes(values.getBytes(StandardCharsets.UTF_8)).toString());
     }
 
     private CompletionStage<WebResponse> renew(WebRequest request) {
@@ -279,10 +303,11 @@ public final class RegistryRoutes {
             if (!isKnown) {
                 return instanceOrNotFound(null, key).toFuture();
             }
+            WebResponse renewed = withDigest(WebResponse.empty(204), registry.peek(key));
             return connections.isMissingNode()
-                    ? WebResponse.empty(204).toFuture()
+                    ? renewed.toFuture()
                     : registry.reportConnections(request.caller(), key, connections.asLong())
-                            .thenApply(written -> WebResponse.empty(204));
+                            .thenApply(written -> renewed);
         });
     }
 

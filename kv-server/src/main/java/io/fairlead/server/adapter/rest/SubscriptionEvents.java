@@ -5,6 +5,7 @@ import io.fairlead.kv.watch.WatchEvents;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.service.configcenter.DocumentVersion;
+import io.fairlead.server.service.configcenter.LastChange;
 import io.fairlead.server.service.registry.InstanceUpdate;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import java.lang.ref.WeakReference;
@@ -56,8 +57,11 @@ final class SubscriptionEvents {
     }
 
     /** Starts the state of a service. The client can verify that it has the unchanged instances at these revisions. */
-    static String service(int service, List<RegisteredInstance> unchanged, boolean isRestored) {
+    static String service(int service, List<RegisteredInstance> unchanged, boolean isRestored, long restoredRevision) {
         ObjectNode json = RegistryJson.object().put("restored", isRestored);
+        if (restoredRevision > 0) {
+            json.put("restoredRevision", restoredRevision);
+        }
         ObjectNode revisions = json.putObject("unchanged");
         unchanged.forEach(one -> revisions.put(one.instance().id(), one.revision()));
         return event("service", "service", service, RegistryJson.text(json));
@@ -67,29 +71,36 @@ final class SubscriptionEvents {
     String changedDocument(int document, @Nullable DocumentVersion version) {
         String fields = version != null && version == lastVersion.get() ? lastVersionFields.get() : null;
         if (fields == null) {
-            fields = fieldsOf(version, true);
+            fields = RegistryJson.text(fieldsOf(version, true));
             lastVersion = new WeakReference<>(version);
             lastVersionFields = new WeakReference<>(fields);
         }
         return event("document", "document", document, fields);
     }
 
-    static String document(int document, @Nullable DocumentVersion version, boolean withContent) {
-        return event("document", "document", document, fieldsOf(version, withContent));
+    /** The first event of a document. With {@code last}, a client can tell a deletion from a loss of data. */
+    static String document(
+            int document, @Nullable DocumentVersion version, boolean withContent, @Nullable LastChange last) {
+        ObjectNode json = fieldsOf(version, withContent);
+        if (last != null) {
+            json.put("lastVersion", last.version()).put("lastChangeMillis", last.millis());
+        }
+        return event("document", "document", document, RegistryJson.text(json));
     }
 
-    private static String fieldsOf(@Nullable DocumentVersion version, boolean withContent) {
+    private static ObjectNode fieldsOf(@Nullable DocumentVersion version, boolean withContent) {
         ObjectNode json = RegistryJson.object().put("published", version != null);
         if (version != null) {
             json.put("version", version.number())
                     .put("type", version.type().label())
                     .put("canary", version.rule() != null)
+                    .put("publishedMillis", version.time())
                     .put("md5", version.md5());
             if (withContent) {
                 json.put("content", version.content());
             }
         }
-        return RegistryJson.text(json);
+        return json;
     }
 
     /** Reports that one {@code service} or {@code document} cannot be read. The others are served. */

@@ -14,8 +14,10 @@ import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentSnapshot;
 import io.fairlead.server.service.configcenter.DocumentVersion;
+import io.fairlead.server.service.configcenter.LastChange;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry.CurrentSnapshot;
@@ -23,6 +25,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -66,7 +69,25 @@ final class SubscriptionState {
                                 request.documents().stream()
                                         .map(DocumentEntry::id)
                                         .toList())
-                        .thenApply(documents -> state.withDocuments(context, request, documents)));
+                        .thenCompose(documents -> LastChange.read(
+                                        replica, state.revision, state.differing(request, documents))
+                                .thenApply(changes -> state.withDocuments(context, request, documents, changes))));
+    }
+
+    /** The documents of which the client has other content than it would get. */
+    private List<DocumentSnapshot> differing(SubscriptionRequest request, List<DocumentSnapshot> documents) {
+        List<DocumentSnapshot> found = new ArrayList<>();
+        for (int i = 0; i < documents.size(); i++) {
+            DocumentEntry entry = request.documents().get(i);
+            DocumentSnapshot document = documents.get(i);
+            String md5 = document.isPublished()
+                    ? document.forClient(request.client()).md5()
+                    : "";
+            if (!entry.md5().isEmpty() && !entry.md5().equals(md5) && isReadable(entry.range())) {
+                found.add(document);
+            }
+        }
+        return found;
     }
 
     private static SubscriptionState withServices(CurrentSnapshot current, Rights rights, SubscriptionRequest request) {
@@ -76,7 +97,12 @@ final class SubscriptionState {
             if (state.isReadable(entry.range())) {
                 long after = entry.after();
                 boolean isRestored = after > state.revision || (after > 0 && after < current.restoredRevision());
-                state.addService(i, current.snapshot().instances(entry.key()), isRestored ? 0 : after, isRestored);
+                state.addService(
+                        i,
+                        current.snapshot().instances(entry.key()),
+                        isRestored ? 0 : after,
+                        isRestored,
+                        current.restoredRevision());
             } else {
                 state.addRefusal("service", i, state.denial());
             }
@@ -84,9 +110,14 @@ final class SubscriptionState {
         return state;
     }
 
-    private void addService(int index, Collection<RegisteredInstance> instances, long after, boolean isRestored) {
+    private void addService(
+            int index,
+            Collection<RegisteredInstance> instances,
+            long after,
+            boolean isRestored,
+            long restoredRevision) {
         List<RegisteredInstance> unchanged = new ArrayList<>();
-        events.add(() -> SubscriptionEvents.service(index, unchanged, isRestored));
+        events.add(() -> SubscriptionEvents.service(index, unchanged, isRestored, restoredRevision));
         for (RegisteredInstance one : instances) {
             if (one.revision() <= after) {
                 unchanged.add(one);
@@ -98,7 +129,10 @@ final class SubscriptionState {
     }
 
     private SubscriptionState withDocuments(
-            AdapterContext context, SubscriptionRequest request, List<DocumentSnapshot> documents) {
+            AdapterContext context,
+            SubscriptionRequest request,
+            List<DocumentSnapshot> documents,
+            Map<DocumentId, LastChange> changes) {
         for (int i = 0; i < documents.size(); i++) {
             int index = i;
             DocumentEntry entry = request.documents().get(i);
@@ -112,7 +146,7 @@ final class SubscriptionState {
                 boolean isKnown = version == null
                         || (!entry.md5().isEmpty() && entry.md5().equals(version.md5()));
                 heapBytes += isKnown ? 0 : document.heapBytes();
-                events.add(() -> SubscriptionEvents.document(index, version, !isKnown));
+                events.add(() -> SubscriptionEvents.document(index, version, !isKnown, changes.get(entry.id())));
             }
         }
         events.add(() -> SubscriptionEvents.commit(revision));

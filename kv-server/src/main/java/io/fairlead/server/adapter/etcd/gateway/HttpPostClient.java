@@ -61,6 +61,7 @@ final class HttpPostClient extends GatewayClient {
     Future<Void> send(Buffer text, boolean endsMessage) {
         if (!response.headWritten()) {
             response.setChunked(true);
+            response.putHeader("x-accel-buffering", "no"); // nginx would hold the messages back
         }
         return response.write(endsMessage ? text.appendByte((byte) '\n') : text);
     }
