@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * What the disk cache holds, and its JSON form.
@@ -43,6 +44,14 @@ record CacheContent(
             } else {
                 snapshot.findDocument(key.name()).ifPresent(document -> entry.put("document", Json.of(document)));
             }
+            Retained kept = snapshot.retained.get(key);
+            if (kept != null) {
+                entry.put("retainedMillis", kept.since().toEpochMilli());
+                entry.put("retainedIds", kept.instances());
+            }
+            if (snapshot.publishedMillis.containsKey(key)) {
+                entry.put("publishedMillis", snapshot.publishedMillis.get(key));
+            }
             entries.add(entry);
         });
         JsonObject clearTexts = new JsonObject();
@@ -66,9 +75,18 @@ record CacheContent(
         Map<Key, ServiceState> services = new HashMap<>();
         Map<Key, Optional<Document>> documents = new HashMap<>();
         Map<Key, FairleadException> refusals = new HashMap<>();
+        Map<Key, Retained> retained = new HashMap<>();
+        Map<Key, Long> published = new HashMap<>();
         for (JsonObject entry : Json.objects(json, "entries")) {
             Key key = Json.key(entry);
             used.put(key, entry.getLong("usedMillis"));
+            if (entry.get("retainedIds") instanceof JsonArray ids) {
+                retained.put(
+                        key,
+                        new Retained(
+                                Instant.ofEpochMilli(entry.getLong("retainedMillis")),
+                                ids.stream().map(String::valueOf).collect(Collectors.toSet())));
+            }
             if (entry.has("refused")) {
                 refusals.put(
                         key,
@@ -82,6 +100,7 @@ record CacheContent(
                 }
                 services.put(key, ServiceState.of(instances));
             } else {
+                published.put(key, entry.getLong("publishedMillis", json.getLong("savedMillis")));
                 documents.put(
                         key,
                         entry.get("document") instanceof JsonObject document
@@ -95,7 +114,7 @@ record CacheContent(
                         secrets.put(cipherText, Optional.ofNullable(clearText).map(String::valueOf)));
         return new CacheContent(
                 Optional.of(Instant.ofEpochMilli(json.getLong("savedMillis"))),
-                new Snapshot(json.getLong("revision"), services, documents, refusals),
+                new Snapshot(json.getLong("revision"), services, documents, refusals, retained, published),
                 used,
                 secrets);
     }

@@ -72,7 +72,7 @@ final class DiskCache implements AutoCloseable {
         Instant now = Instant.now();
         Map<Key, Long> kept = new HashMap<>();
         for (Key key : view.keys()) {
-            long used = view.isInUse(key) ? now.toEpochMilli() : usedMillis.getOrDefault(key, now.toEpochMilli());
+            long used = view.isWanted(key) ? now.toEpochMilli() : usedMillis.getOrDefault(key, now.toEpochMilli());
             if (snapshot.knows(key) && now.toEpochMilli() - used < KEEP_UNUSED.toMillis()) {
                 kept.put(key, used);
             }

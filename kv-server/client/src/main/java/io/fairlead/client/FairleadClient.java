@@ -1,7 +1,5 @@
 package io.fairlead.client;
 
-import com.grack.nanojson.JsonObject;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +32,7 @@ public final class FairleadClient implements AutoCloseable {
     private final Listeners listeners;
     private final Registrations registrations;
     private final Subscription subscription;
-    private volatile List<String> lastServiceNames = List.of();
+    private final ServiceNames serviceNames;
 
     FairleadClient(ClientBuilder settings) {
         namespace = settings.namespace;
@@ -46,6 +44,7 @@ public final class FairleadClient implements AutoCloseable {
         CacheContent cached = file.map(DiskCache::load).orElse(CacheContent.EMPTY);
         members = new Members(urls, new Http(settings.tls), settings.authorization, metrics);
         view = new View(settings.timeout, cached.snapshot(), cached.usedMillis().keySet(), cached.savedAt());
+        serviceNames = new ServiceNames(members, view, namespace, group);
         secrets = new Secrets(members, cached.secrets());
         cache = file.map(one -> new DiskCache(one, cached, view, secrets));
         listeners = new Listeners(view::snapshot);
@@ -134,34 +133,52 @@ public final class FairleadClient implements AutoCloseable {
      * @throws FairleadException if the request fails and the client has seen none
      */
     public List<String> serviceNames() {
-        String path = "/registry/v1/services?namespace=" + Members.encode(namespace);
+        return serviceNames.request();
+    }
+
+    /**
+     * {@return the names of the services in this client's namespace and group, from memory} This never blocks. From the
+     * first call on, the client requests the list every 5 seconds. Until the first response, the result has only the
+     * services of which the client knows instances.
+     */
+    public List<String> knownServiceNames() {
+        return serviceNames.known();
+    }
+
+    /**
+     * {@return false if the cluster reports that a namespace does not exist} This sends a request. The result is true in
+     * an outage, without the permission to find out, and while the client retains data that the cluster has lost.
+     *
+     * @param name the namespace
+     */
+    public boolean hasNamespace(String name) {
+        // Unlike the list of namespaces, this route tells a missing namespace from a forbidden one.
+        String path = "/spring/application/default/" + Members.encode(name.replace("/", "(_)"));
         try {
-            lastServiceNames = members.call(Members.Request.json("list", "GET", path, ""), (response, member) -> {
-                List<String> names = new ArrayList<>();
-                JsonObject list =
-                        Json.parse(response.expect(200, "application/json").text());
-                for (JsonObject service : Json.objects(list, "services")) {
-                    if (group.equals(service.getString("group"))) {
-                        names.add(Json.string(service, "service"));
-                    }
-                }
-                return List.copyOf(names);
-            });
-            return lastServiceNames;
+            return !view.snapshot().retained.isEmpty()
+                    || members.call(
+                            Members.Request.json("list", "GET", path, ""),
+                            (response, member) ->
+                                    response.status() != 404 || !response.text().contains("no such label"))
+                    || members.call(
+                            Members.Request.json(
+                                    "list", "GET", "/registry/v1/services?namespace=" + Members.encode(name), ""),
+                            (response, member) -> !Json.objects(Json.parse(response.text()), "services")
+                                    .isEmpty());
         } catch (FairleadException e) {
-            List<String> seen = !lastServiceNames.isEmpty()
-                    ? lastServiceNames
-                    : view.snapshot().services.keySet().stream()
-                            .map(Key::name)
-                            .filter(service -> service.equals(name(service.name())))
-                            .map(Name::name)
-                            .sorted()
-                            .toList();
-            if (seen.isEmpty()) {
-                throw e.withContext("cannot list the services");
-            }
-            return seen;
+            return true;
         }
+    }
+
+    /**
+     * Starts to follow services without waiting for them, so that their first lookup succeeds during a later outage.
+     *
+     * @param services the services, which need not have instances
+     * @throws FairleadException if the client would follow more than 1,000 services and documents
+     */
+    public void prefetch(Collection<Name> services) {
+        view.prefetch(services.stream().map(Key::service).toList());
+        subscription.update();
     }
 
     /**
@@ -278,6 +295,7 @@ public final class FairleadClient implements AutoCloseable {
     public void close() {
         Worker.withoutInterrupt(() -> {
             registrations.close();
+            serviceNames.close();
             subscription.close();
             view.close();
             listeners.close();

@@ -8,7 +8,9 @@ import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Flow;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,8 @@ final class Http implements AutoCloseable {
 
     private final HttpClient client;
     private final @Nullable Thread selector;
+    private final Map<String, Http> byHost = new HashMap<>();
+    private boolean isClosed;
 
     Http(@Nullable SSLContext tls) {
         HttpClient.Builder builder = HttpClient.newBuilder()
@@ -39,13 +43,20 @@ final class Http implements AutoCloseable {
                 .orElse(null);
     }
 
+    /** A client for TLS connections to the IP addresses of a host. It is closed with this one. */
+    synchronized Http verifying(String host) throws IOException {
+        if (isClosed) {
+            throw new IOException("the client is closed");
+        }
+        return byHost.computeIfAbsent(host, any -> new Http(new NamedTlsContext(client.sslContext(), host)));
+    }
+
     /** Returns when the headers have arrived. The caller must close the response. */
     Response send(HttpRequest request, Duration readTimeout) throws IOException {
         try {
             HttpResponse<Flow.Publisher<List<ByteBuffer>>> head =
                     client.send(request, HttpResponse.BodyHandlers.ofPublisher());
-            Response response = new Response(
-                    head.statusCode(), head.headers().firstValue("content-type").orElse(""), readTimeout);
+            Response response = new Response(head.statusCode(), head.headers(), readTimeout);
             head.body().subscribe(response);
             return response;
         } catch (InterruptedException e) {
@@ -55,7 +66,9 @@ final class Http implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
+        isClosed = true;
+        byHost.values().forEach(Http::close);
         if (selector != null) {
             selector.interrupt();
             Worker.join(selector);

@@ -20,6 +20,7 @@ final class InstanceRecord {
     private final Deque<Long> callStartNanos = new ArrayDeque<>(2);
     private long revision;
     private int failures;
+    private boolean wasUnreachable;
     private int timesAvoided;
     private long avoidedUntilNanos;
 
@@ -36,6 +37,15 @@ final class InstanceRecord {
         return timesAvoided > 0 && now - avoidedUntilNanos < 0;
     }
 
+    boolean isUnreachable(long now) {
+        return wasUnreachable && isAvoided(now);
+    }
+
+    /** The calls that have failed in a row. */
+    int failures() {
+        return failures;
+    }
+
     int calls(long now) {
         while (!callStartNanos.isEmpty()
                 && (now - callStartNanos.getFirst() > MAX_CALL_NANOS || callStartNanos.size() > MAX_CALLS)) {
@@ -49,10 +59,14 @@ final class InstanceRecord {
         callStartNanos.addLast(now);
     }
 
+    void onCancel() {
+        callStartNanos.pollLast();
+    }
+
     void onSuccess(long now) {
         callStartNanos.pollLast();
+        failures = 0;
         if (!isAvoided(now)) {
-            failures = 0;
             timesAvoided = 0;
         }
     }
@@ -60,9 +74,11 @@ final class InstanceRecord {
     /** Returns whether the instance is avoided from now on. One failure is enough directly after such a time. */
     boolean onFailure(long now, boolean isUnreachable, long avoidNanos) {
         callStartNanos.pollLast();
+        failures++;
+        wasUnreachable = isUnreachable || isUnreachable(now);
         if (avoidNanos == 0
                 || isAvoided(now)
-                || (++failures < FAILURES_TO_AVOID && !isUnreachable && timesAvoided == 0)) {
+                || (failures < FAILURES_TO_AVOID && !isUnreachable && timesAvoided == 0)) {
             return false;
         }
         avoidedUntilNanos = now + (avoidNanos << Math.min(MAX_DOUBLINGS, timesAvoided));

@@ -6,7 +6,9 @@ import java.net.UnknownHostException;
 import java.net.http.HttpConnectTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,6 +32,9 @@ public final class LoadBalancer {
     private static final Logger LOG = LoggerFactory.getLogger(LoadBalancer.class);
     private static final int MAX_ATTEMPTS = 3;
     private static final int MAX_CAUSES = 16;
+
+    /** The share of the weight that errors cannot remove, so that a canary never gets all calls. */
+    private static final double MIN_WEIGHT_SHARE = 0.25;
 
     private final Name service;
     private final Supplier<List<Instance>> instances;
@@ -224,9 +229,39 @@ public final class LoadBalancer {
         }
         long now = nanoTime.getAsLong();
         forgetOthersThan(candidates, now);
-        List<Instance> working = prefer(matching, one -> !recordOf(one).isAvoided(now));
-        return selector.select(
-                zone.isEmpty() ? working : prefer(working, one -> one.zone().equals(zone)), source, now);
+        List<Instance> reachable = prefer(matching, one -> !recordOf(one).isUnreachable(now));
+        List<Instance> working = withoutFailing(reachable, now);
+        if (zone.isEmpty()) {
+            return selector.select(working, source, now);
+        }
+        Predicate<Instance> isLocal = one -> one.zone().equals(zone);
+        List<Instance> local = only(working, isLocal);
+        return selector.select(canReplace(local, only(reachable, isLocal)) ? local : working, source, now);
+    }
+
+    /** Errors that all instances share must not overload a few of them, so only the worst are left out. */
+    private List<Instance> withoutFailing(List<Instance> all, long now) {
+        List<Instance> worstFirst = all.stream()
+                .filter(one -> recordOf(one).isAvoided(now) && !recordOf(one).isUnreachable(now))
+                .sorted(Comparator.comparingInt(one -> -recordOf(one).failures()))
+                .toList();
+        Set<String> avoided = new HashSet<>();
+        double spareWeight = (1 - MIN_WEIGHT_SHARE) * weightOf(all);
+        for (Instance one : worstFirst) {
+            if (avoided.size() < all.size() / 2 && one.weight() <= spareWeight) {
+                avoided.add(one.id());
+                spareWeight -= one.weight();
+            }
+        }
+        return prefer(all, one -> !avoided.contains(one.id()));
+    }
+
+    private static boolean canReplace(List<Instance> some, List<Instance> all) {
+        return !some.isEmpty() && 2 * some.size() >= all.size() && weightOf(some) >= MIN_WEIGHT_SHARE * weightOf(all);
+    }
+
+    private static double weightOf(List<Instance> instances) {
+        return instances.stream().mapToDouble(Instance::weight).sum();
     }
 
     private boolean matches(Instance instance) {
@@ -277,7 +312,7 @@ public final class LoadBalancer {
     }
 
     /**
-     * Records the end of a call that has failed.
+     * Records the end of a call that has failed or timed out.
      *
      * @param instance the instance that was called
      * @param cause the exception; null for an error response
@@ -291,6 +326,15 @@ public final class LoadBalancer {
                     cause == null ? "error responses" : cause.toString());
             metrics.onInstanceAvoided(service.name());
         }
+    }
+
+    /**
+     * Records the end of a call that the caller no longer needs. Report a timeout with {@link #failed} instead.
+     *
+     * @param instance the instance that was called
+     */
+    public synchronized void cancelled(Instance instance) {
+        recordOf(instance).onCancel();
     }
 
     private static boolean isUnreachable(@Nullable Throwable failure) {

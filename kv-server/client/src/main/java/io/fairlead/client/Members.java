@@ -1,6 +1,7 @@
 package io.fairlead.client;
 
 import com.grack.nanojson.JsonObject;
+import io.fairlead.client.Addresses.Address;
 import io.fairlead.client.FairleadException.Reason;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -12,7 +13,6 @@ import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,12 +30,10 @@ final class Members implements AutoCloseable {
     /** A subscription has a keep-alive every 2 seconds. */
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
-    private final List<String> urls;
+    private final Addresses addresses;
     private final Supplier<String> authorization;
     private final ClientMetrics metrics;
     private final Http http;
-    /** The member that served the last request. */
-    private volatile int preferred;
 
     /** @param operation names the request in metrics */
     record Request(String operation, String method, String path, String contentType, String body) {
@@ -44,15 +42,14 @@ final class Members implements AutoCloseable {
         }
     }
 
-    /** Reads a response with the status 2xx or 404. If it throws, the next member is tried. */
+    /** Reads a response with the status 2xx, 404 or 410. If it throws, the next member is tried. */
     interface Reader<T> {
-        T read(Response response, String member) throws IOException;
+        T read(Response response, Address member) throws IOException;
     }
 
     /** @param authorization supplies the value of the HTTP header; empty for none */
     Members(List<String> endpoints, Http http, Supplier<String> authorization, ClientMetrics metrics) {
-        this.urls = new ArrayList<>(endpoints);
-        Collections.shuffle(urls); // spreads a fleet over the members
+        this.addresses = new Addresses(endpoints);
         this.http = http;
         this.authorization = authorization;
         this.metrics = metrics;
@@ -68,10 +65,8 @@ final class Members implements AutoCloseable {
     }
 
     /** Makes the next request start with another member. */
-    void avoid(String member) {
-        if (urls.get(preferred).equals(member)) {
-            preferred = (urls.indexOf(member) + 1) % urls.size();
-        }
+    void avoid(Address member) {
+        addresses.onFailure(member);
     }
 
     /** Sends a request and closes its response. */
@@ -87,19 +82,21 @@ final class Members implements AutoCloseable {
     /** Sends a request, and leaves the response open if the reader succeeds. Throws a {@link FairleadException}. */
     <T> T open(Request request, Reader<T> reader) {
         Map<String, String> failures = new TreeMap<>();
-        int first = preferred;
-        // A single address gets two attempts: its idle connection may be closed, or it is a load balancer.
-        for (int i = 0; i < Math.max(2, urls.size()) && !Thread.currentThread().isInterrupted(); i++) {
-            int index = (first + i) % urls.size();
+        List<Address> tried = new ArrayList<>();
+        for (Address member = addresses.next(tried);
+                member != null && !Thread.currentThread().isInterrupted();
+                member = addresses.next(tried)) {
+            tried.add(member);
             long start = System.nanoTime();
             boolean isSuccess = false;
             try {
-                T result = attempt(urls.get(index), request, reader);
-                preferred = index;
+                T result = attempt(member, request, reader);
+
                 isSuccess = true;
                 return result;
             } catch (IOException e) {
-                failures.put(urls.get(index), describe(e));
+                failures.put(member.url(), describe(e));
+                avoid(member);
             } finally {
                 metrics.onRequest(request.operation, isSuccess, Duration.ofNanos(System.nanoTime() - start));
             }
@@ -111,8 +108,8 @@ final class Members implements AutoCloseable {
                         .collect(Collectors.joining(", ", "no Fairlead member is available at ", "")));
     }
 
-    private <T> T attempt(String member, Request request, Reader<T> reader) throws IOException {
-        HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(member + request.path))
+    private <T> T attempt(Address member, Request request, Reader<T> reader) throws IOException {
+        HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(member.url() + request.path))
                 .timeout(RESPONSE_TIMEOUT)
                 .header("content-type", request.contentType)
                 .method(request.method, HttpRequest.BodyPublishers.ofString(request.body));
@@ -120,9 +117,10 @@ final class Members implements AutoCloseable {
         if (!credentials.isEmpty()) {
             builder.header("authorization", credentials);
         }
-        Response response = http.send(builder.build(), READ_TIMEOUT);
+        Http sender = member.isResolved() && member.url().startsWith("https:") ? http.verifying(member.host()) : http;
+        Response response = sender.send(builder.build(), READ_TIMEOUT);
         try {
-            if (response.status() >= 400 && response.status() != 404) {
+            if (response.status() >= 400 && response.status() != 404 && response.status() != 410) {
                 FairleadException error = error(response.status(), messageOf(response));
                 if (error.reason() == Reason.UNAVAILABLE) {
                     throw new IOException(error.getMessage());

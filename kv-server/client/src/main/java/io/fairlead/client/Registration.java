@@ -2,6 +2,7 @@ package io.fairlead.client;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
+import io.fairlead.client.Addresses.Address;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +26,8 @@ public final class Registration implements AutoCloseable {
     private static final List<String> STATUSES =
             List.of("UP", "STARTING", "DOWN", "OUT_OF_SERVICE", "DRAINING", "UNKNOWN");
 
+    private static final String DIGEST = "x-fairlead-registration";
+
     private final Members members;
     private final Worker worker;
     private final Consumer<Registration> onClosed;
@@ -43,6 +46,9 @@ public final class Registration implements AutoCloseable {
     private volatile @Nullable FairleadException failure;
     /** The status that the cluster has; empty if the next request must be a registration. */
     private String sentStatus = "";
+
+    /** Identifies the values that were sent; empty if the member is too old to report it. */
+    private String sentDigest = "";
 
     private @Nullable Long drainedAtNanos;
     private boolean isClosed;
@@ -199,22 +205,28 @@ public final class Registration implements AutoCloseable {
     }
 
     private void send() {
-        if (sentStatus.equals(status)
-                && members.call(request("heartbeat", "POST", "/heartbeat", ""), Registration::wasKnown)) {
+        if (sentStatus.equals(status) && members.call(request("heartbeat", "POST", "/heartbeat", ""), this::isIntact)) {
             return;
         }
         boolean isStatusChange = !sentStatus.isEmpty() && !sentStatus.equals(status);
         sentStatus = "";
         fields.put("status", status);
-        String unused = members.call(
-                request("register", "PUT", "", JsonWriter.string(fields)),
-                (response, member) -> Json.string(
-                        Json.parse(response.expect(200, "application/json").text()), "effectiveStatus"));
+        sentDigest = members.call(request("register", "PUT", "", JsonWriter.string(fields)), (response, member) -> {
+            String unused = Json.string(
+                    Json.parse(response.expect(200, "application/json").text()), "effectiveStatus");
+            return response.header(DIGEST);
+        });
         sentStatus = status;
         LOG.info(isStatusChange ? "changed {} to the status {}" : "registered {} with the status {}", this, status);
     }
 
-    private static boolean wasKnown(Response response, String member) throws IOException {
+    /** A request that timed out, also one of an earlier process, can be applied after a newer one. */
+    private boolean isIntact(Response response, Address member) throws IOException {
+        String digest = response.header(DIGEST);
+        return wasKnown(response, member) && (digest.isEmpty() || digest.equals(sentDigest));
+    }
+
+    private static boolean wasKnown(Response response, Address member) throws IOException {
         return response.status() != 404 && response.expect(204, "").status() == 204;
     }
 

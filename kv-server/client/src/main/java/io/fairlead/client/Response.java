@@ -3,6 +3,7 @@ package io.fairlead.client;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -27,17 +28,22 @@ final class Response extends InputStream implements Flow.Subscriber<List<ByteBuf
     private static final ByteBuffer REQUEST_MORE = ByteBuffer.allocate(0);
 
     private final int status;
-    private final String contentType;
+    private final HttpHeaders headers;
     private final Duration readTimeout;
     private final BlockingQueue<ByteBuffer> buffers = new LinkedBlockingQueue<>();
     private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
     private volatile @Nullable IOException failure;
     private ByteBuffer current = ByteBuffer.allocate(0);
 
-    Response(int status, String contentType, Duration readTimeout) {
+    Response(int status, HttpHeaders headers, Duration readTimeout) {
         this.status = status;
-        this.contentType = contentType;
+        this.headers = headers;
         this.readTimeout = readTimeout;
+    }
+
+    /** Empty if the response has no such header. */
+    String header(String name) {
+        return headers.firstValue(name).orElse("");
     }
 
     int status() {
@@ -46,7 +52,7 @@ final class Response extends InputStream implements Flow.Subscriber<List<ByteBuf
 
     /** Fails unless the response has a status, and a content type that starts with a text. */
     Response expect(int expectedStatus, String type) throws IOException {
-        if (status != expectedStatus || !contentType.startsWith(type)) {
+        if (status != expectedStatus || !header("content-type").startsWith(type)) {
             throw new IOException("unexpected response with status " + status
                     + "; this is not the client URL of a Fairlead member, or the member is too old");
         }

@@ -1,8 +1,10 @@
 package io.fairlead.client;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The services and documents that a client follows, all at one revision. It never changes, and contains either all of
@@ -12,7 +14,7 @@ import java.util.Optional;
  * IllegalArgumentException} for one that the client does not {@linkplain FairleadClient#follow follow}.
  */
 public final class Snapshot {
-    static final Snapshot EMPTY = new Snapshot(0, Map.of(), Map.of(), Map.of());
+    static final Snapshot EMPTY = new Snapshot(0, Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
 
     private final long revision;
     final Map<Key, ServiceState> services;
@@ -20,15 +22,24 @@ public final class Snapshot {
     /** What the cluster refuses to send. It can also have data, from before the refusal. */
     final Map<Key, FairleadException> refusals;
 
+    final Map<Key, Retained> retained;
+
+    /** When the version of each document was published. */
+    final Map<Key, Long> publishedMillis;
+
     Snapshot(
             long revision,
             Map<Key, ServiceState> services,
             Map<Key, Optional<Document>> documents,
-            Map<Key, FairleadException> refusals) {
+            Map<Key, FairleadException> refusals,
+            Map<Key, Retained> retained,
+            Map<Key, Long> publishedMillis) {
         this.revision = revision;
         this.services = Map.copyOf(services);
         this.documents = Map.copyOf(documents);
         this.refusals = Map.copyOf(refusals);
+        this.retained = Map.copyOf(retained);
+        this.publishedMillis = Map.copyOf(publishedMillis);
     }
 
     /** {@return the store revision; 0 if nothing is known yet} */
@@ -84,6 +95,22 @@ public final class Snapshot {
         throw refusal != null
                 ? refusal.withContext("cannot read the " + key)
                 : new IllegalArgumentException("the client does not follow the " + key + ": call follow() first");
+    }
+
+    /** The instances that the cluster had at this revision, by ID, in a new map. */
+    Map<String, Instance> registered(Key key) {
+        Map<String, Instance> byId = new HashMap<>();
+        ServiceState state = services.get(key);
+        if (state != null) {
+            state.all().forEach(one -> byId.put(one.id(), one));
+        }
+        byId.keySet().removeAll(retainedIds(key));
+        return byId;
+    }
+
+    Set<String> retainedIds(Key key) {
+        Retained kept = retained.get(key);
+        return kept == null ? Set.of() : kept.instances();
     }
 
     boolean hasData(Key key) {

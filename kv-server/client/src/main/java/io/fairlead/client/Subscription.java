@@ -2,6 +2,7 @@ package io.fairlead.client;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
+import io.fairlead.client.Addresses.Address;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -40,12 +41,15 @@ final class Subscription implements AutoCloseable {
     private final AtomicBoolean isStarted = new AtomicBoolean();
     private volatile @Nullable Stream stream;
     private volatile boolean isClosed;
-    private Set<Key> retained = Set.of();
-    private long retainedUntilNanos;
+
+    /** When retained instances expire; null if they have. */
+    private @Nullable Long retainedUntilNanos;
+
+    private boolean hasCommitted;
     private boolean needsFullState;
     private boolean hadOutage;
 
-    private record Stream(Response response, String member, List<Key> services, List<Key> documents, List<Key> keys) {}
+    private record Stream(Response response, Address member, List<Key> services, List<Key> documents, List<Key> keys) {}
 
     /**
      * Starts nothing yet.
@@ -126,9 +130,9 @@ final class Subscription implements AutoCloseable {
 
     private void onBroken(Stream broken, String reason) {
         if (!isClosed) {
-            LOG.debug("the subscription at {} has ended: {}", broken.member, reason);
+            LOG.debug("the subscription at {} has ended: {}", broken.member.url(), reason);
             members.avoid(broken.member);
-            view.onDisconnected("lost the connection to " + broken.member + " (" + reason + ")");
+            view.onDisconnected("lost the connection to " + broken.member.url() + " (" + reason + ")");
         }
     }
 
@@ -161,9 +165,7 @@ final class Subscription implements AutoCloseable {
     private JsonObject entry(Key key, Snapshot known) {
         JsonObject json = Json.of(key);
         known.documents.getOrDefault(key, Optional.empty()).ifPresent(document -> json.put("md5", document.md5()));
-        boolean isAtRevision = (view.isConfirmed(key) || view.isInUse(key))
-                && !known.refusals.containsKey(key)
-                && !retained.contains(key);
+        boolean isAtRevision = (view.isConfirmed(key) || view.isInUse(key)) && !known.refusals.containsKey(key);
         if (known.services.containsKey(key) && isAtRevision && !needsFullState) {
             json.put("after", known.revision());
         }
@@ -173,7 +175,7 @@ final class Subscription implements AutoCloseable {
     /** Returns when another stream is needed. */
     private void read(Stream current) throws IOException {
         BufferedReader lines = new BufferedReader(new InputStreamReader(current.response, StandardCharsets.UTF_8));
-        PendingChanges pending = new PendingChanges(view.snapshot(), retained);
+        PendingChanges pending = new PendingChanges(view.snapshot());
         boolean isFirstCommit = true;
         String event = "";
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -182,19 +184,20 @@ final class Subscription implements AutoCloseable {
             } else if (line.startsWith("data:")) {
                 JsonObject data = Json.parse(line.substring("data:".length()));
                 if (event.equals("commit")) {
-                    commit(current, pending, data.getLong("revision"));
+                    commit(current, pending, data.getLong("revision"), isFirstCommit);
                     if (isFirstCommit && lacksKeys(current)) {
                         return; // They were added while this stream was being opened.
                     }
                     isFirstCommit = false;
-                    pending = new PendingChanges(view.snapshot(), retained);
+                    pending = new PendingChanges(view.snapshot());
                 } else {
                     collect(current, pending, event, data);
                 }
-            } else if (!retained.isEmpty() && !isFirstCommit && System.nanoTime() - retainedUntilNanos > 0) {
-                retained = Set.of();
-                needsFullState = true;
-                return;
+            } else if (retainedUntilNanos != null && !isFirstCommit && System.nanoTime() - retainedUntilNanos > 0) {
+                retainedUntilNanos = null;
+                if (!view.snapshot().retained.isEmpty()) {
+                    return; // The first commit of the next stream removes them.
+                }
             }
         }
         throw new IOException("the member closed the stream");
@@ -231,16 +234,43 @@ final class Subscription implements AutoCloseable {
         return keys.get(index);
     }
 
-    private void commit(Stream current, PendingChanges pending, long revision) {
-        Set<Key> lost = pending.retainLostServices(view::isInUse);
-        if (!retained.containsAll(lost)) {
-            LOG.warn("Fairlead was restored or has lost its data; keeping the known instances for 30 s: {}", lost);
-            retainedUntilNanos = System.nanoTime() + RETAIN_NANOS;
-            hadOutage = true;
+    /** After a compaction the cluster cannot tell, and the instance counts as deregistered. */
+    private boolean isInHistory(Key service, Instance instance) {
+        String path = "/registry/v1/services/" + Members.encode(service.name().name()) + Members.scope(service.name())
+                + "&revision=" + view.snapshot().revision();
+        try {
+            return members.call(
+                    Members.Request.json("list", "GET", path, ""), (response, member) -> switch (response.status()) {
+                        case 404 -> false;
+                        case 410 -> true;
+                        default ->
+                            Json.objects(
+                                            Json.parse(response.expect(200, "application/json")
+                                                    .text()),
+                                            "instances")
+                                    .stream()
+                                    .anyMatch(one -> instance.id().equals(one.getString("id")));
+                    });
+        } catch (FairleadException e) {
+            LOG.debug("cannot read the history of the {}; keeping its instances: {}", service, e.getMessage());
+            return false;
         }
-        retained = lost;
+    }
+
+    private void commit(Stream current, PendingChanges pending, long revision, boolean isFirst) {
+        boolean isReplaced = isFirst && pending.retainLostData(revision, this::isInHistory);
+        boolean startsRetention = isReplaced || !hasCommitted; // The cache can have retained data too.
+        if (startsRetention) {
+            retainedUntilNanos = System.nanoTime() + RETAIN_NANOS;
+        }
+        Snapshot next = pending.apply(revision, view::isInUse, retainedUntilNanos == null);
+        if (startsRetention && !next.retained.isEmpty()) {
+            LOG.warn("{}", Retained.describe(next.retained.keySet()));
+        }
+        hadOutage |= isReplaced;
+        hasCommitted = true;
         needsFullState = false;
-        view.onCommit(pending.apply(revision, view::isInUse), current.keys, current.member);
+        view.onCommit(next, current.keys, current.member.url());
         onCommit.run();
         if (hadOutage) {
             hadOutage = false;

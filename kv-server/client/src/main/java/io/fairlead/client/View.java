@@ -4,6 +4,7 @@ import io.fairlead.client.FairleadException.Reason;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,8 @@ final class View {
         /** Whether the cluster has sent it, as opposed to the disk cache. */
         boolean isConfirmed;
 
+        boolean isPrefetched;
+
         @Nullable FairleadException rejection;
     }
 
@@ -57,7 +60,18 @@ final class View {
 
     /** Nothing is stale while nothing is followed. */
     ClientStatus status() {
-        return inUse.isEmpty() ? new ClientStatus(Optional.empty(), "", status.member()) : status;
+        ClientStatus connection = status;
+        if (inUse.isEmpty()) {
+            return new ClientStatus(Optional.empty(), "", connection.member());
+        }
+        Map<Key, Retained> retained = new HashMap<>(snapshot.retained);
+        retained.keySet().retainAll(inUse);
+        return connection.isStale() || retained.isEmpty()
+                ? connection
+                : new ClientStatus(
+                        retained.values().stream().map(Retained::since).min(Comparator.naturalOrder()),
+                        Retained.describe(retained.keySet()),
+                        connection.member());
     }
 
     boolean isInUse(Key key) {
@@ -78,7 +92,17 @@ final class View {
         return inUse.containsAll(keys) ? snapshot : await(keys, subscribe);
     }
 
-    private synchronized Snapshot await(Collection<Key> keys, Runnable subscribe) {
+    synchronized void prefetch(Collection<Key> keys) {
+        add(keys).values().forEach(entry -> entry.isPrefetched = true);
+    }
+
+    /** Whether this run has asked for a key, as opposed to an earlier one. */
+    synchronized boolean isWanted(Key key) {
+        Entry entry = entries.get(key);
+        return isInUse(key) || (entry != null && entry.isPrefetched);
+    }
+
+    private Map<Key, Entry> add(Collection<Key> keys) {
         if (entries.size()
                         + keys.stream().filter(key -> !entries.containsKey(key)).count()
                 > MAX_KEYS) {
@@ -87,6 +111,11 @@ final class View {
         }
         Map<Key, Entry> awaited = new HashMap<>();
         keys.forEach(key -> awaited.put(key, entries.computeIfAbsent(key, any -> new Entry())));
+        return awaited;
+    }
+
+    private synchronized Snapshot await(Collection<Key> keys, Runnable subscribe) {
+        Map<Key, Entry> awaited = add(keys);
         subscribe.run();
         long start = System.nanoTime();
         while (!awaited.values().stream().allMatch(entry -> entry.isConfirmed)) {

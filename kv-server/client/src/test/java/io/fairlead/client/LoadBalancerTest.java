@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -130,6 +131,29 @@ class LoadBalancerTest {
         instances.set(0, new Instance("a", "h", 80, 0, "UP", 1, "east", Map.of(), 2));
 
         assertThat(shareOfA(balancer)).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 5", "east, 5"})
+    void errors_and_timeouts_remove_at_most_half_and_the_worst_first(String zone, int remaining) {
+        instances.clear();
+        IntStream.range(0, 10).forEach(i -> instances.add(instance("i" + i, 1, i < 5 ? "east" : "west")));
+        LoadBalancer balancer = builder().zone(zone).build();
+        IntStream.range(0, 27).forEach(i -> balancer.failed(instances.get(1 + i % 9), null));
+        balancer.failed(instances.get(9), new TimeoutException());
+
+        assertThat(IntStream.range(0, 50).mapToObj(i -> balancer.choose().id()).distinct())
+                .hasSize(remaining)
+                .doesNotContain("i9");
+    }
+
+    @Test
+    void errors_do_not_move_all_calls_to_a_canary() {
+        instances.set(0, instance("a", 0.1, ""));
+        LoadBalancer balancer = builder().build();
+        IntStream.range(0, 3).forEach(i -> balancer.failed(instances.get(1), null));
+
+        assertThat(shareOfA(balancer)).isLessThan(0.04);
     }
 
     @Test

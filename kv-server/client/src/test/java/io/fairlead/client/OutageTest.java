@@ -6,7 +6,6 @@ import static io.fairlead.client.Cluster.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.client.FairleadException.Reason;
-import io.fairlead.server.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +13,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -141,36 +139,43 @@ class OutageTest {
     }
 
     @Test
-    void cluster_that_has_lost_its_data_does_not_empty_a_list() {
-        String port = "--listen-client-urls=http://127.0.0.1:" + FreePort.next();
-        String[] options = {port, port.replace("listen", "advertise")};
-        try (FairleadClient client = FairleadClient.builder("test")
-                .endpoints(port.substring(port.indexOf('=') + 1))
-                .cacheDirectory(null)
-                .build()) {
-            try (Cluster old = new Cluster(1, options)) {
-                IntStream.range(0, 9).forEach(i -> old.register("billing", "old" + i));
-                assertThat(client.instances("billing")).hasSize(9);
-                client.instance("orders", 80)
-                        .ttl(Duration.ofHours(1))
-                        .drainTime(Duration.ZERO)
-                        .register();
-            }
-            eventually(() -> assertThat(client.status().isStale()).isTrue());
+    void prefetched_service_and_the_service_list_are_served_in_an_outage() {
+        try (Cluster cluster = new Cluster(1)) {
+            cluster.register("billing", "1");
+            cluster.register("other", "1");
+            FairleadClient client = cluster.client();
+            assertThat(client.hasNamespace("public")).isTrue();
+            assertThat(client.hasNamespace("mistyped")).isFalse();
+            client.prefetch(List.of(client.name("billing")));
+            eventually(() -> assertThat(client.knownServiceNames()).hasSize(2));
+            eventually(() -> assertThat(client.snapshot().revision()).isPositive());
+            cluster.kv.members().get(0).kill();
 
-            try (Cluster empty = new Cluster(1, options)) {
-                eventually(() -> assertThat(client.status().isStale()).isFalse());
-                assertThat(client.instances("billing")).hasSize(9);
-                eventually(() -> assertThat(client.instances("orders"))
-                        .as("before its next heartbeat")
-                        .hasSize(1));
-                assertThat(client.instances("billing"))
-                        .as("also after another subscription")
-                        .hasSize(9);
+            assertThat(ids(client.instances("billing"))).containsExactly("1");
+            assertThat(client.knownServiceNames()).containsExactly("billing", "other");
+        }
+    }
 
-                empty.register("billing", "new");
-                eventually(() -> assertThat(ids(client.instances("billing"))).containsExactly("new"));
-            }
+    @Test
+    void heartbeat_repairs_an_overwritten_registration_and_keeps_overrides() {
+        try (Cluster cluster = new Cluster(1)) {
+            FairleadClient client = cluster.client();
+            client.instance("orders", 80)
+                    .id("1")
+                    .host("h")
+                    .ttl(Duration.ofSeconds(4))
+                    .drainTime(Duration.ZERO)
+                    .register();
+            String path = "/registry/v1/services/orders/instances/1";
+            cluster.send("PATCH", path, "{'weight':7}");
+            cluster.send("PUT", path + "/status", "{'status':'OUT_OF_SERVICE'}");
+            cluster.send("PUT", path, "{'host':'h','port':80,'status':'DRAINING','ttlSeconds':600}");
+
+            eventually(() -> assertThat(Json.parse(cluster.send("GET", path, "").body()))
+                    .containsEntry("status", "UP")
+                    .containsEntry("effectiveStatus", "OUT_OF_SERVICE"));
+            cluster.send("DELETE", path + "/status", "");
+            assertThat(client.instances("orders").get(0).weight()).isEqualTo(7);
         }
     }
 
