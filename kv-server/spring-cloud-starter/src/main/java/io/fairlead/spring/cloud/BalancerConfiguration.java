@@ -20,11 +20,11 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
  * The beans of each service's load balancer context. They give way to the application's own, and to Spring's if {@code
- * spring.cloud.loadbalancer.configurations} selects some.
+ * spring.cloud.loadbalancer.configurations} selects some. It is public only for the code that AOT processing generates.
  */
 @Configuration(proxyBeanMethods = false)
 @Conditional(BalancerConfiguration.IsDefault.class)
-class BalancerConfiguration {
+public class BalancerConfiguration {
     static final class IsDefault implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {

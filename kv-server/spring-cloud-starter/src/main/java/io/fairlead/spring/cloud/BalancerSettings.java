@@ -4,6 +4,7 @@ import io.fairlead.client.FairleadClient;
 import io.fairlead.client.LoadBalancer;
 import io.fairlead.client.Policy;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -44,6 +45,7 @@ final class BalancerSettings {
     }
 
     LoadBalancer build(String service, OfService settings) {
+        client.prefetch(List.of(client.name(service))); // For spring.cloud.loadbalancer.eager-load.
         LoadBalancer.Builder builder =
                 client.loadBalancer(service).policy(settings.policy).avoidTime(settings.avoidTime);
         settings.metadata.forEach(builder::metadata);

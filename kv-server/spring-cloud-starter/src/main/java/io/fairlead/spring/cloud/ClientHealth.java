@@ -14,7 +14,7 @@ import org.springframework.beans.factory.ObjectProvider;
 record ClientHealth(String status, Map<String, Object> details) {
     static ClientHealth of(
             FairleadClient client,
-            ObjectProvider<FairleadServiceRegistry> registry,
+            ObjectProvider<AutoRegistration> registry,
             ObjectProvider<ConfigRefresher> refresher) {
         ClientStatus view = client.status();
         Optional<String> unregistered =

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
-import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -36,6 +36,7 @@ final class ConfigRefresher {
     private final ConfigurableApplicationContext context;
     private final FairleadClient client;
     private final ObjectProvider<ContextRefresher> refresher;
+    private final GatewayRoutes routes;
     private volatile @Nullable Watch watch;
     /** The documents with which the last refresh failed. It is not repeated for each change of an instance. */
     private Map<Name, String> failed = Map.of();
@@ -45,14 +46,19 @@ final class ConfigRefresher {
     private volatile String problem = "";
 
     ConfigRefresher(
-            ConfigurableApplicationContext context, FairleadClient client, ObjectProvider<ContextRefresher> refresher) {
+            ConfigurableApplicationContext context,
+            FairleadClient client,
+            ObjectProvider<ContextRefresher> refresher,
+            GatewayRoutes routes) {
         this.context = context;
         this.client = client;
         this.refresher = refresher;
+        this.routes = routes;
     }
 
+    /** Before the runners, which may never return. */
     @EventListener
-    void onReady(ApplicationReadyEvent event) {
+    void onStarted(ApplicationStartedEvent event) {
         if (event.getApplicationContext() == context && !imported().isEmpty()) {
             watch = client.watch(this::onChange);
         }
@@ -128,7 +134,11 @@ final class ConfigRefresher {
 
     /** Creates the refresh-scoped beans at once, as at startup, so that they fail here instead of in each request. */
     private Set<String> refresh(Snapshot snapshot, Set<Name> documents) {
+        boolean hadValidRoutes = routes.failure().isEmpty();
         Set<String> keys = new Refresh(client, snapshot, documents).run(refresher.getObject()::refresh);
+        routes.failure().filter(cause -> hadValidRoutes).ifPresent(cause -> {
+            throw new IllegalStateException("the gateway rejects its routes: " + cause.getMessage(), cause);
+        });
         for (String name : context.getBeanDefinitionNames()) {
             BeanDefinition definition = context.getBeanFactory().getBeanDefinition(name);
             if ("refresh".equals(definition.getScope()) && !definition.isLazyInit()) {
@@ -140,7 +150,7 @@ final class ConfigRefresher {
 
     /** Why the published configuration is not in effect; empty if it is. The cause is only logged: it can quote a secret. */
     Optional<String> problem() {
-        return ClientFactory.given(problem);
+        return ClientFactory.given(problem).or(() -> routes.failure().map(cause -> "the gateway rejects its routes"));
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.fairlead.spring.cloud;
 
+import com.grack.nanojson.JsonParser;
+import com.grack.nanojson.JsonParserException;
 import io.fairlead.client.Document;
 import io.fairlead.client.FairleadClient;
 import io.fairlead.client.FairleadException;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.apache.commons.logging.Log;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;
@@ -38,7 +41,8 @@ final class DocumentParser {
         List<PropertySource<?>> parts;
         try {
             parts = switch (formatOf(document)) {
-                case "yaml", "yml", "json" ->
+                case "json" -> parseJson(sourceName, document);
+                case "yaml", "yml" ->
                     new YamlPropertySourceLoader().load(sourceName, resource(sourceName, document.content()));
                 case "properties" ->
                     new PropertiesPropertySourceLoader()
@@ -52,6 +56,32 @@ final class DocumentParser {
         return parts.stream()
                 .<PropertySource<?>>map(part -> decrypted(document, part))
                 .toList();
+    }
+
+    private List<PropertySource<?>> parseJson(String sourceName, Document document) throws IOException {
+        try {
+            Map<String, Object> properties = new LinkedHashMap<>();
+            flatten("", JsonParser.object().from(document.content().replaceFirst("^\\uFEFF", "")), properties);
+            return List.of(new MapPropertySource(sourceName, properties));
+        } catch (JsonParserException e) {
+            // Applications rely on such documents, because the first release read all JSON as YAML.
+            log.warn(document + " is not a valid JSON object at line " + e.getLinePosition() + "; reading it as YAML");
+            return new YamlPropertySourceLoader().load(sourceName, resource(sourceName, document.content()));
+        }
+    }
+
+    /** Gives the keys that Spring Boot gives to the same structure in YAML. */
+    private static void flatten(String path, @Nullable Object value, Map<String, Object> properties) {
+        if (value instanceof Map<?, ?> object) {
+            object.forEach((key, child) -> flatten(
+                    path + (path.isEmpty() || key.toString().startsWith("[") ? "" : ".") + key, child, properties));
+        } else if (value instanceof List<?> array && !array.isEmpty()) {
+            for (int i = 0; i < array.size(); i++) {
+                flatten(path + "[" + i + "]", array.get(i), properties);
+            }
+        } else {
+            properties.put(path, value == null || value instanceof List ? "" : value);
+        }
     }
 
     private static String formatOf(Document document) {

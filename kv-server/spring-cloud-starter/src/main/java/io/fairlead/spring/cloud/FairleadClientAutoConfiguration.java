@@ -14,12 +14,14 @@ import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.env.Environment;
 
 /** Provides the {@link FairleadClient}, the refresh of imported documents, the health indicator and the metrics. */
 @AutoConfiguration
 @ConditionalOnProperty(name = "spring.cloud.fairlead.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(FairleadCloudProperties.class)
+@ImportRuntimeHints(GatewayRoutes.Hints.class)
 public class FairleadClientAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
@@ -35,8 +37,16 @@ public class FairleadClientAutoConfiguration {
             name = {"spring.cloud.fairlead.config.refresh", "spring.cloud.refresh.enabled"},
             matchIfMissing = true)
     ConfigRefresher fairleadConfigRefresher(
-            ConfigurableApplicationContext context, FairleadClient client, ObjectProvider<ContextRefresher> refresher) {
-        return new ConfigRefresher(context, client, refresher);
+            ConfigurableApplicationContext context,
+            FairleadClient client,
+            ObjectProvider<ContextRefresher> refresher,
+            GatewayRoutes routes) {
+        return new ConfigRefresher(context, client, refresher, routes);
+    }
+
+    @Bean
+    GatewayRoutes fairleadGatewayRoutes(ObjectProvider<CalledServices> services) {
+        return new GatewayRoutes(services);
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -63,7 +73,7 @@ public class FairleadClientAutoConfiguration {
         @ConditionalOnMissingBean(name = "fairleadClientHealthIndicator")
         org.springframework.boot.actuate.health.HealthIndicator fairleadClientHealthIndicator(
                 FairleadClient client,
-                ObjectProvider<FairleadServiceRegistry> registry,
+                ObjectProvider<AutoRegistration> registry,
                 ObjectProvider<ConfigRefresher> refresher) {
             return () -> {
                 ClientHealth health = ClientHealth.of(client, registry, refresher);
@@ -82,7 +92,7 @@ public class FairleadClientAutoConfiguration {
         @ConditionalOnMissingBean(name = "fairleadClientHealthIndicator")
         org.springframework.boot.health.contributor.HealthIndicator fairleadClientHealthIndicator(
                 FairleadClient client,
-                ObjectProvider<FairleadServiceRegistry> registry,
+                ObjectProvider<AutoRegistration> registry,
                 ObjectProvider<ConfigRefresher> refresher) {
             return () -> {
                 ClientHealth health = ClientHealth.of(client, registry, refresher);

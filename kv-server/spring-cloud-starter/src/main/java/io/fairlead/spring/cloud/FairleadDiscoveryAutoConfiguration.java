@@ -1,18 +1,14 @@
 package io.fairlead.spring.cloud;
 
 import io.fairlead.client.FairleadClient;
-import java.net.InetSocketAddress;
-import java.time.Duration;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.cloud.client.CommonsClientAutoConfiguration;
 import org.springframework.cloud.client.ConditionalOnBlockingDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnReactiveDiscoveryEnabled;
 import org.springframework.cloud.client.ReactiveCommonsClientAutoConfiguration;
-import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistrationAutoConfiguration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration;
 import org.springframework.cloud.commons.util.InetUtils;
@@ -23,9 +19,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 import org.springframework.web.server.WebFilter;
-import reactor.core.Disposable;
-import reactor.core.publisher.Flux;
-import reactor.core.scheduler.Schedulers;
 
 /** Provides registration, the discovery clients and the load balancer. */
 @AutoConfiguration(
@@ -41,8 +34,6 @@ import reactor.core.scheduler.Schedulers;
         name = {"spring.cloud.fairlead.enabled", "spring.cloud.fairlead.discovery.enabled"},
         matchIfMissing = true)
 public class FairleadDiscoveryAutoConfiguration {
-    private static final Duration CATALOG_INTERVAL = Duration.ofSeconds(2);
-
     @Bean
     FairleadServiceRegistry fairleadServiceRegistry(FairleadClient client, FairleadCloudProperties properties) {
         return new FairleadServiceRegistry(client, properties.discovery());
@@ -72,7 +63,9 @@ public class FairleadDiscoveryAutoConfiguration {
 
     @Bean
     ServiceCatalog fairleadServiceCatalog(FairleadClient client) {
-        return new ServiceCatalog(client);
+        ServiceCatalog catalog = new ServiceCatalog(client);
+        catalog.loadNames();
+        return catalog;
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -93,15 +86,14 @@ public class FairleadDiscoveryAutoConfiguration {
         }
     }
 
-    /** Spring Cloud Gateway's discovery locator creates the routes of new services when it receives this event. */
-    @Bean(destroyMethod = "dispose")
-    @ConditionalOnExpression("${spring.cloud.gateway.server.webflux.discovery.locator.enabled:false}"
-            + " or ${spring.cloud.gateway.discovery.locator.enabled:false}")
-    Disposable fairleadCatalogWatch(ServiceCatalog catalog, ApplicationEventPublisher events) {
-        return Flux.interval(CATALOG_INTERVAL)
-                .onBackpressureDrop()
-                .publishOn(Schedulers.boundedElastic(), 1)
-                .subscribe(tick -> events.publishEvent(new HeartbeatEvent(catalog, catalog.names())));
+    @Bean
+    CalledServices fairleadCalledServices(ApplicationContext context, FairleadClient client) {
+        return new CalledServices(context, client);
+    }
+
+    @Bean
+    HeartbeatPublisher fairleadCatalogWatch(ServiceCatalog catalog, ApplicationEventPublisher events) {
+        return new HeartbeatPublisher(catalog, events);
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -115,23 +107,12 @@ public class FairleadDiscoveryAutoConfiguration {
         }
     }
 
-    /** Spring's load balancers do not see the address of a gateway's client, which the source policies need. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.cloud.gateway.filter.ReactiveLoadBalancerClientFilter")
     static class ReactiveGateway {
         @Bean
         WebFilter fairleadSourceFilter() {
-            return (exchange, chain) -> {
-                InetSocketAddress source = exchange.getRequest().getRemoteAddress();
-                if (source != null) {
-                    String host = source.getHostString();
-                    exchange.getAttributes()
-                            .put(
-                                    FairleadLoadBalancer.SOURCE_ATTRIBUTE,
-                                    (host.contains(":") ? "[" + host + "]" : host) + ":" + source.getPort());
-                }
-                return chain.filter(exchange);
-            };
+            return new GatewayExchangeFilter();
         }
     }
 }

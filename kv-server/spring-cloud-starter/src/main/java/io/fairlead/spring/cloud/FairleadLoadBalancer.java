@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.CompletionContext;
-import org.springframework.cloud.client.loadbalancer.DefaultResponse;
 import org.springframework.cloud.client.loadbalancer.EmptyResponse;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerLifecycle;
 import org.springframework.cloud.client.loadbalancer.Request;
@@ -70,21 +70,32 @@ final class FairleadLoadBalancer
         ServiceInstanceListSupplier known = supplier;
         ServiceInstanceListSupplier source = known != null ? known : supplierProvider.getObject();
         supplier = source;
-        return source.get(request).next().map(instances -> {
-            Response<ServiceInstance> response = choose(instances, sourceOf(request));
-            if (response.getServer() != null && source instanceof SelectedInstanceCallback callback) {
-                callback.selectedServiceInstance(response.getServer());
-            }
-            return response;
-        });
+        AtomicReference<Response<ServiceInstance>> chosen = new AtomicReference<>();
+        return source.get(request)
+                .next()
+                .map(instances -> {
+                    Response<ServiceInstance> response = choose(instances, sourceOf(request));
+                    if (response.getServer() != null && source instanceof SelectedInstanceCallback callback) {
+                        callback.selectedServiceInstance(response.getServer());
+                    }
+                    chosen.set(response);
+                    return response;
+                })
+                // WebClient's filters make the call in a flatMap, which passes a cancellation on to its source.
+                .doOnCancel(() -> {
+                    if (chosen.get() instanceof BalancedCall call) {
+                        call.abandon(false);
+                    }
+                });
     }
 
     private Response<ServiceInstance> choose(List<ServiceInstance> instances, String source) {
         List<Instance> candidates =
                 instances.stream().map(FairleadLoadBalancer::unwrap).toList();
         try {
-            return new DefaultResponse(
-                    instances.get(candidates.indexOf(built.balancer.chooseFrom(candidates, source))));
+            LoadBalancer balancer = built.balancer;
+            Instance instance = balancer.chooseFrom(candidates, source);
+            return new BalancedCall(instances.get(candidates.indexOf(instance)), balancer, instance);
         } catch (FairleadException e) {
             LOG.warn("{}", e.getMessage());
             return new EmptyResponse();
@@ -137,6 +148,16 @@ final class FairleadLoadBalancer
         if (response.getServer() != null) {
             built.balancer.started(unwrap(response.getServer()));
         }
+        if (response instanceof BalancedCall call) {
+            call.setInFlight(true);
+            if (request.getContext() instanceof RequestDataContext context
+                    && context.getClientRequest() != null
+                    && context.getClientRequest().getAttributes() != null
+                    && context.getClientRequest().getAttributes().get(BalancedCall.Group.ATTRIBUTE)
+                            instanceof BalancedCall.Group group) {
+                group.members().add(call);
+            }
+        }
     }
 
     @Override
@@ -144,6 +165,9 @@ final class FairleadLoadBalancer
         Response<ServiceInstance> chosen = completion.getLoadBalancerResponse();
         if (chosen == null || chosen.getServer() == null) {
             return;
+        }
+        if (chosen instanceof BalancedCall call) {
+            call.setInFlight(false);
         }
         boolean isServerError = completion.getClientResponse() instanceof ResponseData response
                 && response.getHttpStatus() != null

@@ -27,6 +27,6 @@ final class FairleadReactiveDiscoveryClient implements ReactiveDiscoveryClient {
 
     @Override
     public Flux<String> getServices() {
-        return Flux.defer(() -> Flux.fromIterable(catalog.names())).subscribeOn(Schedulers.boundedElastic());
+        return Flux.defer(() -> Flux.fromIterable(catalog.names()));
     }
 }

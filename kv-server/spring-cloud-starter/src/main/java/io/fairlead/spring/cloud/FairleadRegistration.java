@@ -5,7 +5,6 @@ import java.net.URI;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.commons.util.InetUtils;
@@ -56,13 +55,9 @@ public final class FairleadRegistration implements Registration {
     @Override
     public boolean isSecure() {
         Boolean secure = properties.secure();
-        if (secure != null) {
-            return secure;
-        }
-        Binder binder = Binder.get(environment);
-        return binder.bind("server.ssl", Bindable.mapOf(String.class, Object.class))
-                        .isBound()
-                && binder.bind("server.ssl.enabled", Boolean.class).orElse(true);
+        return secure != null
+                ? secure
+                : ManagementMetadata.usesTls(environment, "server.ssl").orElse(false);
     }
 
     @Override
@@ -73,11 +68,7 @@ public final class FairleadRegistration implements Registration {
 
     @Override
     public Map<String, String> getMetadata() {
-        // Tools such as Spring Boot Admin find Actuator by this entry.
-        String management = environment.getProperty("local.management.port");
-        if (management != null && !management.equals(environment.getProperty("local.server.port"))) {
-            metadata.putIfAbsent("management.port", management);
-        }
+        ManagementMetadata.of(environment, isSecure()).forEach(metadata::putIfAbsent);
         return metadata;
     }
 }

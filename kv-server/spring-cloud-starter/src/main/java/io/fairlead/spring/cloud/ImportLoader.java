@@ -15,6 +15,7 @@ import org.apache.commons.logging.Log;
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigDataLoader;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.logging.DeferredLogFactory;
 import org.springframework.core.env.PropertySource;
 
@@ -31,8 +32,8 @@ final class ImportLoader implements ConfigDataLoader<ImportLocation> {
 
     @Override
     public ConfigData load(ConfigDataLoaderContext context, ImportLocation location) {
-        if (!location.isEnabled()) {
-            return ConfigData.EMPTY;
+        if (!location.properties().enabled()) {
+            return new ConfigData(List.of(ImportedVersions.sourceOf(location, null)));
         }
         Set<Name> names = location.documents().keySet();
         Refresh refresh = Refresh.current();
@@ -42,8 +43,16 @@ final class ImportLoader implements ConfigDataLoader<ImportLocation> {
             return data;
         }
         try (FairleadClient client = location.client().build()) {
-            ConfigData data = load(location, client, client.follow(List.of(), names));
+            Snapshot snapshot = client.follow(List.of(), names);
+            ConfigData data = load(location, client, snapshot);
             ClientStatus status = client.status();
+            if (!location.mayBeMissing()
+                    && !status.isStale()
+                    && names.stream()
+                            .allMatch(name ->
+                                    ImportedVersions.versionOf(name, snapshot).isEmpty())) {
+                requireNamespace(location, client);
+            }
             status.staleSince()
                     .ifPresent(since ->
                             log.warn("imported " + location + " from the cache of " + since + ": " + status.problem()));
@@ -75,7 +84,7 @@ final class ImportLoader implements ConfigDataLoader<ImportLocation> {
             }
         });
         if (imported.isEmpty()) {
-            log.info("the import " + location + " found none of its documents, such as "
+            log.warn("the import " + location + " found none of its documents, such as "
                     + ownNames(location).get(0));
         } else {
             log.info("imported " + String.join(", ", imported));
@@ -85,6 +94,26 @@ final class ImportLoader implements ConfigDataLoader<ImportLocation> {
                 source -> ofProfiles.contains(source)
                         ? ConfigData.Options.of(ConfigData.Option.PROFILE_SPECIFIC)
                         : ConfigData.Options.NONE);
+    }
+
+    private static void requireNamespace(ImportLocation location, FairleadClient client) {
+        String namespace = ownNames(location).get(0).namespace();
+        if (!client.hasNamespace(namespace) && !hasServices(client, namespace)) {
+            throw new InvalidConfigurationPropertyValueException(
+                    location.sets("namespace") ? "spring.config.import" : FairleadCloudProperties.PREFIX + ".namespace",
+                    namespace,
+                    "The cluster has no namespace '" + namespace
+                            + "'. Correct the name, publish a document in it, or import 'optional:" + location + "'.");
+        }
+    }
+
+    private static boolean hasServices(FairleadClient client, String namespace) {
+        try {
+            return client.name("any").namespace().equals(namespace)
+                    && !client.serviceNames().isEmpty();
+        } catch (FairleadException e) {
+            return e.reason() == FairleadException.Reason.UNAVAILABLE;
+        }
     }
 
     private static List<Name> ownNames(ImportLocation location) {

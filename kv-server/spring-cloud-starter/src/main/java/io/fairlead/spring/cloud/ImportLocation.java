@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataResource;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
 /** One {@code fairlead:} location of {@code spring.config.import}, and the documents that it stands for. */
 final class ImportLocation extends ConfigDataResource {
@@ -23,9 +24,9 @@ final class ImportLocation extends ConfigDataResource {
 
     private final String text;
     private final boolean isOptional;
-    private final boolean isEnabled;
+    private final FairleadCloudProperties properties;
     private final boolean namesDocument;
-    private final ClientBuilder client;
+    private final Binder binder;
     /** From lowest to highest precedence. */
     private final Map<Name, Kind> documents = new LinkedHashMap<>();
 
@@ -38,14 +39,21 @@ final class ImportLocation extends ConfigDataResource {
         PROFILE
     }
 
+    /** Imports nothing. Spring Boot requires a resource for each mandatory location. */
+    static ImportLocation skipped(ConfigDataLocation location) {
+        Binder disabled = new Binder(
+                new MapConfigurationPropertySource(Map.of(FairleadCloudProperties.PREFIX + ".enabled", false)));
+        return new ImportLocation(location, FairleadCloudProperties.bind(disabled), disabled, List.of());
+    }
+
     ImportLocation(
             ConfigDataLocation location, FairleadCloudProperties properties, Binder binder, List<String> profiles) {
         super(location.isOptional());
         this.text = location.getValue();
         this.isOptional = location.isOptional();
-        this.isEnabled = properties.enabled();
-        this.client = ClientFactory.builder(properties, binder);
-        String[] parts = location.getNonPrefixedValue(PREFIX).split("\\?", 2);
+        this.properties = properties;
+        this.binder = binder;
+        String[] parts = (properties.enabled() ? location.getNonPrefixedValue(PREFIX) : "").split("\\?", 2);
         Map<String, String> scope =
                 new HashMap<>(Map.of("namespace", properties.namespace(), "group", properties.group()));
         for (String parameter : parts.length > 1 ? parts[1].split("&", -1) : new String[0]) {
@@ -93,8 +101,13 @@ final class ImportLocation extends ConfigDataResource {
         return isOptional;
     }
 
-    boolean isEnabled() {
-        return isEnabled;
+    FairleadCloudProperties properties() {
+        return properties;
+    }
+
+    /** Whether the location names its own {@code namespace} or {@code group}. */
+    boolean sets(String parameter) {
+        return text.contains("?" + parameter + "=") || text.contains("&" + parameter + "=");
     }
 
     boolean namesDocument() {
@@ -102,7 +115,7 @@ final class ImportLocation extends ConfigDataResource {
     }
 
     ClientBuilder client() {
-        return client;
+        return ClientFactory.builder(properties, binder);
     }
 
     @Override

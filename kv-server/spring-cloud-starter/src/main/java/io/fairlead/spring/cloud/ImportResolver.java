@@ -5,12 +5,16 @@ import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.config.Profiles;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 
 /** Resolves {@code spring.config.import=fairlead:}, after the profiles are known. */
+@Order(Ordered.HIGHEST_PRECEDENCE)
 final class ImportResolver implements ConfigDataLocationResolver<ImportLocation> {
     @Override
     public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-        return location.hasPrefix(ImportLocation.PREFIX);
+        return location.hasPrefix(ImportLocation.PREFIX) || LocalConfiguration.skips(location);
     }
 
     @Override
@@ -21,10 +25,11 @@ final class ImportResolver implements ConfigDataLocationResolver<ImportLocation>
     @Override
     public List<ImportLocation> resolveProfileSpecific(
             ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles profiles) {
-        return List.of(new ImportLocation(
-                location,
-                FairleadCloudProperties.bind(context.getBinder()),
-                context.getBinder(),
-                profiles.getAccepted()));
+        if (LocalConfiguration.skips(location)) {
+            return List.of(ImportLocation.skipped(location));
+        }
+        Binder binder = LocalConfiguration.complete(context.getBinder(), profiles);
+        return List.of(
+                new ImportLocation(location, FairleadCloudProperties.bind(binder), binder, profiles.getAccepted()));
     }
 }

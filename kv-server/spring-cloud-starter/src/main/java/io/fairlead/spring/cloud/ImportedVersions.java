@@ -17,10 +17,17 @@ import org.springframework.core.env.PropertySource;
  */
 final class ImportedVersions extends AbstractMap<String, Object> {
     private final Map<Name, String> versions = new HashMap<>();
+    private final ImportLocation location;
+    private final boolean isLoaded;
 
-    /** The snapshot is null if the cluster was unavailable. */
+    private ImportedVersions(ImportLocation location, boolean isLoaded) {
+        this.location = location;
+        this.isLoaded = isLoaded;
+    }
+
+    /** The snapshot is null if the cluster was unavailable, or the import is disabled. */
     static PropertySource<?> sourceOf(ImportLocation location, @Nullable Snapshot snapshot) {
-        ImportedVersions imported = new ImportedVersions();
+        ImportedVersions imported = new ImportedVersions(location, snapshot != null);
         location.documents()
                 .keySet()
                 .forEach(name -> imported.versions.put(name, snapshot == null ? "" : versionOf(name, snapshot)));
@@ -36,6 +43,14 @@ final class ImportedVersions extends AbstractMap<String, Object> {
         } catch (FairleadException e) {
             return "";
         }
+    }
+
+    ImportLocation location() {
+        return location;
+    }
+
+    boolean isLoaded() {
+        return isLoaded;
     }
 
     Map<Name, String> versions() {

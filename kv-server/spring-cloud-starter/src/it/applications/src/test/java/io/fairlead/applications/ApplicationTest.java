@@ -28,7 +28,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 /** Starts applications against a member. Each test has its own namespace. */
 @ExtendWith(OutputCaptureExtension.class)
 abstract class ApplicationTest {
-    private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final AtomicInteger TESTS = new AtomicInteger();
 
     final String namespace = "test" + TESTS.incrementAndGet();
@@ -48,7 +49,7 @@ abstract class ApplicationTest {
         started.forEach(ConfigurableApplicationContext::close);
     }
 
-    /** In the properties, {@code ~} stands for {@code spring.cloud.fairlead}. */
+    /** In the properties, {@code ~} stands for {@code spring.cloud.fairlead}. A name without a value removes a default. */
     ConfigurableApplicationContext start(Class<?> application, String... properties) {
         Map<String, String> all = new LinkedHashMap<>();
         Stream.concat(
@@ -66,14 +67,16 @@ abstract class ApplicationTest {
                         Stream.of(properties))
                 .map(property -> property.replace("~", "spring.cloud.fairlead"))
                 .forEach(property -> all.put(property.split("=")[0], "--" + property));
-        ConfigurableApplicationContext context = new SpringApplicationBuilder(application).run(all.values().toArray(String[]::new));
+        all.values().removeIf(argument -> !argument.contains("="));
+        ConfigurableApplicationContext context =
+                new SpringApplicationBuilder(application).run(all.values().toArray(String[]::new));
         started.add(context);
         return context;
     }
 
     String request(String method, String path, String body) {
-        HttpResponse<String> response = send(HttpRequest.newBuilder(
-                        URI.create(kv.endpoints().get(0) + path + (path.contains("?") ? "&" : "?") + "namespace=" + namespace))
+        HttpResponse<String> response = send(HttpRequest.newBuilder(URI.create(
+                        kv.endpoints().get(0) + path + (path.contains("?") ? "&" : "?") + "namespace=" + namespace))
                 .header("content-type", "text/plain")
                 .method(method, HttpRequest.BodyPublishers.ofString(body)));
         assertThat(response.statusCode()).as(response.body()).isLessThan(300);
@@ -90,10 +93,13 @@ abstract class ApplicationTest {
     }
 
     static HttpResponse<String> send(HttpRequest.Builder request) {
-        return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString()).join();
+        return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+                .join();
     }
 
     static void eventually(ThrowingRunnable assertion) {
-        await().pollInterval(Duration.ofMillis(20)).atMost(Duration.ofSeconds(60)).untilAsserted(assertion);
+        await().pollInterval(Duration.ofMillis(20))
+                .atMost(Duration.ofSeconds(60))
+                .untilAsserted(assertion);
     }
 }

@@ -1,7 +1,5 @@
 package io.fairlead.applications;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import io.micrometer.core.instrument.Gauge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +7,7 @@ import io.fairlead.client.FairleadClient;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
 import io.fairlead.spring.cloud.FairleadRegistration;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.URI;
@@ -23,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -82,16 +82,25 @@ class ConfigTest extends ApplicationTest {
     @Test
     void documents_have_the_precedence_of_files() {
         publish("application.yml", "{a: shared, b: shared, c: shared, d: shared, list: [1, 2, 3]}");
-        publish("orders.yml", "{b: own, c: own, d: own, list: [4]}\n---\n{spring.config.activate.on-profile: test, b: test}");
+        publish(
+                "orders.yml",
+                "{b: own, c: own, d: own, list: [4]}\n---\n{spring.config.activate.on-profile: test, b: test}");
         publish("application-prod.yml", "{c: shared prod, d: shared prod}");
-        publish("orders-prod.properties", "d=gr\u00fc\u00df \u4e2d \\\u00e9\nspring.config.import=fairlead:db?group=dba");
-        publish("db?group=dba&type=json", "{\"db\": {\"pool\": 7}}");
+        publish(
+                "orders-prod.properties",
+                "d=gr\u00fc\u00df \u4e2d \\\u00e9\nspring.config.import=fairlead:db?group=dba");
+        publish("db?group=dba&type=json", "{\"db\": {\"pool\": 7,\t\"paths\": [\"a\\/b\"]}}");
 
-        Environment environment = start(Application.class, IMPORT, "spring.profiles.active=prod").getEnvironment();
+        Environment environment =
+                start(Application.class, IMPORT, "spring.profiles.active=prod").getEnvironment();
 
         assertThat(Stream.of("a", "b", "c", "d", "db.pool").map(environment::getProperty))
                 .containsExactly("shared", "own", "shared prod", "gr\u00fc\u00df \u4e2d \u00e9", "7");
-        assertThat(Binder.get(environment).bind("list", Bindable.listOf(Integer.class)).get()).containsExactly(4);
+        assertThat(environment.getProperty("db.paths[0]")).isEqualTo("a/b");
+        assertThat(Binder.get(environment)
+                        .bind("list", Bindable.listOf(Integer.class))
+                        .get())
+                .containsExactly(4);
     }
 
     @Test
@@ -107,7 +116,8 @@ class ConfigTest extends ApplicationTest {
         assertThat(application.getBean(Shop.class).greeting).isEqualTo("own");
 
         publish("orders.yml?validate=false", "shop: [");
-        eventually(() -> assertThat(output).contains("cannot apply the configuration", "version 3 of document 'orders.yml'"));
+        eventually(() ->
+                assertThat(output).contains("cannot apply the configuration", "version 3 of document 'orders.yml'"));
         assertThat(greeting.get()).isEqualTo("own");
 
         publish("orders.yml/gray?label=beta", "shop.greeting: canary");
@@ -123,10 +133,16 @@ class ConfigTest extends ApplicationTest {
     void a_value_that_a_bean_rejects_leaves_the_previous_configuration_in_effect(String line, CapturedOutput output) {
         publish("orders.yml", "shop.greeting: first");
         ConfigurableApplicationContext application = start(
-                Application.class, IMPORT, "spring.main.web-application-type=servlet", "management.endpoint.health.show-details=always");
+                Application.class,
+                IMPORT,
+                "spring.main.web-application-type=servlet",
+                "management.endpoint.health.show-details=always");
         publish("orders.yml", "shop.greeting: second");
         eventually(() -> assertThat(greetingOf(application).get()).isEqualTo("second"));
-        Gauge rejected = application.getBean(MeterRegistry.class).get("fairlead.client.rejected.configuration").gauge();
+        Gauge rejected = application
+                .getBean(MeterRegistry.class)
+                .get("fairlead.client.rejected.configuration")
+                .gauge();
 
         publish("orders.yml", "shop.greeting: third\n" + line);
 
@@ -165,10 +181,16 @@ class ConfigTest extends ApplicationTest {
         kv.heal();
         eventually(() -> {
             assertThat(greetingOf(application).get()).isEqualTo("third");
-            assertThat(application.getBean(DiscoveryClient.class).getInstances("orders")).hasSize(1);
+            assertThat(application.getBean(DiscoveryClient.class).getInstances("orders"))
+                    .hasSize(1);
             assertThat(send(to(application, "/actuator/health")).body()).doesNotContain("STALE");
         });
-        assertThat(application.getBean(MeterRegistry.class).get("fairlead.client.updates").counter().count()).isPositive();
+        assertThat(application
+                        .getBean(MeterRegistry.class)
+                        .get("fairlead.client.updates")
+                        .counter()
+                        .count())
+                .isPositive();
     }
 
     @Test
@@ -185,25 +207,52 @@ class ConfigTest extends ApplicationTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock = """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             spring.config.import=fairlead:ordres.yml     | the document 'ordres.yml' in namespace
             ~.endpoints=127.0.0.1:1                      | http://127.0.0.1:1 (connection refused)
+            ~.namespace=prdo                             | The cluster has no namespace 'prdo'
             ~.endpoint=n1:2379                           | spring.cloud.fairlead.endpoint
             spring.config.import=fairlead:a.yml?grp=b    | 'grp=b' must be
             spring.config.import=fairlead:http://n1:2379 | put the addresses into
             """)
     void a_wrong_setting_is_named(String property, String message, CapturedOutput output) {
-        assertThatThrownBy(() -> start(Application.class, IMPORT, "~.timeout=2s", property)).isInstanceOf(RuntimeException.class);
+        assertThatThrownBy(() -> start(Application.class, IMPORT, "~.timeout=2s", property))
+                .isInstanceOf(RuntimeException.class);
 
         assertThat(output).contains(message.strip());
     }
 
+    private String files(String ofProfile) throws IOException {
+        Files.writeString(cache.resolve("application.properties"), IMPORT + "\nspring.profiles.active=prod");
+        Files.writeString(
+                cache.resolve("application-prod.properties"), ofProfile.replace("~", "spring.cloud.fairlead"));
+        return "spring.config.location=" + cache.toUri();
+    }
+
     @Test
-    void nothing_connects_if_the_starter_is_disabled() {
-        ConfigurableApplicationContext application = start(Application.class, IMPORT, "~.enabled=false", "~.endpoints=127.0.0.1:1");
+    void an_import_uses_the_settings_of_a_profile_unless_an_argument_overrides_them() throws IOException {
+        publish("orders.yml", "shop.greeting: first");
+        String files = files(IMPORT + "\n~.endpoints=127.0.0.1:1\n~.namespace=" + namespace);
+
+        Supplier<String> greeting = greetingOf(start(Application.class, files, "~.namespace"));
+
+        assertThat(greeting.get()).isEqualTo("first");
+        publish("orders.yml", "shop.greeting: second");
+        eventually(() -> assertThat(greeting.get()).isEqualTo("second"));
+    }
+
+    @Test
+    void a_setting_that_is_too_late_for_the_import_is_named() {
+        publish("orders.yml", "spring.cloud.fairlead.group: other");
+
+        assertThatThrownBy(() -> start(Application.class, IMPORT))
+                .hasMessageContainingAll("spring.cloud.fairlead.group", "too late");
+    }
+
+    @Test
+    void nothing_connects_if_a_profile_disables_the_starter() throws IOException {
+        ConfigurableApplicationContext application =
+                start(Application.class, files("~.enabled=false"), "~.endpoints=127.0.0.1:1");
 
         assertThat(application.getBeansOfType(FairleadClient.class)).isEmpty();
     }
@@ -211,7 +260,8 @@ class ConfigTest extends ApplicationTest {
     @Test
     void a_team_gets_its_secrets_with_its_token_and_a_wrong_token_is_named(CapturedOutput output) throws IOException {
         Path keys = Files.writeString(cache.resolve("keys"), "0123456789abcdef".repeat(4));
-        try (EmbeddedKv secured = EmbeddedKv.builder().options("--encrypt-key-file=" + keys).start()) {
+        try (EmbeddedKv secured =
+                EmbeddedKv.builder().options("--encrypt-key-file=" + keys).start()) {
             kv = secured;
             publish("orders.yml", "shop.greeting: '{cipher}" + request("POST", "/spring/encrypt", "s3cret") + "'");
             publish("application.yml", "shared: not for this team");
@@ -222,10 +272,14 @@ class ConfigTest extends ApplicationTest {
             assertThat(application.getEnvironment().getProperty("shared")).isNull();
             application.close();
 
-            assertThatThrownBy(() -> start(Application.class, IMPORT, "~.token=wrong")).hasMessageContaining("rejected the token");
-            assertThatThrownBy(() -> start(Application.class, IMPORT, "~.token-file=" + token, "spring.application.name=bank"))
+            assertThatThrownBy(() -> start(Application.class, IMPORT, "~.token=wrong"))
+                    .hasMessageContaining("rejected the token");
+            assertThatThrownBy(() ->
+                            start(Application.class, IMPORT, "~.token-file=" + token, "spring.application.name=bank"))
                     .hasMessageContainingAll("'bank.yml'", "permission denied");
-            assertThat(output).contains("APPLICATION FAILED TO START", "Check spring.cloud.fairlead.token").doesNotContain("s3cret");
+            assertThat(output)
+                    .contains("APPLICATION FAILED TO START", "Check spring.cloud.fairlead.token")
+                    .doesNotContain("s3cret");
         }
     }
 
@@ -234,7 +288,8 @@ class ConfigTest extends ApplicationTest {
         eventually(() -> post(
                 "/auth/v1/roles/orders/grants",
                 "{'access':'read','type':'document','name':'orders*','namespace':'" + namespace + "'}"));
-        String token = post("/auth/v1/tokens", "{'name':'orders','role':'orders'}").replaceFirst("(?s).*\"token\":\"([^\"]+).*", "$1");
+        String token = post("/auth/v1/tokens", "{'name':'orders','role':'orders'}")
+                .replaceFirst("(?s).*\"token\":\"([^\"]+).*", "$1");
         post("/v3/auth/user/add", "{'name':'root','password':'root'}");
         post("/v3/auth/role/add", "{'name':'root'}");
         post("/v3/auth/user/grant", "{'user':'root','role':'root'}");
@@ -243,15 +298,20 @@ class ConfigTest extends ApplicationTest {
     }
 
     private String post(String path, String json) {
-        HttpResponse<String> response = send(HttpRequest.newBuilder(URI.create(kv.endpoints().get(0) + path))
-                .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"'))));
+        HttpResponse<String> response =
+                send(HttpRequest.newBuilder(URI.create(kv.endpoints().get(0) + path))
+                        .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"'))));
         assertThat(response.statusCode()).as(response.body()).isLessThan(300);
         return response.body();
     }
 
     @Test
     void ides_get_a_description_of_each_property() throws IOException {
-        Path jar = Path.of(URI.create(FairleadRegistration.class.getProtectionDomain().getCodeSource().getLocation().toString()));
+        Path jar = Path.of(URI.create(FairleadRegistration.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toString()));
         try (FileSystem files = FileSystems.newFileSystem(jar)) {
             assertThat(Files.readString(files.getPath("META-INF/spring-configuration-metadata.json")))
                     .contains("spring.cloud.fairlead.discovery.drain-time", "Client URLs of all members.");

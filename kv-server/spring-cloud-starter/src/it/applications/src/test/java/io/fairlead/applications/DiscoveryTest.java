@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import io.fairlead.client.FairleadClient;
 import io.fairlead.server.embedded.KvCluster;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,14 +19,19 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
@@ -35,6 +41,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestTemplate;
+import org.springframework.web.reactive.function.client.WebClient;
+import reactor.core.publisher.Mono;
 
 @KvCluster
 class DiscoveryTest extends ApplicationTest {
@@ -64,7 +72,25 @@ class DiscoveryTest extends ApplicationTest {
 
     @Configuration
     @EnableAutoConfiguration
-    static class Gateway {}
+    static class Gateway {
+        @Bean
+        @LoadBalanced
+        WebClient.Builder balanced() {
+            return WebClient.builder();
+        }
+    }
+
+    @Configuration
+    @EnableAutoConfiguration
+    static class WithRunner {
+        String health;
+
+        @Bean
+        CommandLineRunner runner(ConfigurableApplicationContext context) {
+            return arguments ->
+                    health = send(to(context, "/shop/manage/health")).body();
+        }
+    }
 
     @AfterEach
     void stopBackends() {
@@ -85,7 +111,9 @@ class DiscoveryTest extends ApplicationTest {
         request(
                 "PUT",
                 "/registry/v1/services/billing/instances/" + id,
-                ("{'host':'127.0.0.1','ttlSeconds':0,'port':" + server.getAddress().getPort() + fields + "}").replace('\'', '"'));
+                ("{'host':'127.0.0.1','ttlSeconds':0,'port':"
+                                + server.getAddress().getPort() + fields + "}")
+                        .replace('\'', '"'));
         return server;
     }
 
@@ -119,7 +147,11 @@ class DiscoveryTest extends ApplicationTest {
             assertThat(instance.getUri()).isEqualTo(to(application, "").build().uri());
             assertThat(instance.getMetadata()).isEqualTo(Map.of("version", "2", "zone", "east", "weight", "3"));
         });
-        assertThat(application.getBean(ReactiveDiscoveryClient.class).getInstances("orders").collectList().block())
+        assertThat(application
+                        .getBean(ReactiveDiscoveryClient.class)
+                        .getInstances("orders")
+                        .collectList()
+                        .block())
                 .isEqualTo(discovery.getInstances("orders"));
 
         AvailabilityChangeEvent.publish(application, ReadinessState.REFUSING_TRAFFIC);
@@ -135,22 +167,102 @@ class DiscoveryTest extends ApplicationTest {
     }
 
     @Test
+    void an_application_is_registered_only_after_its_runners_and_while_it_is_started() {
+        ConfigurableApplicationContext application = start(
+                WithRunner.class,
+                "spring.main.web-application-type=reactive",
+                "spring.webflux.base-path=/shop",
+                "management.endpoints.web.base-path=/manage",
+                "management.endpoint.health.show-details=always");
+        assertThat(application.getBean(WithRunner.class).health).contains("STALE", "CommandLineRunner");
+
+        application.stop();
+        assertThat(request("GET", "/registry/v1/services/orders", "")).contains("\"instances\":[]");
+        application.start();
+        assertThat(request("GET", "/registry/v1/services/orders", ""))
+                .contains("\"UP\"", "\"management.context-path\":\"/shop/manage\"");
+    }
+
+    @Test
+    void a_gateway_follows_instances_and_keeps_its_routes(CapturedOutput output) throws IOException {
+        backend("a", 200, ",'status':'STARTING'");
+        ConfigurableApplicationContext gateway =
+                startGateway("spring.config.import=fairlead:", "~.discovery.register=false");
+        backend("a", 200, "");
+        eventually(() -> assertThat(send(to(gateway, "/billing/")).body()).isEqualTo("a"));
+
+        String routes =
+                "spring.cloud.gateway.server.webflux.routes: [{id: rare, uri: 'lb://rare', predicates: ['%s=/rare']}]";
+        publish("orders.yml", routes.formatted("Path"));
+        FairleadClient client = gateway.getBean(FairleadClient.class);
+        await().atMost(Duration.ofSeconds(60))
+                .ignoreExceptions()
+                .until(() -> client.snapshot().instances(client.name("rare")).isEmpty());
+        publish("orders.yml", routes.formatted("Paht"));
+        eventually(() -> assertThat(output).contains("the gateway rejects its routes"));
+
+        assertThat(send(to(gateway, "/actuator/health")).body()).contains("STALE");
+        assertThat(Stream.of("/billing/", "/rare", "/other")
+                        .map(path -> send(to(gateway, path)).statusCode()))
+                .containsExactly(200, 503, 404);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_instance_is_avoided_if_its_calls_are_canceled(boolean isRouted) throws IOException {
+        backend("good", 200, "");
+        AtomicReference<CompletableFuture<String>> timeout = new AtomicReference<>();
+        backend("hanging", 200, "")
+                .createContext("/slow", exchange -> timeout.get().complete("now"));
+        ConfigurableApplicationContext gateway = startGateway();
+        eventually(() -> assertThat(send(to(gateway, "/billing/")).statusCode()).isEqualTo(200));
+        WebClient client = isRouted
+                ? WebClient.create(to(gateway, "/billing").build().uri().toString())
+                : gateway.getBean(WebClient.Builder.class)
+                        .baseUrl("http://billing")
+                        .build();
+        Supplier<String> call = () -> {
+            timeout.set(new CompletableFuture<>());
+            return client.get()
+                    .uri("/slow")
+                    .retrieve()
+                    .bodyToMono(String.class)
+                    .timeout(Mono.fromFuture(timeout.get()), Mono.just("timeout"))
+                    .block();
+        };
+
+        eventually(() -> assertThat(count(6, call)).containsOnlyKeys("good"));
+    }
+
+    private ConfigurableApplicationContext startGateway(String... properties) {
+        Stream<String> common = Stream.of(
+                "spring.main.web-application-type=reactive",
+                "spring.cloud.gateway.server.webflux.enabled=true",
+                "spring.cloud.gateway.server.webflux.discovery.locator.enabled=true",
+                "management.endpoint.health.show-details=always");
+        return start(Gateway.class, Stream.concat(common, Stream.of(properties)).toArray(String[]::new));
+    }
+
+    @Test
     void a_shutdown_drains_finishes_its_requests_and_deregisters() throws Exception {
         ConfigurableApplicationContext application = start(Application.class, SERVLET, "~.discovery.drain-time=1s");
         Application controller = application.getBean(Application.class);
         HttpRequest.Builder work = to(application, "/work");
-        CompletableFuture<HttpResponse<String>> response = CompletableFuture.supplyAsync(() -> send(work), task -> new Thread(task).start());
+        CompletableFuture<HttpResponse<String>> response =
+                CompletableFuture.supplyAsync(() -> send(work), task -> new Thread(task).start());
         controller.isWorking.await();
 
         Thread shutdown = new Thread(application::close);
         shutdown.start();
 
-        eventually(() -> assertThat(request("GET", "/registry/v1/services/orders", "")).contains("\"DRAINING\""));
+        eventually(() ->
+                assertThat(request("GET", "/registry/v1/services/orders", "")).contains("\"DRAINING\""));
         controller.result.complete("done");
         assertThat(response.get().body()).isEqualTo("done");
         shutdown.join();
         assertThat(request("GET", "/registry/v1/services/orders", "")).contains("\"instances\":[]");
-        assertThat(Thread.getAllStackTraces().keySet()).noneMatch(thread -> thread.getName().startsWith("fairlead-client"));
+        assertThat(Thread.getAllStackTraces().keySet())
+                .noneMatch(thread -> thread.getName().startsWith("fairlead-client"));
     }
 
     @Test
@@ -181,32 +293,34 @@ class DiscoveryTest extends ApplicationTest {
     void springs_own_balancers_get_weights_and_changes_at_once() throws IOException {
         backend("a", 200, "");
         backend("b", 200, ",'weight':3");
-        Supplier<String> billing = billingOf(start(Application.class, "spring.cloud.loadbalancer.configurations=weighted"));
+        Supplier<String> billing =
+                billingOf(start(Application.class, "spring.cloud.loadbalancer.configurations=weighted"));
         assertThat(count(40, billing)).isEqualTo(Map.of("a", 10L, "b", 30L));
 
         request("DELETE", "/registry/v1/services/billing/instances/b", "");
 
-        await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> assertThat(count(8, billing)).containsOnlyKeys("a"));
+        await().atMost(Duration.ofSeconds(20))
+                .untilAsserted(() -> assertThat(count(8, billing)).containsOnlyKeys("a"));
     }
 
     @Test
     void a_reactive_gateway_routes_to_new_services_by_source_and_hint() throws IOException {
-        ConfigurableApplicationContext gateway = start(
-                Gateway.class,
-                "spring.application.name=gateway",
-                "spring.main.web-application-type=reactive",
-                "spring.cloud.gateway.server.webflux.enabled=true",
-                "spring.cloud.gateway.server.webflux.discovery.locator.enabled=true",
-                "~.loadbalancer.policy=source-ip");
+        ConfigurableApplicationContext gateway = startGateway("~.loadbalancer.policy=source-ip");
         backend("a", 200, "");
         backend("b", 200, ",'metadata':{'hint':'beta'}");
-        eventually(() -> assertThat(gateway.getBean(DiscoveryClient.class).getInstances("billing")).hasSize(2));
+        eventually(() -> assertThat(gateway.getBean(DiscoveryClient.class).getInstances("billing"))
+                .hasSize(2));
         eventually(() -> assertThat(send(to(gateway, "/billing/")).statusCode()).isEqualTo(200));
 
         AtomicInteger client = new AtomicInteger();
-        Supplier<HttpRequest.Builder> ofNextClient = () -> to(gateway, "/billing/").header("X-Forwarded-For", "10.0.0." + client.incrementAndGet());
+        Supplier<HttpRequest.Builder> ofNextClient =
+                () -> to(gateway, "/billing/").header("X-Forwarded-For", "10.0.0." + client.incrementAndGet());
         assertThat(count(10, () -> send(to(gateway, "/billing/")).body())).hasSize(1);
         assertThat(count(20, () -> send(ofNextClient.get()).body())).containsOnlyKeys("a", "b");
-        assertThat(count(20, () -> send(ofNextClient.get().header("X-SC-LB-Hint", "beta")).body())).containsOnlyKeys("b");
+        assertThat(count(
+                        20,
+                        () -> send(ofNextClient.get().header("X-SC-LB-Hint", "beta"))
+                                .body()))
+                .containsOnlyKeys("b");
     }
 }
