@@ -145,6 +145,11 @@ public final class FairleadClient implements AutoCloseable {
         return serviceNames.known();
     }
 
+    /** {@return a value that changes with the last requested list of services, including their numbers of instances} */
+    public int serviceListVersion() {
+        return serviceNames.version();
+    }
+
     /**
      * {@return false if the cluster reports that a namespace does not exist} This sends a request. The result is true in
      * an outage, without the permission to find out, and while the client retains data that the cluster has lost.

@@ -22,6 +22,7 @@ final class ServiceNames implements AutoCloseable {
     private final Worker worker = new Worker("services");
     private final AtomicBoolean isRefreshing = new AtomicBoolean();
     private volatile List<String> listed = List.of();
+    private volatile int version;
 
     ServiceNames(Members members, View view, String namespace, String group) {
         this.members = members;
@@ -48,13 +49,20 @@ final class ServiceNames implements AutoCloseable {
 
     private List<String> parse(Response response) throws IOException {
         List<String> names = new ArrayList<>();
+        StringBuilder state = new StringBuilder();
         JsonObject list = Json.parse(response.expect(200, "application/json").text());
         for (JsonObject service : Json.objects(list, "services")) {
             if (group.equals(service.getString("group"))) {
                 names.add(Json.string(service, "service"));
+                state.append(service);
             }
         }
+        version = state.toString().hashCode();
         return names;
+    }
+
+    int version() {
+        return version;
     }
 
     /** See {@link FairleadClient#knownServiceNames}. */

@@ -37,6 +37,9 @@ final class ClientMeters implements ClientMetrics {
 
     @Override
     public void onRequest(String operation, boolean isSuccess, Duration duration) {
+        if (registry.getRegistries().isEmpty()) {
+            return; // Micrometer would discard the measurement, and log a warning.
+        }
         registry.timer("fairlead.client.requests", "operation", operation, "outcome", isSuccess ? "success" : "failure")
                 .record(duration);
     }

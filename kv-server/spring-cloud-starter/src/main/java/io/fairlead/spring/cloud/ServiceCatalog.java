@@ -73,6 +73,10 @@ final class ServiceCatalog {
     /** A value that changes with the services and their instances, and after an outage, in which lookups may have failed. */
     Object version() {
         converted.keySet().forEach(this::instances);
-        return List.of(names(), changes.get(), client.status().isStale());
+        return List.of(
+                names(),
+                client.serviceListVersion(),
+                changes.get(),
+                client.status().isStale());
     }
 }
