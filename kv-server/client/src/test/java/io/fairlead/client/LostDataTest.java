@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.server.FreePort;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -84,6 +87,37 @@ class LostDataTest {
 
             assertThat(ids(client.instances("billing"))).containsExactly("new", "old");
             assertThat(client.status().isStale()).isTrue();
+        }
+    }
+
+    @Test
+    void restore_does_not_replace_newer_data(@TempDir Path directory) throws IOException {
+        Path backup = directory.resolve("backup.db");
+        try (Cluster old = newCluster();
+                FairleadClient client = newClient();
+                OutputStream out = Files.newOutputStream(backup)) {
+            old.publish("a.yml", "v: 0");
+            for (String line : old.send("POST", "/v3/maintenance/snapshot", "{}")
+                    .body()
+                    .lines()
+                    .toList()) {
+                out.write(Base64.getDecoder()
+                        .decode(Json.parse(line).getObject("result").getString("blob", "")));
+            }
+            old.publish("a.yml", "v: 1");
+            old.register("billing", "1");
+            client.follow(List.of(client.name("billing")), List.of(client.name("a.yml")));
+        }
+        try (Cluster restored = new Cluster(
+                        1,
+                        "--listen-client-urls=" + url,
+                        "--advertise-client-urls=" + url,
+                        "--initial-backup-file=" + backup);
+                FairleadClient client = newClient()) {
+            assertRetained(client);
+
+            restored.send("DELETE", "/config/v1/documents/a.yml", "");
+            eventually(() -> assertThat(client.findDocument("a.yml")).isEmpty());
         }
     }
 

@@ -315,6 +315,13 @@ paths:
       responses:
         '204':
           description: The TTL was renewed.
+          headers:
+            X-Fairlead-Registration:
+              description: >-
+                A digest of the registered values, without overrides. If it differs from the same header of the
+                registration's response, another request has overwritten them: register again.
+              schema:
+                type: string
         '404':
           description: The instance is not registered and must register again.
           content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
