@@ -54,15 +54,19 @@ final class ServerProcess {
 
     private ServerRun openRun() {
         ServerRun started = ServerRun.open(config, UnaryOperator.identity());
-        CompletableFuture<?> serving = program == Program.ETCD || started.isJoining()
-                ? started.caughtUp()
-                : CompletableFuture.completedFuture("");
+        boolean waits = program == Program.ETCD || started.isJoining();
+        CompletableFuture<?> serving =
+                waits || started.awaitsCreation() ? started.caughtUp() : CompletableFuture.completedFuture("");
         var unused = serving.thenRun(started::logReady).thenAccept(ready::complete);
+        if (!waits) {
+            // Hosts are installed one at a time, so systemd must not wait for the peers.
+            ready.complete(null);
+        }
         return started;
     }
 
     /**
-     * Completes when readiness has been logged. Under etcd's name this waits until the member has caught up, as etcd
+     * Completes when the start has finished. Under etcd's name this waits until the member has caught up, as etcd
      * does and its scripts expect. Under its own name only a joining member waits; others are ready when they respond.
      */
     CompletableFuture<Void> ready() {

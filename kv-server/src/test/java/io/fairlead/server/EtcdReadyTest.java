@@ -23,6 +23,10 @@ class EtcdReadyTest {
     Path directory;
 
     private Process startMemberProcess(int member) throws IOException {
+        return member(member, Etcd.class).start();
+    }
+
+    private ProcessBuilder member(int member, Class<?> program) {
         String clients = "http://127.0.0.1:" + FreePort.next();
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -33,7 +37,7 @@ class EtcdReadyTest {
                                         .toAbsolutePath(),
                         "-cp",
                         System.getProperty("java.class.path"),
-                        Etcd.class.getName(),
+                        program.getName(),
                         "--name=m" + member,
                         "--data-dir=" + directory.resolve("m" + member),
                         "--listen-client-urls=" + clients,
@@ -42,8 +46,7 @@ class EtcdReadyTest {
                         "--initial-advertise-peer-urls=" + peers[member],
                         "--initial-cluster=m0=" + peers[0] + ",m1=" + peers[1])
                 .redirectErrorStream(true)
-                .redirectOutput(logFile(member).toFile())
-                .start();
+                .redirectOutput(logFile(member).toFile());
     }
 
     private Path logFile(int member) {
@@ -74,6 +77,22 @@ class EtcdReadyTest {
                 second.onExit().join();
             }
             first.onExit().join();
+        }
+    }
+
+    @Test
+    void member_that_awaits_creation_is_not_logged_as_ready() throws Exception {
+        ProcessBuilder builder = member(0, Main.class);
+        builder.command()
+                .add("--initial-root-password-file=" + Files.writeString(directory.resolve("password"), "secret"));
+        builder.environment().put("NOTIFY_SOCKET", directory.resolve("missing").toString());
+        Process process = builder.start();
+        try {
+            awaitLogLine(0, "waiting to create or join the cluster");
+            awaitLogLine(0, "systemd"); // The attempt to notify it does not wait for the peer.
+            assertThat(logFile(0)).content().doesNotContain(READY);
+        } finally {
+            process.destroyForcibly().waitFor();
         }
     }
 }

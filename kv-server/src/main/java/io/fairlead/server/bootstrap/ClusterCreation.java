@@ -66,6 +66,10 @@ final class ClusterCreation {
         return !given.isEmpty() && Files.exists(data.resolve(MARKER));
     }
 
+    boolean isWaiting() {
+        return isWaiting;
+    }
+
     Transport guard(Transport transport) {
         return isWaiting ? new NoBootstrapTransport(transport) : transport;
     }

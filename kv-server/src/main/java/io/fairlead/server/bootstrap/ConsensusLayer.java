@@ -51,6 +51,7 @@ import org.slf4j.LoggerFactory;
  * @param config the configuration, with the ids from the data directory or from the cluster that was joined
  * @param onMemberName receives the names that members publish
  * @param isJoining whether the member had no data and has found its cluster
+ * @param awaitsCreation whether the member has started by waiting for {@link ClusterCreation}
  * @param needsRestart completes if a member without data must restart: true to join its cluster, false to create it
  */
 public record ConsensusLayer(
@@ -65,6 +66,7 @@ public record ConsensusLayer(
         Supplier<Map<Long, PeerStats>> peerStats,
         BiConsumer<Long, String> onMemberName,
         boolean isJoining,
+        boolean awaitsCreation,
         CompletableFuture<Boolean> needsRestart) {
     private static final Logger LOG = LoggerFactory.getLogger(ConsensusLayer.class);
 
@@ -136,7 +138,7 @@ public record ConsensusLayer(
         peerHandler.add(
                 InitialStoreQuery.PATH, query -> CompletableFuture.completedFuture(creation.describe(group.status())));
         MemberMetrics.register(registry, group, transport::peerStats);
-        group.addListener(new LeaderLossLogger(group, members, config.electionTimeout()));
+        group.addListener(new LeaderLossLogger(group, members, config.electionTimeout(), creation.isWaiting()));
         group.addListener(
                 new PeerAddressUpdater(group, config.self().address(), machine.store()::featureLevel, tls.peers()));
         identity.peers().forEach(node::addPeer);
@@ -164,6 +166,7 @@ public record ConsensusLayer(
                 transport::peerStats,
                 onMemberName.andThen((id, name) -> persistName(cluster, id, name)),
                 identity.isFromCluster(),
+                creation.isWaiting(),
                 needsRestart);
     }
 

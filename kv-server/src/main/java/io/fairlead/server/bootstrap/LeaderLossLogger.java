@@ -33,6 +33,7 @@ final class LeaderLossLogger implements RaftListener {
     private final Members members;
     private final Duration electionTimeout;
     private final Duration warnAfter;
+    private final boolean awaitsCreation;
     private long leaderlessSinceNanos;
     /** The last leader that this member knew; 0 before the first. */
     private long lastLeader;
@@ -43,7 +44,8 @@ final class LeaderLossLogger implements RaftListener {
     private boolean hasWarned;
 
     /** @param electionTimeout the shortest one */
-    LeaderLossLogger(RaftGroup<?> group, Members members, Duration electionTimeout) {
+    LeaderLossLogger(RaftGroup<?> group, Members members, Duration electionTimeout, boolean awaitsCreation) {
+        this.awaitsCreation = awaitsCreation;
         this.members = members;
         this.electionTimeout = electionTimeout;
         this.group = group;
@@ -100,7 +102,12 @@ final class LeaderLossLogger implements RaftListener {
     }
 
     private void check(long since) {
-        if (isStillLeaderless(since)) {
+        if (!isStillLeaderless(since)) {
+            return;
+        }
+        if (awaitsCreation && group.status().lastIndex() == 0) {
+            scheduleCheck(REMINDER_INTERVAL, since); // ClusterCreation logs the reason.
+        } else {
             group.explain().thenAccept(findings -> logNoLeader(since, findings));
         }
     }

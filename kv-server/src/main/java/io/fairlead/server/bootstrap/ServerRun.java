@@ -122,6 +122,11 @@ public final class ServerRun implements AutoCloseable {
         return consensus.isJoining();
     }
 
+    /** Whether this run has started by waiting for its peers, to create the cluster from a backup or a root password. */
+    public boolean awaitsCreation() {
+        return consensus.awaitsCreation();
+    }
+
     /** Reports when this run cannot continue. */
     public void reportTo(MemberSupervisor.Reports reports) {
         var unusedRestart = consensus.needsRestart().thenAccept(isJoining -> {

@@ -33,6 +33,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.UnixDomainSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -64,6 +65,10 @@ record PeerResponse(long clusterId, String body) {
         for (String url : urls) {
             try {
                 return fetch(HostPort.parse(url), uri, tls.map(TlsPort::clientContext));
+            } catch (UnknownHostException e) {
+                // The JDK has another message for a cached failure, and callers log each new message.
+                failure =
+                        new IOException("cannot resolve " + HostPort.parse(url).host(), e);
             } catch (IOException e) {
                 failure = e;
             }

@@ -105,6 +105,10 @@ public final class BackupScheduler implements AutoCloseable {
     }
 
     private void startBackup() {
+        if (group.status().lastIndex() == 0) {
+            schedule(Duration.ofSeconds(1)); // There is nothing to save until the cluster is created or joined.
+            return;
+        }
         var unused = group.readBarrier(Consistency.LINEARIZABLE).whenComplete((index, failure) -> {
             if (failure == null) {
                 worker.execute(this::save);
