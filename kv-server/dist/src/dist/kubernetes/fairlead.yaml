@@ -30,7 +30,7 @@ metadata:
     app.kubernetes.io/instance: fairlead
     app.kubernetes.io/version: "0.1.0"
   annotations:
-    fairlead.io/pod-checksum: 82c94c974de8ad291a35be241bea669cdfdae4781ccc64247e9372261e3696fe
+    fairlead.io/pod-checksum: d40b61bf6d8cc8adc6a9a3e5c34b336f740aef08667a9023bb6d82680859be7c
 data:
   replicas: "3"
 
@@ -69,7 +69,7 @@ spec:
     app.kubernetes.io/name: fairlead
     app.kubernetes.io/instance: fairlead
   ports:
-    - { name: clients, port: 2379, protocol: TCP }
+    - { name: clients, port: 2379, targetPort: 2379, protocol: TCP }
 
 ---
 # Source: fairlead/templates/statefulset.yaml
@@ -186,8 +186,10 @@ spec:
               memory: 1Gi
           securityContext:
             allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
             readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /var/lib/fairlead }
             - { name: tmp, mountPath: /tmp }

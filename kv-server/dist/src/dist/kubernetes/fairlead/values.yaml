@@ -1,9 +1,12 @@
 # The image built from the distribution's Dockerfile. The Kubernetes nodes must be able to pull it.
 image:
   repository: fairlead
-  tag: latest
+  tag: latest # quote a tag such as "1.10", which YAML reads as 1.1
+  digest: "" # sha256:...; takes precedence over the tag
   pullPolicy: IfNotPresent
-  pullSecrets: [] # names of image pull secrets
+  pullSecrets: [] # the same as imagePullSecrets
+imagePullSecrets: [] # names, or objects with a name
+# global.imagePullSecrets are added to these. global.imageRegistry replaces the registry in image.repository.
 
 # The number of members. Use an odd number. A reduction must keep a majority of the current members: 5, 3, 2.
 replicas: 3
@@ -29,6 +32,7 @@ tls:
   peers: ""
   # With an issuer, such as { name: my-ca, kind: ClusterIssuer }, cert-manager creates the secrets named above.
   issuerRef: {}
+  peerIssuerRef: {} # a separate issuer for the peer certificate
   extraDnsNames: [] # further names in the certificate for clients
 clusterDomain: cluster.local
 
@@ -49,6 +53,7 @@ restore: { claim: "", file: "" }
 
 # The Service for clients. It also takes type, externalTrafficPolicy, loadBalancerClass and loadBalancerSourceRanges.
 service:
+  port: 2379
   annotations: {}
 
 # Only members reach the peer port. The lists contain NetworkPolicy peers; an empty list allows all sources.
@@ -63,6 +68,7 @@ storage:
   className: "" # empty for the default storage class
 
 # The Java heap uses 25% of the memory limit. The store's caches and the page cache need the rest.
+# A lower limit also lowers the default request, and a higher request also raises the default limit.
 resources:
   requests: { cpu: 250m, memory: 1Gi }
   limits: { memory: 1Gi }
@@ -83,6 +89,8 @@ podSecurityContext:
   fsGroup: 65532
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: { type: RuntimeDefault }
+# Merged into the container's defaults: a read-only root, no capabilities and no privilege escalation.
+securityContext: {}
 
 podAnnotations: {}
 nodeSelector: {}
@@ -98,5 +106,6 @@ extraVolumeMounts: []
 initContainers: []
 extraContainers: []
 
-# Replaces the release name in the names of all objects, for example in a subchart. Never change it after the installation.
-fullnameOverride: ""
+# Objects have the name of the release. Never change these values after the installation.
+fullnameOverride: "" # replaces that name; set it in a subchart
+nameOverride: "" # is appended to that name, and replaces the label app.kubernetes.io/name

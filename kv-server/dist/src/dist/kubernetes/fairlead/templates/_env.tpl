@@ -29,6 +29,9 @@ ETCD_PEER_CERT_FILE: /etc/fairlead/peers/tls.crt
 ETCD_PEER_KEY_FILE: /etc/fairlead/peers/tls.key
 ETCD_PEER_CLIENT_CERT_AUTH: "true"
 ETCD_PEER_TRUSTED_CA_FILE: /etc/fairlead/peers/ca.crt
+{{- if and (or .Values.tls.issuerRef .Values.tls.peerIssuerRef) (not (include "fairlead.options" . | fromYaml).PEER_CERT_ALLOWED_HOSTNAME) }}
+ETCD_PEER_CERT_ALLOWED_CN: {{ include "fairlead.peerName" . | quote }}
+{{- end }}
 {{- end }}
 {{- if (.Values.auth).secret }}
 ETCD_INITIAL_ROOT_PASSWORD_FILE: {{ print "/etc/fairlead/auth/" (.Values.auth.key | default "password") | quote }}
@@ -63,9 +66,7 @@ ETCD_INITIAL_BACKUP_FILE: {{ quote .file }}
 {{- end }}
 {{- range list (include "fairlead.defaults" . | fromYaml) .Values.settings }}
 {{- range $name, $value := . }}
-{{- /* toString would write a large number with an exponent. */}}
-{{- $text := kindIs "string" $value | ternary $value (toJson $value | trimPrefix "null") }}
-{{- $all = append $all (dict "name" $name "value" $text) }}
+{{- $all = append $all (dict "name" $name "value" (include "fairlead.text" $value)) }}
 {{- end }}
 {{- end }}
 {{- $names := list }}

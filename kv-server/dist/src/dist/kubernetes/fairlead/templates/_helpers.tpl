@@ -1,20 +1,22 @@
 {{/* With --reuse-values, Helm ignores new defaults. So values that chart 0.1.0 did not have can be absent. */}}
 
-{{/* The name of all resources: the release name, truncated to 40 characters. */}}
+{{/* The name of all resources: by default the release name, truncated to 40 characters. */}}
 {{- define "fairlead.name" -}}
-{{ .Values.fullnameOverride | default .Release.Name | trunc 40 | trimSuffix "-" }}
+{{- $suffix := .Values.nameOverride | default "" }}
+{{- $name := contains $suffix .Release.Name | ternary .Release.Name (print .Release.Name "-" $suffix) -}}
+{{ .Values.fullnameOverride | default $name | trunc 40 | trimSuffix "-" }}
 {{- end }}
 
 {{- define "fairlead.selector" -}}
-app.kubernetes.io/name: fairlead
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/name: {{ .Values.nameOverride | default "fairlead" | toYaml }}
+app.kubernetes.io/instance: {{ toYaml .Release.Name }}
 {{- end }}
 
 {{- define "fairlead.labels" -}}
 {{ include "fairlead.selector" . }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 {{- with omit (.Values.commonLabels | default dict) "app.kubernetes.io/name" "app.kubernetes.io/instance" "app.kubernetes.io/version" }}
-{{ toYaml . }}
+{{ include "fairlead.strings" . }}
 {{- end }}
 {{- end }}
 
@@ -55,14 +57,14 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 {{ (include "fairlead.options" . | fromYaml).CONFIG_MAX_STALENESS | toString | regexFind "[1-9]" }}
 {{- end }}
 
-{{/* The ports of all enabled protocols. */}}
+{{/* The ports of all enabled protocols. Those that use HTTP can share the client port. */}}
 {{- define "fairlead.clientPorts" -}}
 {{- $options := include "fairlead.options" . | fromYaml -}}
 - { name: clients, port: 2379, protocol: TCP }
 {{- range $name := list "console" "consul" "dns" "eureka" "nacos" "zookeeper" }}
 {{- $port := get $options (printf "%s_PORT" (upper $name)) | int }}
 {{- if gt $port 0 }}
-{{- if ne $port 2379 }}
+{{- if or (ne $port 2379) (eq $name "dns" "zookeeper") }}
 - { name: {{ $name }}, port: {{ $port }}, protocol: TCP }
 {{- end }}
 {{- if eq $name "dns" }}
@@ -72,4 +74,22 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 {{- end }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* A value as text. toString would write a large number with an exponent. */}}
+{{- define "fairlead.text" -}}
+{{ kindIs "string" . | ternary . (toJson . | trimPrefix "null") }}
+{{- end }}
+
+{{/* A map of labels or annotations, whose values must be strings. */}}
+{{- define "fairlead.strings" -}}
+{{- $strings := dict }}
+{{- range $key, $value := . }}{{ $_ := set $strings $key (include "fairlead.text" $value) }}{{ end }}
+{{- toYaml $strings }}
+{{- end }}
+
+{{/* The common name of the peer certificate that cert-manager issues. */}}
+{{- define "fairlead.peerName" -}}
+{{- $default := printf "peer.%s.%s" (include "fairlead.name" .) .Release.Namespace | trunc 64 -}}
+{{ (include "fairlead.options" . | fromYaml).PEER_CERT_ALLOWED_CN | default $default | toString | splitList "," | first }}
 {{- end }}

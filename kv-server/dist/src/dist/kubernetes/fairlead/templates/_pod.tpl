@@ -8,9 +8,9 @@
 {{- $zones := .Values.zoneSpread | default "preferred" }}
 {{- $delay := hasKey .Values "preStopSeconds" | ternary .Values.preStopSeconds 5 | int -}}
 metadata:
-  labels: {{- merge (include "fairlead.selector" . | fromYaml) (.Values.podLabels | default dict) (include "fairlead.labels" . | fromYaml) | toYaml | nindent 4 }}
+  labels: {{- merge (include "fairlead.selector" . | fromYaml) (include "fairlead.strings" .Values.podLabels | fromYaml) (include "fairlead.labels" . | fromYaml) | toYaml | nindent 4 }}
   {{- with .Values.podAnnotations }}
-  annotations: {{- toYaml . | nindent 4 }}
+  annotations: {{- include "fairlead.strings" . | nindent 4 }}
   {{- end }}
 spec:
   automountServiceAccountToken: false
@@ -50,14 +50,11 @@ spec:
               matchLabels: {{- include "fairlead.selector" . | nindent 16 }}
       {{- end }}
     {{- end }}
-  {{- with .Values.image.pullSecrets }}
-  imagePullSecrets:
-    {{- range . }}
-    - name: {{ . }}
-    {{- end }}
+  {{- with include "fairlead.pullSecrets" . }}
+  imagePullSecrets: {{- nindent 4 . }}
   {{- end }}
   {{- with .Values.nodeSelector }}
-  nodeSelector: {{- toYaml . | nindent 4 }}
+  nodeSelector: {{- include "fairlead.strings" . | nindent 4 }}
   {{- end }}
   {{- with .Values.tolerations }}
   tolerations: {{- toYaml . | nindent 4 }}
@@ -70,7 +67,7 @@ spec:
   {{- end }}
   containers:
     - name: fairlead
-      image: "{{ .Values.image.repository }}:{{ .Values.image.tag }}"
+      image: {{ include "fairlead.image" . | quote }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
       env: {{- include "fairlead.env" . | trim | nindent 8 }}
       {{- with .Values.extraEnvFrom }}
@@ -107,11 +104,9 @@ spec:
             command: [/usr/lib/fairlead/java/bin/java, -cp, "/usr/lib/fairlead/lib/*", io.fairlead.server.common.Delay, "{{ $delay }}"]
           {{- end }}
       {{- end }}
-      resources: {{- toYaml .Values.resources | nindent 8 }}
-      securityContext:
-        allowPrivilegeEscalation: false
-        readOnlyRootFilesystem: true
-        capabilities: { drop: [ALL] }
+      resources: {{- include "fairlead.resources" . | nindent 8 }}
+      {{- $restricted := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) }}
+      securityContext: {{- mergeOverwrite $restricted (.Values.securityContext | default dict) | toYaml | nindent 8 }}
       volumeMounts:
         - { name: data, mountPath: /var/lib/fairlead }
         - { name: tmp, mountPath: /tmp }

@@ -5,7 +5,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
   name: {{ $name }}
-  labels: {{- mergeOverwrite (include "fairlead.labels" . | fromYaml) (.Values.podMonitor.labels | default dict) | toYaml | nindent 4 }}
+  labels: {{- mergeOverwrite (include "fairlead.labels" . | fromYaml) (.Values.podMonitor.labels | default dict) | include "fairlead.strings" | nindent 4 }}
 spec:
   selector:
     matchLabels: {{- include "fairlead.selector" . | nindent 6 }}
@@ -22,7 +22,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   name: {{ $name }}
-  labels: {{- mergeOverwrite (include "fairlead.labels" . | fromYaml) (.Values.prometheusRule.labels | default dict) | toYaml | nindent 4 }}
+  labels: {{- mergeOverwrite (include "fairlead.labels" . | fromYaml) (.Values.prometheusRule.labels | default dict) | include "fairlead.strings" | nindent 4 }}
 {{- $selector := printf "job=%q,namespace=%q" $name .Release.Namespace }}
 spec: {{- .Files.Get "alerts.yml" | replace `job="fairlead"` $selector | fromYaml | toYaml | nindent 2 }}
 {{- end }}

@@ -18,11 +18,15 @@ metadata:
   name: {{ include "fairlead.name" . }}-client
   labels: {{- include "fairlead.labels" . | nindent 4 }}
   {{- with (.Values.service).annotations }}
-  annotations: {{- toYaml . | nindent 4 }}
+  annotations: {{- include "fairlead.strings" . | nindent 4 }}
   {{- end }}
 spec:
-  {{- with omit (.Values.service | default dict) "annotations" }}
+  {{- with omit (.Values.service | default dict) "annotations" "port" }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
   selector: {{- include "fairlead.selector" . | nindent 4 }}
-  ports: {{- include "fairlead.clientPorts" . | nindent 4 }}
+  ports:
+    - { name: clients, port: {{ (.Values.service).port | default 2379 }}, targetPort: 2379, protocol: TCP }
+    {{- range include "fairlead.clientPorts" . | fromYamlArray | rest }}
+    - { name: {{ .name }}, port: {{ .port }}, protocol: {{ .protocol }} }
+    {{- end }}

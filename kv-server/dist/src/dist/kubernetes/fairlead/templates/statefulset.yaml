@@ -1,4 +1,3 @@
-{{- if eq (toString .Values.enabled) "false" }}{{ fail "enabled=false needs a condition in the dependencies of the parent chart" }}{{ end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
