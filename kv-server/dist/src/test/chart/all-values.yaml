@@ -4,7 +4,7 @@ fullnameOverride: registry
 nameOverride: store
 global: { imageRegistry: mirror.example.org, imagePullSecrets: [shared] }
 image:
-  repository: registry.example.org/team/fairlead
+  repository: team/fairlead
   tag: 20261231
   digest: sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
   pullSecrets: [pull]

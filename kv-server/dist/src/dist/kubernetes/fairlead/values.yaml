@@ -6,7 +6,7 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: [] # the same as imagePullSecrets
 imagePullSecrets: [] # names, or objects with a name
-# global.imagePullSecrets are added to these. global.imageRegistry replaces the registry in image.repository.
+# global.imagePullSecrets are added to these. global.imageRegistry applies if image.repository names no registry.
 
 # The number of members. Use an odd number. A reduction must keep a majority of the current members: 5, 3, 2.
 replicas: 3

@@ -1,8 +1,7 @@
 {{- define "fairlead.image" -}}
 {{- $name := .Values.image.repository }}
 {{- with (.Values.global).imageRegistry }}
-{{- $registry := print (trimSuffix "/" .) "/" }}
-{{- $name = print $registry (regexReplaceAll "^(localhost|[^/]*[.:][^/]*)/" (trimPrefix $registry $name) "") }}
+{{- if not (regexMatch "^(localhost|[^/]*[.:][^/]*)/" $name) }}{{ $name = print (trimSuffix "/" .) "/" $name }}{{ end }}
 {{- end }}
 {{- $name }}:{{ include "fairlead.text" .Values.image.tag }}{{ with .Values.image.digest }}@{{ . }}{{ end }}
 {{- end }}
