@@ -35,13 +35,17 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
+import org.springframework.cloud.gateway.filter.GatewayFilterChain;
+import org.springframework.cloud.gateway.filter.GlobalFilter;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.Ordered;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
+import org.springframework.web.server.ServerWebExchange;
 import reactor.core.publisher.Mono;
 
 @KvCluster
@@ -73,6 +77,26 @@ class DiscoveryTest extends ApplicationTest {
     @Configuration
     @EnableAutoConfiguration
     static class Gateway {
+        final AtomicReference<CompletableFuture<String>> timeout = new AtomicReference<>(new CompletableFuture<>());
+
+        /** Cancels a routed call, as the time limit of a circuit breaker does. */
+        @Bean
+        GlobalFilter timeLimit() {
+            return new TimeLimit(timeout);
+        }
+
+        record TimeLimit(AtomicReference<CompletableFuture<String>> timeout) implements GlobalFilter, Ordered {
+            @Override
+            public Mono<Void> filter(ServerWebExchange exchange, GatewayFilterChain chain) {
+                return chain.filter(exchange).timeout(Mono.fromFuture(timeout.get(), true), Mono.empty());
+            }
+
+            @Override
+            public int getOrder() {
+                return 0;
+            }
+        }
+
         @Bean
         @LoadBalanced
         WebClient.Builder balanced() {
@@ -211,10 +235,10 @@ class DiscoveryTest extends ApplicationTest {
     @ValueSource(booleans = {false, true})
     void an_instance_is_avoided_if_its_calls_are_canceled(boolean isRouted) throws IOException {
         backend("good", 200, "");
-        AtomicReference<CompletableFuture<String>> timeout = new AtomicReference<>();
-        backend("hanging", 200, "")
-                .createContext("/slow", exchange -> timeout.get().complete("now"));
+        HttpServer hanging = backend("hanging", 200, "");
         ConfigurableApplicationContext gateway = startGateway();
+        AtomicReference<CompletableFuture<String>> timeout = gateway.getBean(Gateway.class).timeout;
+        hanging.createContext("/slow", exchange -> timeout.get().complete("now"));
         eventually(() -> assertThat(send(to(gateway, "/billing/")).statusCode()).isEqualTo(200));
         WebClient client = isRouted
                 ? WebClient.create(to(gateway, "/billing").build().uri().toString())
@@ -227,7 +251,8 @@ class DiscoveryTest extends ApplicationTest {
                     .uri("/slow")
                     .retrieve()
                     .bodyToMono(String.class)
-                    .timeout(Mono.fromFuture(timeout.get()), Mono.just("timeout"))
+                    .timeout(isRouted ? Mono.never() : Mono.fromFuture(timeout.get()), Mono.empty())
+                    .defaultIfEmpty("timeout")
                     .block();
         };
 

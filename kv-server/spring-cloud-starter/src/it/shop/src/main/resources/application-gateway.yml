@@ -1,0 +1,5 @@
+spring:
+  main.web-application-type: reactive
+  cloud.gateway.server.webflux:
+    enabled: true
+    discovery.locator.enabled: true
