@@ -1,16 +1,15 @@
 // One document: its editor, canary release, history and clients.
 import { html, useEffect, useRef, useState } from 'htm/preact';
 import { json, path } from './api.js';
+import { Clients } from './clients.js';
 import { mayChangeDocument, mayPublishIn } from './identity.js';
-import { Ago, Badge, Card, Check, Empty, Failure, Place, useData, useEvents, useEvery, useSettled } from './parts.js';
+import { Ago, Badge, Card, Check, Empty, Failure, Place, useData, useEvents, useSettled } from './parts.js';
 import { Canary, Delete, Publish, Version, Withdraw, ruleOf } from './publish.js';
 import { link, useUnsavedWarning } from './route.js';
-import { number, reason, t } from './text.js';
+import { reason, t } from './text.js';
 import { KINDS } from './timeline.js';
 import { Clone } from './transfer.js';
 
-const PERIOD_MILLIS = 5000;
-const MOST_READERS = 50;
 const UNPUBLISHED = { content: '', version: 0 };
 
 const orElse = (value) => (problem) => (problem.status === 404 ? value : Promise.reject(problem));
@@ -25,10 +24,8 @@ export function Document({ place, identity, namespaces }) {
   const address = (below, query) => path(['config', 'v1', 'documents', name, ...below], { namespace, group, ...query });
   const { data: published, problem, reload } = useData(() => json('GET', address([], { format: 'json', stale: true })).catch(orElse(UNPUBLISHED)), []);
   const { data: history, reload: reloadHistory } = useData(() => json('GET', address(['history'], { stale: true })).catch(orElse({ versions: [] })), []);
-  const { data: clients, reload: reloadClients } = useData(() => json('GET', address(['readers'])), []);
   const reloadAll = () => Promise.all([reload(), reloadHistory()]);
   useEvents(address(['events']), reloadAll);
-  useEvery(PERIOD_MILLIS, reloadClients);
 
   /** The text in the editor, the version that it is based on, and a number that changes when the editor must be reset. */
   const [draft, setDraft] = useState();
@@ -87,7 +84,7 @@ export function Document({ place, identity, namespaces }) {
       </section>`}
       <aside>
         ${history && html`<${History} versions=${history.versions} published=${published} onOpen=${(version) => ask(Version, { version, mayChange })()} />`}
-        ${clients && published && html`<${Readers} ...${clients} published=${published} />`}
+        ${published && html`<${Clients} address=${address} published=${published} />`}
       </aside>
     </div>
     ${dialog && html`<${dialog.view} ...${dialog} place=${place} address=${address} change=${change} syntaxProblem=${syntaxProblem}
@@ -118,17 +115,3 @@ const History = ({ versions, published, onOpen }) => html`<${Card} title=${t('Hi
         ${version.action === 'gray' ? t('canary: {0}', ruleOf(version)) : KINDS[version.action].text()}<//>`}
       <small><${Ago} millis=${Date.parse(version.time)} /> · ${version.user || version.address}</small></div>
   </li>`)}</ol><//>`;
-
-/** Which client has which version. A client that has changed members is known to several, and the newest read counts. */
-function Readers({ readers, watchers, published }) {
-  const clients = [...new Map(readers.toSorted((a, b) => a.atMillis - b.atMillis).map((one) => [`${one.client}/${one.address}`, one])).values()].reverse();
-  const listening = new Set(watchers.map(({ address }) => address.replace(/:\d+$/, '')));
-  const stateOf = (version) => (version === published.version ? ['good', t('current')] : version === published.gray?.version ? ['some', t('canary')] : ['bad', t('outdated')]);
-  return html`<${Card} title=${t('Clients')}>
-    ${clients.length === 0 && html`<${Empty}>${t('No client has read this document lately.')}<//>`}
-    <ul class="versions">${clients.slice(0, MOST_READERS).map(({ client, address, version, atMillis }) => html`<li key=${`${client}/${address}`}>
-      <span>${version}</span>
-      <div>${client} <${Badge} kind=${stateOf(version)[0]}>${stateOf(version)[1]}<//>
-        <small><${Ago} millis=${atMillis} />${listening.has(address) && ` · ${t('watching')}`}</small></div></li>`)}</ul>
-    ${clients.length > MOST_READERS && html`<p class="summary">${t('Only the first {0} are shown.', number(MOST_READERS))}</p>`}<//>`;
-}
