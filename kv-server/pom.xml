@@ -86,6 +86,7 @@
                 <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__commands</artifactId><version>6.10.4</version></artifactItem>
                 <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__language</artifactId><version>6.12.4</version></artifactItem>
                 <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__lint</artifactId><version>6.9.7</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__search</artifactId><version>6.5.11</version></artifactItem>
                 <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__legacy-modes</artifactId><version>6.5.1</version></artifactItem>
                 <artifactItem><groupId>org.webjars.npm</groupId><artifactId>lezer__common</artifactId><version>1.5.2</version></artifactItem>
                 <artifactItem><groupId>org.webjars.npm</groupId><artifactId>lezer__highlight</artifactId><version>1.2.3</version></artifactItem>
