@@ -53,6 +53,8 @@ class TeamRoutesTest {
             Map.entry("DELETE /config/v1/namespaces/{namespace}", "?apply"),
             Map.entry("GET /config/v1/changes", "?from=1"),
             Map.entry("POST /config/v1/documents/{document}/validate", ""),
+            Map.entry("POST /config/v1/documents/{document}/merge", "?from=1"),
+            Map.entry("GET /config/v1/documents/{document}/gray/promote", ""),
             Map.entry("GET /registry/v1/summary", ""),
             Map.entry("GET /cluster/v1/new-member", "?peerURLs=http://127.0.0.1:1"));
 

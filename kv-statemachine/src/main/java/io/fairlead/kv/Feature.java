@@ -84,6 +84,8 @@ public enum Feature {
     SHARED_TOKEN_KEY(3),
     /** An atomic write can end leases that it leaves without keys. {@code AtomicWrites} handles lower feature levels. */
     LEASE_RELEASES(3),
+    /** A canary release stores its base version. {@code DocumentMerger} handles lower feature levels. */
+    CANARY_BASES(3),
     /** Enables {@link KvCommand.Kind#ADD}. */
     COUNTERS(3),
     /** An API token can have a namespace and group, and ZooKeeper clients get a chroot for each. */

@@ -8,6 +8,7 @@ import io.fairlead.server.service.configcenter.ChangeResult;
 import io.fairlead.server.service.configcenter.Document;
 import io.fairlead.server.service.configcenter.DocumentDetails;
 import io.fairlead.server.service.configcenter.DocumentId;
+import io.fairlead.server.service.configcenter.DocumentMerger;
 import io.fairlead.server.service.configcenter.DocumentSnapshot;
 import io.fairlead.server.service.configcenter.DocumentVersion;
 import io.fairlead.server.service.configcenter.GrayRule;
@@ -85,6 +86,9 @@ final class ConfigJson {
         if (!version.details().tags().isEmpty()) {
             json.set(DocumentDetails.TAGS, array(version.details().tags()));
         }
+        if (version.base() > 0) {
+            json.put("base", version.base());
+        }
         GrayRule rule = version.rule();
         if (rule != null) {
             json.set("labels", array(rule.labels()));
@@ -92,6 +96,19 @@ final class ConfigJson {
             json.put("percent", rule.percent());
         }
         return json;
+    }
+
+    static ObjectNode of(DocumentMerger.Result merged) {
+        Document document = merged.document();
+        ObjectNode json = object().put("content", merged.draft().content())
+                .put("type", merged.draft().type().label())
+                .put("clean", merged.isClean())
+                .put("conflicts", merged.conflicts())
+                .put("version", merged.version())
+                .put("canaryVersion", merged.canaryVersion())
+                .put("from", merged.from())
+                .put("published", document == null ? "" : document.current().content());
+        return merged.isClean() ? json : json.put("problem", merged.problem());
     }
 
     static ArrayNode array(List<String> texts) {

@@ -59,22 +59,42 @@ public final class ConfigRoutes {
         addRead(routes, DOCUMENTS, this::list);
         addRead(routes, DOCUMENT, this::read);
         addRead(routes, DOCUMENT + "/content", this::readAsJson);
-        addChange(routes.forDocuments(), "PUT", DOCUMENT, CONTENT_PARAMETERS, this::publish);
-        addChange(routes, "DELETE", DOCUMENT, "", configRequest -> changeResponse(center.delete(configRequest.edit())));
+        addChange(routes.forDocuments(), "PUT", DOCUMENT, CONTENT_PARAMETERS + " knownCanary", this::publish);
+        addChange(
+                routes,
+                "DELETE",
+                DOCUMENT,
+                " knownCanary",
+                configRequest -> changeResponse(center.delete(configRequest.edit())));
         addRead(routes, DOCUMENT + "/events", this::events);
         addRead(routes, DOCUMENT + "/history", this::history);
         addRead(routes, DOCUMENT + "/history/{version}", this::version);
         addRead(routes, DOCUMENT + "/diff", this::diff);
-        addChange(routes, "POST", DOCUMENT + "/rollback", " to", this::rollback);
-        addChange(routes.forDocuments(), "PUT", GRAY, CONTENT_PARAMETERS + " label address percent", this::releaseGray);
+        addChange(routes, "POST", DOCUMENT + "/rollback", " to knownCanary", this::rollback);
         addChange(
-                routes, "DELETE", GRAY, "", configRequest -> changeResponse(center.withdrawGray(configRequest.edit())));
+                routes.forDocuments(),
+                "PUT",
+                GRAY,
+                CONTENT_PARAMETERS + " label address percent base",
+                this::releaseGray);
+        addChange(
+                routes,
+                "DELETE",
+                GRAY,
+                " base",
+                configRequest -> changeResponse(center.withdrawGray(configRequest.withBase(configRequest.edit()))));
         addChange(
                 routes,
                 "POST",
                 GRAY + "/promote",
-                "",
-                configRequest -> changeResponse(center.promoteGray(configRequest.edit())));
+                " base",
+                configRequest -> changeResponse(center.promoteGray(configRequest.withBase(configRequest.edit()))));
+        routes.add("GET", GRAY + "/promote", EnvironmentRoutes.accepting("namespace group", this::previewPromotion));
+        routes.forDocuments()
+                .add(
+                        "POST",
+                        DOCUMENT + "/merge",
+                        EnvironmentRoutes.accepting("namespace group type from canary", this::merge));
     }
 
     private static void addRead(
@@ -105,8 +125,36 @@ public final class ConfigRoutes {
     private CompletionStage<WebResponse> releaseGray(ConfigRequest configRequest) {
         return configRequest
                 .draft(center)
-                .thenCompose(draft -> center.releaseGray(configRequest.publication(), draft, configRequest.grayRule())
+                .thenCompose(draft -> center.releaseGray(
+                                configRequest.withBase(configRequest.publication()), draft, configRequest.grayRule())
                         .thenApply(changed -> changeResponse(changed, draft)));
+    }
+
+    private CompletionStage<WebResponse> previewPromotion(WebRequest request) {
+        return center.merger()
+                .promotion(request.caller(), new ConfigRequest(request).documentId())
+                .thenApply(merged -> ConfigJson.response(ConfigJson.of(merged)));
+    }
+
+    private CompletionStage<WebResponse> merge(WebRequest request) {
+        ConfigRequest configRequest = new ConfigRequest(request);
+        return configRequest
+                .uncheckedDraft(center)
+                .thenCompose(draft -> {
+                    long from = request.query().number("from", -1, 0, Long.MAX_VALUE);
+                    if (from < 0) {
+                        throw new WebException(
+                                400, "missing parameter 'from': add the version that the text started from");
+                    }
+                    return center.merger()
+                            .merge(
+                                    request.caller(),
+                                    configRequest.documentId(),
+                                    from,
+                                    draft,
+                                    request.query().isEnabled("canary"));
+                })
+                .thenApply(merged -> ConfigJson.response(ConfigJson.of(merged)));
     }
 
     private CompletionStage<WebResponse> rollback(ConfigRequest configRequest) {

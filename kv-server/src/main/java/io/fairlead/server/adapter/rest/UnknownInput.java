@@ -82,7 +82,7 @@ final class UnknownInput {
         for (Map.Entry<String, String> field : request.query().all()) {
             String name = field.getKey();
             String lowerCase = name.toLowerCase(Locale.ROOT);
-            if (!known.contains(lowerCase)) {
+            if (known.stream().noneMatch(name::equalsIgnoreCase)) {
                 refuseOrWarn(
                         request,
                         "unknown parameter",

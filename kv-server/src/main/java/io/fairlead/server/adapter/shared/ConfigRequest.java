@@ -59,7 +59,18 @@ public record ConfigRequest(WebRequest request) {
     }
 
     public EditRequest edit() {
-        return new EditRequest(request.caller(), documentId(), query("comment").orElse(""), knownVersion("if-match"));
+        return new EditRequest(request.caller(), documentId(), query("comment").orElse(""), knownVersion("if-match"))
+                .withOtherVersion(version("knownCanary"));
+    }
+
+    /** Makes a change of the gray release depend on the published version in {@code ?base=7}. */
+    public EditRequest withBase(EditRequest edit) {
+        return edit.withOtherVersion(version("base"));
+    }
+
+    private OptionalLong version(String parameter) {
+        long version = request.query().number(parameter, -1, 0, Long.MAX_VALUE);
+        return version < 0 ? OptionalLong.empty() : OptionalLong.of(version);
     }
 
     /** Like {@link #edit}, with the details that the request names. An empty value removes one. */

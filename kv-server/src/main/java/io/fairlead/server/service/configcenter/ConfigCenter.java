@@ -19,9 +19,11 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -177,9 +179,38 @@ public final class ConfigCenter {
         return applyEdit(edit, base -> base.releaseGray(draft.type(), draft.content(), rule));
     }
 
-    /** Publishes the content of the gray release to all clients. */
+    /** Publishes the gray release to all clients, merged with the publications since its base. */
     public CompletionStage<ChangeResult> promoteGray(EditRequest edit) {
-        return applyEdit(edit, EditContext::promoteGray);
+        return OptimisticUpdate.run(
+                "the document " + edit.id().name(),
+                attempt -> authorizeEdits(edit.caller(), List.of(edit.id()))
+                        .thenCompose(allowed -> merger().promotion(edit.caller(), edit.id()))
+                        .thenCompose(merged -> commitPromotion(edit, merged)));
+    }
+
+    /** Returns empty if the document has changed since the merge. */
+    private CompletionStage<Optional<ChangeResult>> commitPromotion(EditRequest edit, DocumentMerger.Result merged) {
+        AtomicBoolean isCurrent = new AtomicBoolean();
+        return documents
+                .prepare(edit, base -> {
+                    isCurrent.set(Objects.equals(base.document(), merged.document()));
+                    ConfigChange change = base.promoteGray(merged.draft());
+                    if (!merged.isClean()) {
+                        throw ConfigException.conflict("cannot promote the canary release of "
+                                + edit.id().name() + ": " + merged.problem()
+                                + "; edit the canary release in the console or with kvctl config canary edit, or resend it with base="
+                                + merged.version());
+                    }
+                    return change;
+                })
+                .thenCompose(change -> isCurrent.get()
+                        ? documents.commit(edit.caller(), change)
+                        : CompletableFuture.completedFuture(Optional.empty()));
+    }
+
+    /** Returns the three-way merge that all tools use. */
+    public DocumentMerger merger() {
+        return new DocumentMerger(this, replica.memory());
     }
 
     /** Withdraws the gray release, so that all clients get the current version. */

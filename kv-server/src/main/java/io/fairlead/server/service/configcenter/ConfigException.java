@@ -48,6 +48,10 @@ public final class ConfigException extends RuntimeException {
                 "document " + id.name() + " not found in group " + id.group() + " of namespace " + id.namespace());
     }
 
+    static ConfigException noCanary(DocumentId id) {
+        return notFound(id.name() + " has no canary (gray) release");
+    }
+
     static ConfigException malformed(String what) {
         return notFound("the stored record of " + what + " is malformed, probably because its key was written directly;"
                 + " publish the document again or delete it");

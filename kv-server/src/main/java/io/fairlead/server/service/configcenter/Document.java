@@ -29,6 +29,10 @@ public record Document(DocumentVersion current, @Nullable DocumentVersion gray) 
                 .orElse(current);
     }
 
+    long grayNumber() {
+        return gray == null ? 0 : gray.number();
+    }
+
     long heapBytes() {
         return current.heapBytes() + (gray == null ? 0 : gray.heapBytes());
     }

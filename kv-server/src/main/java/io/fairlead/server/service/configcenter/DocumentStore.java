@@ -1,6 +1,7 @@
 package io.fairlead.server.service.configcenter;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
@@ -183,7 +184,9 @@ final class DocumentStore {
                     storeState(id, document, found, store.restoredRevision()),
                     author,
                     edit.expectedVersion(),
-                    edit.details());
+                    edit.details(),
+                    edit.otherVersion(),
+                    replica.supports(Feature.CANARY_BASES));
         });
     }
 

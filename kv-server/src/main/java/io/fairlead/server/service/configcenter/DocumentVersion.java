@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param content the text; empty if the action has none
  * @param rule the rule of a gray release; otherwise null
  * @param details the description and tags of a published version. Releases that do not know the field skip it
+ * @param base the version that a gray release is based on; 0 if it is not recorded
  */
 public record DocumentVersion(
         long number,
@@ -33,7 +34,8 @@ public record DocumentVersion(
         String md5,
         String content,
         @Nullable GrayRule rule,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) DocumentDetails details) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) DocumentDetails details,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) long base) {
     private static final Pattern WORD = Pattern.compile("\\p{Alnum}{0,64}");
 
     /** The kind of change. */
@@ -70,7 +72,7 @@ public record DocumentVersion(
             String md5,
             String content,
             @Nullable GrayRule rule) {
-        this(number, action, time, author, type, md5, content, rule, DocumentDetails.NONE);
+        this(number, action, time, author, type, md5, content, rule, DocumentDetails.NONE, 0);
     }
 
     /** {@return the type as its publisher stated it, which may be one that only Nacos knows, such as xml} */
@@ -81,7 +83,11 @@ public record DocumentVersion(
     }
 
     DocumentVersion withDetails(DocumentDetails newDetails) {
-        return new DocumentVersion(number, action, time, author, type, md5, content, rule, newDetails);
+        return new DocumentVersion(number, action, time, author, type, md5, content, rule, newDetails, base);
+    }
+
+    DocumentVersion withBase(long newBase) {
+        return new DocumentVersion(number, action, time, author, type, md5, content, rule, details, newBase);
     }
 
     /** {@return an estimate of the heap that this version uses} */
@@ -110,7 +116,7 @@ public record DocumentVersion(
 
     /** {@return a copy without content, for listings} */
     DocumentVersion withoutContent() {
-        return new DocumentVersion(number, action, time, author, type, md5, "", rule, details);
+        return new DocumentVersion(number, action, time, author, type, md5, "", rule, details, base);
     }
 
     static String md5(String content) {

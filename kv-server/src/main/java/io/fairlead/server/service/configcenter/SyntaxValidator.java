@@ -21,7 +21,7 @@ final class SyntaxValidator {
             Pattern.compile("(?m)^(?![ \\t\\f]*[#!]).*?(?<!\\\\)(?:\\\\\\\\)*+(\\\\u(?![0-9a-fA-F]{4}))");
 
     /** Does not keep field names for later calls, because clients choose them. */
-    private static final JsonFactory JSON_FACTORY = JsonFactory.builder()
+    static final JsonFactory JSON_FACTORY = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .build();
 

@@ -1,18 +1,21 @@
 package io.fairlead.server.service.configcenter;
 
-import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
+import com.github.difflib.algorithm.Change;
 import com.github.difflib.algorithm.DiffAlgorithmListener;
 import com.github.difflib.algorithm.myers.MyersDiff;
+import com.github.difflib.patch.DeltaType;
+import com.github.difflib.patch.Patch;
 import java.util.AbstractList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
  * Produces the unified diff of two versions. Line endings are ignored. The search for a minimal diff takes quadratic
  * time, so past a fixed effort the result is a single hunk from the first changed line to the last.
  */
-final class TextDiff implements DiffAlgorithmListener {
+public final class TextDiff implements DiffAlgorithmListener {
     private static final int CONTEXT_LINES = 3;
     private static final long MAX_COMPARED_CHARACTERS = 150_000_000;
 
@@ -55,25 +58,53 @@ final class TextDiff implements DiffAlgorithmListener {
         return of(name(id, from), from.content(), name(id, to), to.content());
     }
 
-    static String of(String fromName, String from, String toName, String to) {
-        List<String> before = new Lines(from);
-        List<String> after = new Lines(to);
+    /** Returns the unified diff of two texts; empty if no line differs. */
+    public static String of(String fromName, String from, String toName, String to) {
+        return format(fromName, from, toName, to, UnaryOperator.identity());
+    }
+
+    /** Returns the unified diff without secrets. They are compared first, so a changed secret is a changed line. */
+    public static String masked(String fromName, String from, String toName, String to) {
+        return format(fromName, from, toName, to, SecretMask::apply);
+    }
+
+    private static String format(String fromName, String from, String toName, String to, UnaryOperator<String> mask) {
+        List<Change> changes = changes(lines(from), lines(to));
+        if (changes.isEmpty()) {
+            return "";
+        }
+        List<String> before = lines(mask.apply(from));
+        List<String> after = lines(mask.apply(to));
+        // The library copies each line, which takes too much memory for a rewritten document.
+        return changes.size() == 1
+                ? "--- " + fromName + "\n+++ " + toName + "\n" + singleHunk(before, after, changes.get(0))
+                : String.join(
+                                "\n",
+                                UnifiedDiffUtils.generateUnifiedDiff(
+                                        fromName,
+                                        toName,
+                                        before,
+                                        Patch.generate(before, after, changes),
+                                        CONTEXT_LINES))
+                        + "\n";
+    }
+
+    static List<String> lines(String text) {
+        return new Lines(text);
+    }
+
+    /** Returns the blocks of lines that differ, in any order. */
+    static List<Change> changes(List<String> before, List<String> after) {
         TextDiff effort = new TextDiff();
         try {
-            List<String> lines = UnifiedDiffUtils.generateUnifiedDiff(
-                    fromName,
-                    toName,
-                    before,
-                    DiffUtils.diff(before, after, new MyersDiff<>(effort::areEqual), effort),
-                    CONTEXT_LINES);
-            return lines.isEmpty() ? "" : String.join("\n", lines) + "\n";
+            return new MyersDiff<String>(effort::areEqual).computeDiff(before, after, effort);
         } catch (EffortExceededException e) {
             ConfigLimits.DIFF_LINES.count();
-            return before.equals(after) ? "" : "--- " + fromName + "\n+++ " + toName + "\n" + singleHunk(before, after);
+            return before.equals(after) ? List.of() : List.of(singleChange(before, after));
         }
     }
 
-    private static String singleHunk(List<String> before, List<String> after) {
+    private static Change singleChange(List<String> before, List<String> after) {
         int shorter = Math.min(before.size(), after.size());
         int head = 0;
         while (head < shorter && before.get(head).equals(after.get(head))) {
@@ -84,6 +115,12 @@ final class TextDiff implements DiffAlgorithmListener {
                 && before.get(before.size() - 1 - tail).equals(after.get(after.size() - 1 - tail))) {
             tail++;
         }
+        return new Change(DeltaType.CHANGE, head, before.size() - tail, head, after.size() - tail);
+    }
+
+    private static String singleHunk(List<String> before, List<String> after, Change change) {
+        int head = change.startOriginal;
+        int tail = before.size() - change.endOriginal;
         int start = Math.max(0, head - CONTEXT_LINES);
         int omitted = Math.max(0, tail - CONTEXT_LINES);
         StringBuilder hunk = new StringBuilder(

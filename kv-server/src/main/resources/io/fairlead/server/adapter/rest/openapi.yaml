@@ -816,6 +816,7 @@ paths:
         - $ref: '#/components/parameters/tags'
         - $ref: '#/components/parameters/application'
         - $ref: '#/components/parameters/expected'
+        - $ref: '#/components/parameters/knownCanary'
       requestBody:
         required: true
         description: >-
@@ -855,6 +856,7 @@ paths:
         - $ref: '#/components/parameters/group'
         - $ref: '#/components/parameters/comment'
         - $ref: '#/components/parameters/expected'
+        - $ref: '#/components/parameters/knownCanary'
       responses:
         '200':
           description: The version that records the deletion.
@@ -1050,6 +1052,37 @@ paths:
                 $ref: '#/components/schemas/Validation'
         default:
           $ref: '#/components/responses/Problem'
+  /config/v1/documents/{document}/merge:
+    parameters:
+      - $ref: '#/components/parameters/documentInPath'
+    post:
+      tags: [Document history]
+      summary: Merge a text with later changes
+      operationId: mergeDocument
+      description: Stores nothing. Publish a clean result with the versions in the response as conditions.
+      parameters:
+        - $ref: '#/components/parameters/namespace'
+        - $ref: '#/components/parameters/group'
+        - $ref: '#/components/parameters/type'
+        - name: from
+          in: query
+          required: true
+          description: The published or canary version that the text started from, or 0 for a new document.
+          schema: {type: integer, format: int64}
+        - name: canary
+          in: query
+          description: Also merges the changes of the active canary release.
+          schema: {type: boolean}
+      requestBody:
+        required: true
+        description: The edited text.
+        content: {text/plain: {schema: {type: string}}}
+      responses:
+        '200':
+          description: The merged text, or its conflicts.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Merge'}}}
+        default:
+          $ref: '#/components/responses/Problem'
   /config/v1/documents/{document}/rollback:
     parameters:
       - $ref: '#/components/parameters/documentInPath'
@@ -1066,6 +1099,7 @@ paths:
         - $ref: '#/components/parameters/rollbackVersion'
         - $ref: '#/components/parameters/comment'
         - $ref: '#/components/parameters/expected'
+        - $ref: '#/components/parameters/knownCanary'
       responses:
         '200':
           description: The published version.
@@ -1104,6 +1138,7 @@ paths:
         - $ref: '#/components/parameters/address'
         - $ref: '#/components/parameters/percent'
         - $ref: '#/components/parameters/expectedGray'
+        - $ref: '#/components/parameters/base'
       requestBody:
         required: true
         description: >-
@@ -1128,7 +1163,7 @@ paths:
           description: The document does not exist. Publish it first.
           content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         '409':
-          description: The version of the canary release is not `known`. Nothing was changed.
+          description: The version of the canary release is not `known`, or the published one conflicts with it. Nothing was changed.
           content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
@@ -1142,6 +1177,7 @@ paths:
         - $ref: '#/components/parameters/group'
         - $ref: '#/components/parameters/comment'
         - $ref: '#/components/parameters/expectedGray'
+        - $ref: '#/components/parameters/base'
       responses:
         '200':
           description: The version that records the withdrawal.
@@ -1153,23 +1189,38 @@ paths:
           description: The document does not exist or has no canary release.
           content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         '409':
-          description: The version of the canary release is not `known`. Nothing was changed.
+          description: The version of the canary release is not `known`, or the published one conflicts with it. Nothing was changed.
           content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/documents/{document}/gray/promote:
     parameters:
       - $ref: '#/components/parameters/documentInPath'
+    get:
+      tags: [Canary releases]
+      summary: Preview a promotion
+      operationId: previewPromotion
+      description: Returns the text that a promotion would publish.
+      parameters:
+        - $ref: '#/components/parameters/namespace'
+        - $ref: '#/components/parameters/group'
+      responses:
+        '200':
+          description: The merged text, or its conflicts.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Merge'}}}
+        default:
+          $ref: '#/components/responses/Problem'
     post:
       tags: [Canary releases]
       summary: Promote a canary release
       operationId: promoteCanary
-      description: Publishes the content of the canary release to all clients, and ends the canary release.
+      description: Merges later publications into the canary release, publishes it to all clients, and ends it.
       parameters:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/group'
         - $ref: '#/components/parameters/comment'
         - $ref: '#/components/parameters/expectedGray'
+        - $ref: '#/components/parameters/base'
       responses:
         '200':
           description: The published version.
@@ -1181,7 +1232,7 @@ paths:
           description: The document does not exist or has no canary release.
           content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         '409':
-          description: The version of the canary release is not `known`. Nothing was changed.
+          description: The version of the canary release is not `known`, or the published one conflicts with it. Nothing was changed.
           content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
@@ -1997,6 +2048,16 @@ components:
       description: Selects the clients with these IP addresses or in these CIDR ranges, separated by commas.
       schema:
         type: string
+    base:
+      name: base
+      in: query
+      description: The request fails unless this is the published version. A new canary release must include its changes.
+      schema: {type: integer, format: int64}
+    knownCanary:
+      name: knownCanary
+      in: query
+      description: The request fails unless this is the version of the canary release. 0 means that there is none.
+      schema: {type: integer, format: int64}
     percent:
       name: percent
       in: query
@@ -2796,6 +2857,24 @@ components:
         percent:
           type: integer
           description: 'Canary releases only: the selected percentage of clients.'
+        base:
+          type: integer
+          format: int64
+          description: 'Canary releases only: the version that it is based on, if that is recorded.'
+    Merge:
+      type: object
+      description: The result of a three-way merge.
+      required: [content, type, clean, conflicts, version, canaryVersion, from, published]
+      properties:
+        content: {type: string, description: 'The merged text, with markers around conflicts.'}
+        type: {type: string, description: The format of the text.}
+        clean: {type: boolean, description: Whether the text may be published as it is.}
+        conflicts: {type: integer, description: The number of marked conflicts.}
+        problem: {type: string, description: Why the merge is not clean.}
+        version: {type: integer, format: int64, description: 'The published version, or 0.'}
+        canaryVersion: {type: integer, format: int64, description: 'The version of the canary release, or 0.'}
+        from: {type: integer, format: int64, description: The value of `from` for merging an edit of this text.}
+        published: {type: string, description: The text of the published version.}
     Document:
       type: object
       description: >-

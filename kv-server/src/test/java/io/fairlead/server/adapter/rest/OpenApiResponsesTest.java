@@ -64,8 +64,10 @@ class OpenApiResponsesTest {
             409 cloneDocuments?toNamespace=1&apply
             200 exportDocuments
             400 importDocuments text
-            200 rollBackDocument?to=1
+            200 mergeDocument?from=1 merged
+            200 previewPromotion
             200 promoteCanary
+            200 rollBackDocument?to=1
             200 publishCanary?label=a four
             200 withdrawCanary
             200 diffVersions

@@ -1,0 +1,136 @@
+package io.fairlead.server.service.configcenter;
+
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Hides passwords and similar values, to keep them out of terminals and CI logs. It recognizes them by their names, in
+ * any format, and is not access control.
+ */
+public final class SecretMask {
+    /** Replaces a secret in clear text. */
+    public static final String CLEAR = "********";
+
+    /** Replaces an encrypted value. */
+    public static final String ENCRYPTED = "{cipher}...";
+
+    private static final String NAME =
+            "(?:password|passwd|passphrase|(?<![a-z])pass|pwd|secret|token|credential|authorization"
+                    + "|(?:api|app|access|account|private|secret|signing|master|encrypt(?:ion)?)[-_.]?key)"
+                    + "s?(?:[-_.]?(?:\\d{1,3}|value|hash|base)|\\[\\d{1,3}])?";
+    private static final String KEY = NAME + "\\\\?[\"']?[ \\t]*+[:=][ \\t]*+";
+
+    /** Each alternative has one group, which is the secret. */
+    private static final Pattern SECRET = Pattern.compile(
+            String.join(
+                    "|",
+                    KEY + "\"((?:[^\"\\\\]|\\\\.)*+)\"(?=$|[\\s,;}/>])",
+                    KEY + "'((?:[^']|'')*+)'(?=$|[\\s,;}/>])",
+                    "<[\\w.-]{0,64}" + NAME + ">(<!\\[CDATA.*|[^<]+)",
+                    NAME + "\"[ ,]++\"?value\"?[ :=]++\"((?:[^\"\\\\]|\\\\.)*+)",
+                    "[?&;][\\w.-]{0,64}" + NAME + "=([^&;\\s\"'{][^&;\\s\"']*+)",
+                    KEY + "(\\S.*)",
+                    "^[ \\t]*+[\\w.-]{0,128}" + NAME + "[ \\t]++([^:=].*)",
+                    "://[^\\s:/]{0,128}:(?!\\d++[/,])([^\\s\"]{1,256})@",
+                    "[\\w]:([^\\s:]{1,256})@tcp\\(",
+                    ":thin:\\w{1,128}/(\\S{1,256})@",
+                    "PRIVATE KEY-----(.{8,})",
+                    "(\\{cipher}[^\\s\"']*+)"),
+            Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+
+    private static final Pattern SECRET_KEY = Pattern.compile("(?is)" + KEY + "(.*)");
+    private static final Pattern VARIABLE_NAME =
+            Pattern.compile("(?i)name\"?: *+[\"']?[\\w.-]{0,128}" + NAME + "[\"', ]*+$");
+    private static final Pattern NESTED_KEY = Pattern.compile("[ \\t-]*+\"?[\\w.-]++\"?:(?: ++|$)");
+
+    /** The start of a block, or a reference to another property. */
+    private static final Pattern NO_SECRET = Pattern.compile("(?:[|>][-+\\d]*+|[\\[\\]{},]*+|\\$\\{[\\w.-]++})\\s*+");
+
+    /** Lines that are indented further belong to a secret. */
+    private int keyIndent = Integer.MAX_VALUE;
+
+    private boolean hasNestedKeys;
+    private boolean isContinued;
+    private boolean followsVariableName;
+
+    /** The text that ends a secret of several lines; empty outside of one. */
+    private String terminator = "";
+
+    private SecretMask() {}
+
+    /** Returns a text with the same number of lines, each ending in a line feed, without its secrets. */
+    public static String apply(String text) {
+        SecretMask mask = new SecretMask();
+        StringBuilder masked = new StringBuilder();
+        text.lines().forEachOrdered(line -> masked.append(mask.next(line)).append('\n'));
+        return masked.toString();
+    }
+
+    private String next(String line) {
+        if (line.isBlank()) {
+            isContinued = false;
+            return line;
+        }
+        int indent = line.length() - line.stripLeading().length();
+        if (isContinued || !terminator.isEmpty()) {
+            terminator = line.contains(terminator) ? "" : terminator;
+            isContinued = line.endsWith("\\");
+            return hideFrom(line, indent);
+        }
+        if (indent > keyIndent || (hasNestedKeys && indent == keyIndent && line.startsWith("- ", indent))) {
+            Matcher key = NESTED_KEY.matcher(line);
+            return hideFrom(line, hasNestedKeys && key.lookingAt() ? key.end() : indent);
+        }
+        if (!line.startsWith("#", indent)) {
+            boolean isValue = followsVariableName && line.matches("\\s*+\"?value\"?: .*");
+            findContinuation(line, indent);
+            if (isValue) {
+                keyIndent = indent;
+                return hideFrom(line, line.indexOf(':') + 2);
+            }
+        }
+        return SECRET.matcher(line).replaceAll(match -> Matcher.quoteReplacement(hideGroup(line, match)));
+    }
+
+    /** Records whether the following lines belong to a secret. */
+    private void findContinuation(String line, int indent) {
+        followsVariableName = VARIABLE_NAME.matcher(line).find();
+        keyIndent = Integer.MAX_VALUE;
+        Matcher key = SECRET_KEY.matcher(line);
+        if (key.find()) {
+            String value = key.group(1).strip();
+            keyIndent = line.startsWith("- ", indent) ? indent + 2 : indent;
+            hasNestedKeys = value.isEmpty() || value.equals("{") || value.startsWith("#");
+            isContinued = line.endsWith("\\");
+            if ((value.startsWith("\"\"\"") || value.startsWith("'''"))
+                    && value.indexOf(value.substring(0, 3), 3) < 0) {
+                terminator = value.substring(0, 3);
+            }
+        }
+        if (terminator.isEmpty() && line.contains("PRIVATE KEY-----") && !line.contains("-----END")) {
+            terminator = "-----END";
+        }
+    }
+
+    private static String hideGroup(String line, MatchResult match) {
+        int group = 1;
+        while (match.start(group) < 0) {
+            group++;
+        }
+        return line.substring(match.start(), match.start(group))
+                + hide(match.group(group))
+                + line.substring(match.end(group), match.end());
+    }
+
+    private static String hideFrom(String line, int start) {
+        return line.substring(0, start) + hide(line.substring(start));
+    }
+
+    private static String hide(String value) {
+        if (NO_SECRET.matcher(value).matches()) {
+            return value;
+        }
+        return value.matches("[\"']?\\{cipher}.*") ? ENCRYPTED : CLEAR;
+    }
+}

@@ -1,0 +1,53 @@
+package io.fairlead.server.service.configcenter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SecretMaskTest {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "db:\r\n  password: a XX # b",
+                "password: 'a''XX'",
+                "DB_PASS=XX",
+                "db.password XX",
+                "# password: XX",
+                "password=a\\\nXX\\\nXX",
+                "{\"apiKey\":\"a\\\"XX\",\"token\":\"XX\"}",
+                "private-key: |\n  a\n\n  b\n  c\n  d\n  XX: e",
+                "password:\n  XX",
+                "tokens:\n- XX",
+                "secrets:\n  db: XX",
+                "secret = \"\"\"\nXX\n\"\"\"",
+                "url: redis://:X/XX@XX@host/0",
+                "url=jdbc:mysql://h/d?user=u&password=XX&a=b",
+                "dsn: u:XX@tcp(h)/d",
+                "<password>XX</password>",
+                "<p name=\"password\" value=\"XX\"/>",
+                "- name: DB_PASSWORD\n  value: XX",
+                "password: ${P:XX}",
+                "a: '{cipher}XX'",
+                "-----BEGIN PRIVATE KEY-----\nXX\n-----END PRIVATE KEY-----"
+            })
+    void changed_secret_is_a_changed_line_without_its_value(String text) {
+        String before = text + "\npool: 1\n";
+        assertThat(TextDiff.masked("a", before, "b", before.replace("XX", "YY")))
+                .doesNotContain("XX", "YY")
+                .containsPattern("\n-.*\n\\+")
+                .contains("\n pool: 1");
+    }
+
+    @Test
+    void references_and_ordinary_settings_stay_visible() {
+        String text = "password: ${DB}\ntoken-ttl: 5\nbypass: true\nurl: http://host:80/a@b\n";
+        assertThat(SecretMask.apply(text)).isEqualTo(text);
+    }
+
+    @Test
+    void long_secret_is_masked() {
+        assertThat(SecretMask.apply("token: \"" + "x".repeat(500_000) + "\"")).isEqualTo("token: \"********\"\n");
+    }
+}
