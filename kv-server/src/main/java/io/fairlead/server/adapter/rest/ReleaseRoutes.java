@@ -17,26 +17,33 @@ import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.configcenter.ConfigLimits;
 import io.fairlead.server.service.configcenter.ContentType;
 import io.fairlead.server.service.configcenter.CostlyWork;
+import io.fairlead.server.service.configcenter.DocumentDetails;
 import io.fairlead.server.service.configcenter.DocumentDraft;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.EditRequest;
+import io.fairlead.server.service.environment.NacosTypes;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.release.Release;
 import io.fairlead.server.service.release.ReleaseService;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The route that changes instances and configuration atomically: {@code /registry/v1/releases}. */
 public final class ReleaseRoutes {
     private static final List<String> FIELDS =
             List.of("namespace", "group", "service", "id", "status", "weight", "zone", "metadata");
     private static final List<String> DOCUMENT_FIELDS =
-            List.of("namespace", "group", "name", "content", "type", "known");
+            List.of("namespace", "group", "name", "content", "type", "known", "description", "tags", "application");
+    private static final List<String> DELETION_FIELDS = List.of("namespace", "group", "name", "known");
 
     private final ReleaseService releases;
     private final ConfigCenter center;
@@ -61,22 +68,30 @@ public final class ReleaseRoutes {
 
     private CompletionStage<WebResponse> release(WebRequest request, ObjectNode body) {
         UnknownInput.checkParameters(request, "validate");
-        UnknownInput.checkFields(request, body, List.of("why", "instances", "documents"));
+        UnknownInput.checkFields(request, body, List.of("why", "instances", "documents", "deletions"));
         String reason = body.path("why").asText("released");
         ConfigLimits.COMMENT.check(reason.length());
         List<ObjectNode> documents = changes(body, "documents");
         documents.forEach(one -> UnknownInput.checkFields(request, one, DOCUMENT_FIELDS));
+        List<ObjectNode> deletionNodes = changes(body, "deletions");
+        deletionNodes.forEach(one -> RegistryJson.rejectUnknownFields(one, DELETION_FIELDS));
         List<ObjectNode> instanceNodes = changes(body, "instances");
-        ConfigLimits.RELEASE_CHANGES.check((long) instanceNodes.size() + documents.size());
-        if (instanceNodes.isEmpty() && documents.isEmpty()) {
-            throw new WebException(400, "the release is empty: add 'instances', 'documents' or both");
+        ConfigLimits.RELEASE_CHANGES.check((long) instanceNodes.size() + documents.size() + deletionNodes.size());
+        if (instanceNodes.isEmpty() && documents.isEmpty() && deletionNodes.isEmpty()) {
+            throw new WebException(400, "the release is empty: add 'instances', 'documents' or 'deletions'");
         }
         List<Release.InstanceUpdate> instances =
                 instanceNodes.stream().map(ReleaseRoutes::parseInstanceUpdate).toList();
         Caller caller = request.caller();
         boolean validates = new ConfigRequest(request).validates();
+        List<EditRequest> deletions = deletionNodes.stream()
+                .map(one -> new EditRequest(caller, ConfigJson.documentId(one), reason, knownVersion(one)))
+                .toList();
         return center.authorizeEdits(
-                        caller, documents.stream().map(ConfigJson::documentId).toList())
+                        caller,
+                        Stream.concat(documents.stream(), deletionNodes.stream())
+                                .map(ConfigJson::documentId)
+                                .toList())
                 .thenCompose(allowed -> bodies.authorizeWrites(
                         caller,
                         instances.stream().map(Release.InstanceUpdate::key).toList()))
@@ -85,7 +100,7 @@ public final class ReleaseRoutes {
                         () -> documents.stream()
                                 .map(one -> parseDocumentUpdate(caller, reason, one, validates))
                                 .toList()))
-                .thenCompose(updates -> releases.apply(caller, new Release(reason, instances, updates)))
+                .thenCompose(updates -> releases.apply(caller, new Release(reason, instances, updates, deletions)))
                 .handle((result, failure) -> {
                     if (failure == null) {
                         return toResponse(result);
@@ -152,13 +167,34 @@ public final class ReleaseRoutes {
                     400, "'content' of " + id.name() + " must be a string with the text of the document");
         }
         center.checkLength(content);
-        ContentType type = one.has("type")
-                ? ContentType.fromName(one.get("type").asText())
-                : ContentType.fromDocumentName(id.name());
-        OptionalLong expectedVersion =
-                one.has("known") ? OptionalLong.of(one.get("known").asLong()) : OptionalLong.empty();
+        Map<String, String> details = parseDetails(one);
+        ContentType type = details.containsKey(DocumentDetails.DECLARED_TYPE)
+                ? ContentType.TEXT
+                : one.has("type")
+                        ? ContentType.fromName(one.get("type").asText())
+                        : ContentType.fromDocumentName(id.name());
         return new Release.DocumentUpdate(
-                new EditRequest(caller, id, reason, expectedVersion),
+                new EditRequest(caller, id, reason, knownVersion(one), details),
                 validates ? center.validate(type, content) : DocumentDraft.unchecked(type, content));
+    }
+
+    private static Map<String, String> parseDetails(ObjectNode one) {
+        Map<String, String> details = new HashMap<>();
+        for (String field : List.of(DocumentDetails.DESCRIPTION, DocumentDetails.TAGS, DocumentDetails.APPLICATION)) {
+            if (one.hasNonNull(field)) {
+                JsonNode value = one.get(field);
+                String text = value.isContainerNode()
+                        ? value.valueStream().map(JsonNode::asText).collect(Collectors.joining(","))
+                        : value.asText();
+                ConfigLimits.DETAIL.check(text.length());
+                details.put(field, text);
+            }
+        }
+        String type = one.path("type").asText();
+        return NacosTypes.isDeclaredOnly(type) ? NacosTypes.withDeclaredType(details, type) : details;
+    }
+
+    private static OptionalLong knownVersion(ObjectNode one) {
+        return one.has("known") ? OptionalLong.of(one.get("known").asLong()) : OptionalLong.empty();
     }
 }

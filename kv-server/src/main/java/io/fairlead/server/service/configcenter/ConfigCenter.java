@@ -174,6 +174,11 @@ public final class ConfigCenter {
         return applyEdit(edit, EditContext::delete);
     }
 
+    /** Prepares the change that {@link #delete} makes, for use in a larger transaction. */
+    public CompletionStage<ConfigChange> prepareDeletion(EditRequest edit) {
+        return documents.prepare(edit, EditContext::delete);
+    }
+
     /** Starts or replaces a canary (gray) release: publishes content to the clients that match the rule. */
     public CompletionStage<ChangeResult> releaseGray(EditRequest edit, DocumentDraft draft, GrayRule rule) {
         return applyEdit(edit, base -> base.releaseGray(draft.type(), draft.content(), rule));

@@ -31,9 +31,9 @@ import org.yaml.snakeyaml.representer.Representer;
  * application and tags in {@code .metadata.yml}. Version 1 lists only applications, in {@code .meta.yml}, which is not
  * YAML.
  */
-final class ArchiveMetadata {
-    static final String FILE = ".metadata.yml";
-    static final String OLD_FILE = ".meta.yml";
+public final class ArchiveMetadata {
+    public static final String FILE = ".metadata.yml";
+    public static final String OLD_FILE = ".meta.yml";
 
     /** Nacos 3 added the tags. Nacos 2 skips them. */
     private static final Map<String, String> DETAILS = Map.of(
@@ -46,7 +46,7 @@ final class ArchiveMetadata {
             Pattern.compile("\\._.*|\\.DS_Store|Thumbs\\.db|desktop\\.ini|__MACOSX|\\.meta(data)?\\.yml|\\.{0,2}");
 
     /** An entry of {@code .metadata.yml}; {@code type} may be empty. */
-    record Item(String group, String name, String type, Map<String, String> details) {}
+    public record Item(String group, String name, String type, Map<String, String> details) {}
 
     private ArchiveMetadata() {}
 
@@ -63,7 +63,7 @@ final class ArchiveMetadata {
     }
 
     /** The key of a document in {@code .meta.yml}. */
-    static String oldKey(DocumentId id) {
+    public static String oldKey(DocumentId id) {
         return id.group() + "." + id.name().replaceFirst("\\.([^.]*)$", "~$1") + ".app";
     }
 
@@ -73,7 +73,7 @@ final class ArchiveMetadata {
     }
 
     /** Returns the applications by {@link #oldKey}. */
-    static Map<String, String> parseOld(String text) {
+    public static Map<String, String> parseOld(String text) {
         Map<String, String> applications = new HashMap<>();
         text.lines().filter(line -> !line.isBlank()).forEach(line -> {
             String[] parts = line.split("=", 2);
@@ -117,7 +117,7 @@ final class ArchiveMetadata {
     }
 
     /** Returns the entries by {@link #pathOf}. Reads events, because a YAML tree is 100 times as large as its text. */
-    static Map<String, Item> parse(String text) {
+    public static Map<String, Item> parse(String text) {
         text.lines().forEach(line -> ArchiveLimits.METADATA_LINE.check(line.length()));
         Map<String, Item> items = new LinkedHashMap<>();
         Map<String, String> fields = new HashMap<>();

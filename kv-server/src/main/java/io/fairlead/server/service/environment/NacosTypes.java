@@ -31,4 +31,9 @@ public final class NacosTypes {
         }
         return Map.copyOf(all);
     }
+
+    /** {@return whether this type is stored as plain text and remembered} */
+    public static boolean isDeclaredOnly(String stated) {
+        return OTHER_TYPES.contains(stated.toLowerCase(Locale.ROOT));
+    }
 }

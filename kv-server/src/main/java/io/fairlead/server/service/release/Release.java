@@ -13,8 +13,15 @@ import java.util.function.UnaryOperator;
  * @param reason a short, human-readable reason
  * @param instances changes of registered instances
  * @param documents the documents to publish
+ * @param deletions the documents to delete
  */
-public record Release(String reason, List<InstanceUpdate> instances, List<DocumentUpdate> documents) {
+public record Release(
+        String reason, List<InstanceUpdate> instances, List<DocumentUpdate> documents, List<EditRequest> deletions) {
+    /** Creates a release without deletions. */
+    public Release(String reason, List<InstanceUpdate> instances, List<DocumentUpdate> documents) {
+        this(reason, instances, documents, List.of());
+    }
+
     /**
      * A change of an instance.
      *

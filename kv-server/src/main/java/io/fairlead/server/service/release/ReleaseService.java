@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Applies releases. Weights, statuses and configuration change in one transaction, so watchers never see a partial
@@ -98,7 +99,7 @@ public final class ReleaseService {
             Caller caller, Release release, Function<PreparedRelease, CompletionStage<T>> action) {
         MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.RESPONSES);
         return inBatches(release.instances(), one -> prepare(caller, release.reason(), one, account))
-                .thenCombine(inBatches(release.documents(), one -> prepare(one, account)), PreparedRelease::new)
+                .thenCombine(prepareDocuments(release, account), PreparedRelease::new)
                 .thenCompose(action)
                 .whenComplete((result, failure) -> account.close());
     }
@@ -128,8 +129,17 @@ public final class ReleaseService {
         });
     }
 
-    private CompletionStage<ConfigChange> prepare(Release.DocumentUpdate update, MemoryBudget.Account account) {
-        return configs.prepare(update.edit(), update.draft()).thenApply(change -> {
+    private CompletionStage<List<ConfigChange>> prepareDocuments(Release release, MemoryBudget.Account account) {
+        return inBatches(release.documents(), one -> charged(configs.prepare(one.edit(), one.draft()), account))
+                .thenCombine(
+                        inBatches(release.deletions(), one -> charged(configs.prepareDeletion(one), account)),
+                        (published, deleted) -> Stream.concat(published.stream(), deleted.stream())
+                                .toList());
+    }
+
+    private CompletionStage<ConfigChange> charged(
+            CompletionStage<ConfigChange> prepared, MemoryBudget.Account account) {
+        return prepared.thenApply(change -> {
             reserve(account, change.heapBytes());
             return change;
         });

@@ -630,7 +630,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/Released'
         '404':
-          description: An instance is not registered. Nothing was changed.
+          description: An instance is not registered, or a document to delete does not exist. Nothing was changed.
           content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         '409':
           description: The current version of a document is not `known`. Nothing was changed.
@@ -2780,6 +2780,11 @@ components:
           items:
             $ref: '#/components/schemas/DocumentUpdate'
           description: The documents to publish.
+        deletions:
+          type: array
+          items:
+            $ref: '#/components/schemas/DocumentDeletion'
+          description: The documents to delete.
     Released:
       type: object
       description: The result of an atomic release.
@@ -3787,7 +3792,22 @@ components:
           type: integer
           format: int64
           description: Applies the release only if this is the current version of the document.
+        description: {type: string, description: The new description.}
+        tags: {type: string, description: 'The new tags, separated by commas.'}
+        application: {type: string, description: The new application name.}
       required: [name, content]
+    DocumentDeletion:
+      type: object
+      description: A document that a release deletes, with its canary release.
+      properties:
+        namespace: {type: string, description: 'The namespace. Default: `public`.'}
+        group: {type: string, description: 'The group. Default: `DEFAULT_GROUP`.'}
+        name: {type: string, description: The document name.}
+        known:
+          type: integer
+          format: int64
+          description: Applies the release only if this is the current version of the document.
+      required: [name]
     Member:
       type: object
       description: The status of a member.

@@ -109,7 +109,7 @@ class ReleaseRoutesTest {
 
     @Test
     void invalid_release_gets_a_descriptive_error() {
-        assertThat(postRelease("{}").body()).contains("'instances', 'documents' or both");
+        assertThat(postRelease("{}").body()).contains("'instances', 'documents' or 'deletions'");
         assertThat(postRelease("{'instances':[{'id':'a'}]}").body()).contains("'service' is missing");
         assertThat(postRelease("{'instances':[7]}").body()).contains("an array of objects");
         assertThat(postRelease("{'instances':[{'service':'a','id':'b','status':'SIDEWAYS'}]}")
