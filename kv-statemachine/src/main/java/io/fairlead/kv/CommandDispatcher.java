@@ -10,6 +10,7 @@ import io.fairlead.kv.apply.AuthExecutor;
 import io.fairlead.kv.apply.ComparisonExecutor;
 import io.fairlead.kv.apply.KeyExecutor;
 import io.fairlead.kv.apply.LeaseExecutor;
+import io.fairlead.kv.apply.ProtectionChecker;
 import io.fairlead.kv.apply.StoreWriter;
 import io.fairlead.kv.apply.TreeExecutor;
 import io.fairlead.kv.auth.Need;
@@ -49,6 +50,7 @@ import java.util.function.LongConsumer;
 final class CommandDispatcher {
     private final StoreWriter store;
     private final AdmissionChecker admission;
+    private final ProtectionChecker protection;
     private final KeyExecutor keys;
     private final LeaseExecutor leases;
     private final AlarmExecutor alarms;
@@ -70,6 +72,7 @@ final class CommandDispatcher {
         this.writeBatch = writeBatch;
         this.captureForComparison = captureForComparison;
         admission = new AdmissionChecker(store, writeBatch);
+        protection = new ProtectionChecker(store);
         keys = new KeyExecutor(store, writeBatch);
         leases = new LeaseExecutor(store, writeBatch);
         alarms = new AlarmExecutor(store);
@@ -106,6 +109,10 @@ final class CommandDispatcher {
             if (rejection.isPresent()) {
                 return KvResult.failed(rejection.get());
             }
+            String refusal = protection.check(decoded.kind(), request);
+            if (refusal != null) {
+                return KvResult.failed(KvError.PERMISSION_DENIED, refusal);
+            }
             long newest = store.mvccWriter().revision();
             KvResult result = execute(decoded, request, user, command, maxResponseBytes);
             if (store.mvccWriter().revision() > newest) {
@@ -119,7 +126,7 @@ final class CommandDispatcher {
 
     private static Effect classifyStoreEffect(KvCommand.Kind kind, MessageLite request) {
         return switch (kind) {
-            case PUT, LEASE_GRANT, TXN, TREE, ATOMIC_WRITE, ADD ->
+            case PUT, LEASE_GRANT, TXN, TREE, ATOMIC_WRITE, REVIEWED_WRITE, ADD ->
                 KvCommand.grows(kind, request) ? Effect.GROWS : Effect.CHANGES;
             case DELETE_RANGE, COMPACTION, LEASE_REVOKE, LEASE_EXPIRE -> Effect.CHANGES;
             case ALARM,
@@ -143,7 +150,7 @@ final class CommandDispatcher {
             case DELETE_RANGE -> Need.of((DeleteRangeRequest) request);
             case TXN -> Need.of((TxnRequest) request);
             case TREE -> TreeWrites.requiredPermissions(((TreeRequest) request).getWritesList());
-            case ATOMIC_WRITE -> Need.of((AtomicWriteRequest) request);
+            case ATOMIC_WRITE, REVIEWED_WRITE -> Need.of((AtomicWriteRequest) request);
             case LEASE_GRANT -> Need.SESSION;
             case LEASE_REVOKE -> Need.ofLease(((LeaseRevokeRequest) request).getID());
             case ALARM -> ((AlarmRequest) request).getAction() == AlarmRequest.AlarmAction.GET ? Need.USER : Need.ROOT;
@@ -201,7 +208,7 @@ final class CommandDispatcher {
                 }
                 yield KvResult.of(store.mvccWriter().revision());
             }
-            case ATOMIC_WRITE ->
+            case ATOMIC_WRITE, REVIEWED_WRITE ->
                 atomicWrites.execute((AtomicWriteRequest) request, user, command.term(), maxResponseBytes);
             case RAISE_FEATURE_LEVEL -> raiseFeatureLevel(((RaiseFeatureLevelRequest) request).getLevel());
             case SKIP_REVISIONS -> skipRevisions(decoded.origin().clockMillis());

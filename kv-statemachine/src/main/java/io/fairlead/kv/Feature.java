@@ -93,7 +93,9 @@ public enum Feature {
     /** No stored limit rejects a change of health. At lower levels, only the default limits make that exception. */
     HEALTH_EXEMPTION(3),
     /** An atomic write can end the lease of an expiring key that it replaces. At lower levels, the lease expires. */
-    ENTRY_LEASES(3);
+    ENTRY_LEASES(3),
+    /** Enables {@link KvCommand.Kind#REVIEWED_WRITE}, and with it change requests and protected namespaces. */
+    CHANGE_REQUESTS(3);
 
     private final int level;
 

@@ -95,7 +95,9 @@ public final class KvCommand {
         /** A {@code SetTokenKeyRequest}: gives all members the same key for login tokens. */
         SET_TOKEN_KEY(42, SetTokenKeyRequest.parser()),
         /** An {@code AddRequest}: adds a number to a counter. */
-        ADD(43, AddRequest.parser());
+        ADD(43, AddRequest.parser()),
+        /** An {@code AtomicWriteRequest} that the server has checked against the rules of protected namespaces. */
+        REVIEWED_WRITE(44, AtomicWriteRequest.parser());
 
         private static final Kind[] ALL = values();
 
@@ -127,6 +129,7 @@ public final class KvCommand {
                 case ACCESS -> Feature.RESOURCE_GRANTS.level();
                 case SET_TOKEN_KEY -> Feature.SHARED_TOKEN_KEY.level();
                 case ADD -> Feature.COUNTERS.level();
+                case REVIEWED_WRITE -> Feature.CHANGE_REQUESTS.level();
             };
         }
 
@@ -160,7 +163,7 @@ public final class KvCommand {
             case PUT, LEASE_GRANT, ADD -> true;
             case TXN -> Txns.containsPut((TxnRequest) request);
             case TREE -> TreeWrites.mayGrowStore(((TreeRequest) request).getWritesList());
-            case ATOMIC_WRITE ->
+            case ATOMIC_WRITE, REVIEWED_WRITE ->
                 request instanceof AtomicWriteRequest write
                         && !write.getIgnoresQuota()
                         && (write.getGrantsCount() > 0 || Txns.containsPut(write.getTxn()));

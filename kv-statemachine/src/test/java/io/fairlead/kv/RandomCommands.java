@@ -96,7 +96,7 @@ final class RandomCommands {
                         .setKey(requests.randomKey())
                         .setDelta(random.nextLong())
                         .build();
-            case ATOMIC_WRITE -> oneIn(5) ? randomExpiringPut() : randomAtomicWrite();
+            case ATOMIC_WRITE, REVIEWED_WRITE -> oneIn(5) ? randomExpiringPut() : randomAtomicWrite();
             case TREE -> randomTreeRequest();
             case COMPACTION ->
                 CompactionRequest.newBuilder()

@@ -48,6 +48,14 @@ public final class AtomicWrites {
                 : executeInSteps(replica, stepCaller(replica, caller, write), write);
     }
 
+    /** Like {@link #execute}, for a write that protected namespaces accept. The calling code must have checked their rules. */
+    public static CompletionStage<TxnResponse> executeReviewed(
+            Replica replica, Caller caller, AtomicWriteRequest write) {
+        return replica.supports(Feature.CHANGE_REQUESTS)
+                ? replica.write(caller, KvCommand.Kind.REVIEWED_WRITE, write).thenApply(AtomicWrites::response)
+                : execute(replica, caller, write);
+    }
+
     /** Executes a write that has only a transaction, and returns a rejection as a result. */
     public static CompletionStage<KvResult> submit(Replica replica, Caller caller, AtomicWriteRequest write) {
         return replica.supports(Feature.ATOMIC_WRITES)

@@ -15,6 +15,7 @@ import io.fairlead.server.service.configcenter.DocumentScanner;
 import io.fairlead.server.service.environment.DocumentTransfer;
 import io.fairlead.server.service.environment.NamespaceStore;
 import io.fairlead.server.service.release.ReleaseService;
+import io.fairlead.server.service.review.ChangeRequests;
 import java.util.List;
 
 /** The native HTTP API: registry, configuration, releases, cluster status, and its OpenAPI description. */
@@ -63,6 +64,9 @@ public final class RestModule implements AdapterModule {
                         context.replica().memory())
                 .addTo(routes);
         new ReleaseRoutes(releases, context.configCenter(), context.replica()).addTo(routes);
+        new ChangeRequestRoutes(
+                        new ChangeRequests(context.replica(), context.configCenter(), releases), context.replica())
+                .addTo(routes);
         ChangeFeed changes = new ChangeFeed(context.replica());
         new DocumentChangeRoutes(
                         context.configCenter(),

@@ -66,7 +66,7 @@ public final class WebErrors {
                         "permission denied: "
                                 + (message.equals(reason.message())
                                         ? "the user lacks the required permission"
-                                        : message))
+                                        : message.replace(reason.message() + ": ", "")))
                 : of(401, "authentication required: " + message)
                         .withHeader("www-authenticate", "Basic realm=\"fairlead\", charset=\"UTF-8\"");
     }

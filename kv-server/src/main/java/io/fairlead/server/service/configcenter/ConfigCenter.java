@@ -15,12 +15,14 @@ import io.fairlead.server.replica.OptimisticUpdate;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.WritePlan;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -149,6 +151,17 @@ public final class ConfigCenter {
         return documents.prepare(edit, base -> base.publish(draft.type(), draft.content()));
     }
 
+    /** Prepares a stored change. Fails with a conflict if the document no longer has the versions that it is based on. */
+    public CompletionStage<ConfigChange> prepare(Caller caller, String comment, ProposedChange change) {
+        EditRequest edit =
+                new EditRequest(caller, change.target().id(), comment, OptionalLong.empty(), change.details());
+        return documents.prepare(
+                change.rule() == null
+                        ? edit
+                        : edit.withOtherVersion(OptionalLong.of(change.target().base())),
+                change::applyTo);
+    }
+
     /** The result of a rollback, and whether the restored version had been a canary (gray) release. */
     public record Rollback(ChangeResult change, boolean wasGray) {}
 
@@ -164,9 +177,21 @@ public final class ConfigCenter {
                                     edit,
                                     base -> base.withDefaultComment("rolled back to version " + number)
                                             .withDetailsIfDeleted(old)
-                                            .publish(old.type(), old.content()))
+                                            .publish(old.type(), old.content()),
+                                    change -> restoresPrevious(edit, change, number))
                             .thenApply(change -> new Rollback(change, old.rule() != null));
                 });
+    }
+
+    /** The history is read after the change was prepared, so the commit fails if a publication comes in between. */
+    private CompletionStage<Boolean> restoresPrevious(EditRequest edit, ConfigChange change, long number) {
+        return history(WritePlan.counted(edit.caller()), edit.id())
+                .thenApply(newestFirst -> edit.details().isEmpty()
+                        && newestFirst.stream()
+                                .filter(version -> version.action() == DocumentVersion.Action.PUBLISHED
+                                        && version.number() != change.replacedVersion())
+                                .limit(1)
+                                .anyMatch(version -> version.number() == number));
     }
 
     /** Deletes a document and keeps its history. */
@@ -209,7 +234,7 @@ public final class ConfigCenter {
                     return change;
                 })
                 .thenCompose(change -> isCurrent.get()
-                        ? documents.commit(edit.caller(), change)
+                        ? documents.commit(edit.caller(), change, false)
                         : CompletableFuture.completedFuture(Optional.empty()));
     }
 
@@ -220,16 +245,25 @@ public final class ConfigCenter {
 
     /** Withdraws the gray release, so that all clients get the current version. */
     public CompletionStage<ChangeResult> withdrawGray(EditRequest edit) {
-        return applyEdit(edit, EditContext::withdrawGray);
+        return applyEdit(edit, EditContext::withdrawGray, change -> CompletableFuture.completedFuture(true));
     }
 
     private CompletionStage<ChangeResult> applyEdit(
             EditRequest edit, Function<EditContext, ConfigChange> changeFactory) {
+        return applyEdit(edit, changeFactory, change -> CompletableFuture.completedFuture(false));
+    }
+
+    /** {@code isExempt} decides whether the change needs no approval in a protected namespace. */
+    private CompletionStage<ChangeResult> applyEdit(
+            EditRequest edit,
+            Function<EditContext, ConfigChange> changeFactory,
+            Function<ConfigChange, CompletionStage<Boolean>> isExempt) {
         return OptimisticUpdate.run(
                 "the document " + edit.id().name(),
                 attempt -> documents
                         .prepare(edit, changeFactory)
-                        .thenCompose(change -> documents.commit(edit.caller(), change)));
+                        .thenCompose(change -> isExempt.apply(change)
+                                .thenCompose(exempt -> documents.commit(edit.caller(), change, exempt))));
     }
 
     /** Returns the tracker of which client has which version. Code that serves a version must record it there. */

@@ -19,6 +19,7 @@ public final class ConfigChange {
     private final DocumentId id;
     private final EditContext.StoreState storeState;
     private final boolean isUnchanged;
+    private final long replacedVersion;
     private final DocumentVersion version;
     private final @Nullable Document after;
 
@@ -28,6 +29,8 @@ public final class ConfigChange {
         this.id = context.id();
         this.storeState = context.storeState();
         this.isUnchanged = after != null && after.equals(context.document());
+        Document before = context.document();
+        this.replacedVersion = before == null ? 0 : before.current().number();
         this.version = version;
         this.after = after;
     }
@@ -45,6 +48,11 @@ public final class ConfigChange {
     /** Whether the document already has the requested state, so that nothing is written. */
     public boolean isUnchanged() {
         return isUnchanged;
+    }
+
+    /** The published version before the change; 0 if there is none. */
+    long replacedVersion() {
+        return replacedVersion;
     }
 
     /** An estimate of the heap that this change uses. */

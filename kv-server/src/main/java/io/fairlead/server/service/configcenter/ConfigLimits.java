@@ -68,5 +68,19 @@ public final class ConfigLimits {
             "1/16 of the heap, at most 256 MiB",
             "");
 
+    public static final Limit OPEN_REQUESTS = GROUP.number(
+            "config_open_requests", "Number of open change requests of one author in a namespace", 100, "");
+    public static final Limit CLOSED_REQUESTS = GROUP.number(
+            "config_closed_requests",
+            "Number of published and closed change requests kept in a namespace",
+            100,
+            "",
+            "The oldest are deleted.");
+    public static final Limit CLOSED_REQUEST_BYTES = GROUP.bytes(
+            "config_closed_request_bytes",
+            "Size of the published and closed change requests kept in a namespace",
+            16 << 20,
+            "The oldest are deleted.");
+
     private ConfigLimits() {}
 }

@@ -29,7 +29,8 @@ public record Document(DocumentVersion current, @Nullable DocumentVersion gray) 
                 .orElse(current);
     }
 
-    long grayNumber() {
+    /** {@return the version of the gray release; 0 if there is none} */
+    public long grayNumber() {
         return gray == null ? 0 : gray.number();
     }
 

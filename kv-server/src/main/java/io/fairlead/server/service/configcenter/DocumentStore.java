@@ -231,8 +231,10 @@ final class DocumentStore {
     /**
      * Commits a change; empty if the document has changed since it was prepared. A no-op needs no transaction, because
      * it was read linearizably.
+     *
+     * @param isExempt whether a protected namespace accepts the change
      */
-    CompletionStage<Optional<ChangeResult>> commit(Caller caller, ConfigChange change) {
+    CompletionStage<Optional<ChangeResult>> commit(Caller caller, ConfigChange change, boolean isExempt) {
         if (change.isUnchanged()) {
             return CompletableFuture.completedFuture(Optional.of(change.resultAt(0)));
         }
@@ -243,7 +245,9 @@ final class DocumentStore {
                 .setTxn(txn)
                 .setIgnoresQuota(!change.version().hasContent())
                 .build();
-        return AtomicWrites.execute(replica, caller, write)
+        return (isExempt
+                        ? AtomicWrites.executeReviewed(replica, caller, write)
+                        : AtomicWrites.execute(replica, caller, write))
                 .thenApply(response -> response.getSucceeded()
                         ? Optional.of(change.resultAt(response.getHeader().getRevision()))
                         : Optional.empty());

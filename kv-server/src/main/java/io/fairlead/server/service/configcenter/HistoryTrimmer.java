@@ -7,12 +7,13 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AlarmType;
+import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
-import io.fairlead.server.replica.StoreOps;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -170,7 +171,11 @@ final class HistoryTrimmer {
                             "deleting old document versions to stay below the quota: history={} versions={}",
                             history.toStringUtf8(),
                             txn.getSuccessCount());
-                    return StoreOps.transact(replica, Caller.SERVER, txn).thenApply(response -> true);
+                    return AtomicWrites.executeReviewed(
+                                    replica,
+                                    Caller.SERVER,
+                                    AtomicWriteRequest.newBuilder().setTxn(txn).build())
+                            .thenApply(response -> true);
                 });
     }
 

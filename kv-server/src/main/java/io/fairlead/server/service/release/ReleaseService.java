@@ -29,7 +29,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -84,6 +86,38 @@ public final class ReleaseService {
         return withPrepared(plan.caller(), release, prepared -> plan.add(List.of(prepared.toRequest())));
     }
 
+    /** Prepares any changes of documents as one release, and passes them and their write to {@code commit}. */
+    public <U, T> CompletionStage<T> withDocuments(
+            List<U> updates,
+            Function<U, CompletionStage<ConfigChange>> prepare,
+            BiFunction<List<ConfigChange>, AtomicWriteRequest, CompletionStage<T>> commit) {
+        return mapWithinBudget(
+                updates,
+                BATCH_SIZE,
+                prepare,
+                ConfigChange::heapBytes,
+                changes -> commit.apply(changes, new PreparedRelease(List.of(), changes).toRequest()));
+    }
+
+    /** Maps the parts of a release, a few at a time. The results count toward its memory limit until {@code action} is done. */
+    public <U, C, T> CompletionStage<T> mapWithinBudget(
+            List<U> parts,
+            int batchSize,
+            Function<U, CompletionStage<C>> map,
+            ToLongFunction<C> heapBytes,
+            Function<List<C>, CompletionStage<T>> action) {
+        MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.RESPONSES);
+        return inBatches(
+                        parts,
+                        batchSize,
+                        part -> map.apply(part).thenApply(result -> {
+                            reserve(account, heapBytes.applyAsLong(result));
+                            return result;
+                        }))
+                .thenCompose(action)
+                .whenComplete((result, failure) -> account.close());
+    }
+
     private CompletionStage<Optional<Result>> attempt(Caller caller, Release release) {
         return withPrepared(
                 caller,
@@ -98,7 +132,7 @@ public final class ReleaseService {
     private <T> CompletionStage<T> withPrepared(
             Caller caller, Release release, Function<PreparedRelease, CompletionStage<T>> action) {
         MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.RESPONSES);
-        return inBatches(release.instances(), one -> prepare(caller, release.reason(), one, account))
+        return inBatches(release.instances(), BATCH_SIZE, one -> prepare(caller, release.reason(), one, account))
                 .thenCombine(prepareDocuments(release, account), PreparedRelease::new)
                 .thenCompose(action)
                 .whenComplete((result, failure) -> account.close());
@@ -130,9 +164,13 @@ public final class ReleaseService {
     }
 
     private CompletionStage<List<ConfigChange>> prepareDocuments(Release release, MemoryBudget.Account account) {
-        return inBatches(release.documents(), one -> charged(configs.prepare(one.edit(), one.draft()), account))
+        return inBatches(
+                        release.documents(),
+                        BATCH_SIZE,
+                        one -> charged(configs.prepare(one.edit(), one.draft()), account))
                 .thenCombine(
-                        inBatches(release.deletions(), one -> charged(configs.prepareDeletion(one), account)),
+                        inBatches(
+                                release.deletions(), BATCH_SIZE, one -> charged(configs.prepareDeletion(one), account)),
                         (published, deleted) -> Stream.concat(published.stream(), deleted.stream())
                                 .toList());
     }
@@ -154,10 +192,11 @@ public final class ReleaseService {
         account.reserve(bytes);
     }
 
-    private static <U, C> CompletionStage<List<C>> inBatches(List<U> updates, Function<U, CompletionStage<C>> prepare) {
+    private static <U, C> CompletionStage<List<C>> inBatches(
+            List<U> updates, int batchSize, Function<U, CompletionStage<C>> prepare) {
         CompletionStage<List<C>> all = CompletableFuture.completedFuture(new ArrayList<>());
-        for (int start = 0; start < updates.size(); start += BATCH_SIZE) {
-            List<U> batch = updates.subList(start, Math.min(updates.size(), start + BATCH_SIZE));
+        for (int start = 0; start < updates.size(); start += batchSize) {
+            List<U> batch = updates.subList(start, Math.min(updates.size(), start + batchSize));
             all = all.thenCompose(earlier -> {
                 CompletionStage<List<C>> prepared = CompletableFuture.completedFuture(earlier);
                 for (U update : batch) {
