@@ -87,6 +87,7 @@ nav:
       - Reads without a quorum: config/without-a-quorum.md
       - Resilience rules: config/resilience-rules.md
       - Atomic releases: config/atomic-releases.md
+      - Change requests: config/change-requests.md
   - Compatibility and migration:
       - etcd v3: compatibility/etcd.md
       - etcd v2: compatibility/etcd-v2.md

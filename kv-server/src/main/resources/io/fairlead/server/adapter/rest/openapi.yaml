@@ -39,6 +39,8 @@ tags:
     description: Inspect, compare and restore earlier versions of a document.
   - name: Canary releases
     description: A canary (gray) release gives a new version of a document to selected clients only.
+  - name: Change requests
+    description: Drafts, their review, and namespaces that require approval by a second person.
   - name: Cluster diagnostics
     description: Inspect the members of the cluster.
   - name: Access control
@@ -637,6 +639,225 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         '413':
           description: The release has more than 1000 changes or exceeds the request size limit.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/protection:
+    get:
+      tags: [Change requests]
+      summary: Check whether a namespace is protected
+      operationId: getProtection
+      description: >-
+        Any user may read this.
+      parameters:
+        - $ref: '#/components/parameters/namespace'
+      responses:
+        '200':
+          description: The setting.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Protection'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+    put:
+      tags: [Change requests]
+      summary: Require approval in a namespace
+      operationId: protectNamespace
+      description: >-
+        Requires the `root` role. Other writes than approved change requests then get status 403.
+      parameters:
+        - $ref: '#/components/parameters/namespace'
+      responses:
+        '200':
+          description: The setting.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Protection'}}}
+        '409':
+          description: Authentication is disabled, a member runs an earlier release, or a document has a lease.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+    delete:
+      tags: [Change requests]
+      summary: Stop requiring approval
+      operationId: unprotectNamespace
+      description: >-
+        Requires the `root` role.
+      parameters:
+        - $ref: '#/components/parameters/namespace'
+      responses:
+        '200':
+          description: The setting.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Protection'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/change-requests:
+    get:
+      tags: [Change requests]
+      summary: List change requests
+      operationId: listChangeRequests
+      description: >-
+        Lists the requests that the caller may read, newest first, without their texts.
+      parameters:
+        - $ref: '#/components/parameters/requestNamespace'
+        - $ref: '#/components/parameters/requestState'
+        - $ref: '#/components/parameters/requestLimit'
+        - $ref: '#/components/parameters/requestBefore'
+      responses:
+        '200':
+          description: One page.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequests'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+    post:
+      tags: [Change requests]
+      summary: Create a change request
+      operationId: createChangeRequest
+      description: >-
+        Stores a draft of one or more documents. Changes without effect are left out.
+      parameters:
+        - $ref: '#/components/parameters/validate'
+      requestBody:
+        required: true
+        description: The changes to store.
+        content: {application/json: {schema: {$ref: '#/components/schemas/NewChangeRequest'}}}
+      responses:
+        '200':
+          description: The author's open request with the same changes.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequest'}}}
+        '201':
+          description: The new request.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequest'}}}
+        '409':
+          description: A base is not the current version, or the author has too many open requests.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/change-requests/{request}:
+    get:
+      tags: [Change requests]
+      summary: Read a change request
+      operationId: getChangeRequest
+      description: >-
+        Requires read permission on all its documents.
+      parameters:
+        - $ref: '#/components/parameters/requestInPath'
+      responses:
+        '200':
+          description: The change request.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequest'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+    put:
+      tags: [Change requests]
+      summary: Edit a change request
+      operationId: editChangeRequest
+      description: >-
+        Voids the approval. The caller can no longer approve the request.
+      parameters:
+        - $ref: '#/components/parameters/requestInPath'
+        - $ref: '#/components/parameters/validate'
+      requestBody:
+        required: true
+        description: The parts of a change request to replace.
+        content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequestEdit'}}}
+      responses:
+        '200':
+          description: The change request.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequest'}}}
+        '409':
+          description: The request is at another revision, or is no longer open.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/change-requests/{request}/rebase:
+    post:
+      tags: [Change requests]
+      summary: Merge later publications into a change request
+      operationId: rebaseChangeRequest
+      description: >-
+        This counts as an edit. Overlapping changes get status 409.
+      parameters:
+        - $ref: '#/components/parameters/requestInPath'
+      requestBody:
+        required: true
+        description: The revision to merge.
+        content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequestRebase'}}}
+      responses:
+        '200':
+          description: The change request.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequest'}}}
+        '409':
+          description: The request is at another revision, or is no longer open.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/change-requests/{request}/approve:
+    post:
+      tags: [Change requests]
+      summary: Approve a change request
+      operationId: approveChangeRequest
+      description: >-
+        Requires write permission on all its documents.
+      parameters:
+        - $ref: '#/components/parameters/requestInPath'
+      requestBody:
+        required: true
+        description: The revision that was reviewed.
+        content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequestDecision'}}}
+      responses:
+        '200':
+          description: The change request.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequest'}}}
+        '403':
+          description: The caller has edited the request, or is not a user.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
+        '409':
+          description: The request is at another revision, or is no longer open.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/change-requests/{request}/publish:
+    post:
+      tags: [Change requests]
+      summary: Publish a change request
+      operationId: publishChangeRequest
+      description: >-
+        Makes all changes at one revision, or none. A stale request gets status 409.
+      parameters:
+        - $ref: '#/components/parameters/requestInPath'
+      requestBody:
+        required: true
+        description: The revision to publish.
+        content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequestPublication'}}}
+      responses:
+        '200':
+          description: The change request.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequest'}}}
+        '403':
+          description: The namespace is protected and the request is not approved.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
+        '409':
+          description: The request is at another revision, or is no longer open.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/change-requests/{request}/close:
+    post:
+      tags: [Change requests]
+      summary: Reject or withdraw a change request
+      operationId: closeChangeRequest
+      description: >-
+        Publishes nothing.
+      parameters:
+        - $ref: '#/components/parameters/requestInPath'
+      requestBody:
+        required: true
+        description: The revision that was reviewed.
+        content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequestDecision'}}}
+      responses:
+        '200':
+          description: The change request.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequest'}}}
+        '409':
+          description: The request is at another revision, or is no longer open.
           content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
@@ -1867,6 +2088,32 @@ components:
       description: The document name, 1 to 256 characters. Write `/` as `%2F`.
       schema:
         type: string
+    requestInPath:
+      name: request
+      in: path
+      required: true
+      description: 'The ID of the change request.'
+      schema: {type: integer, format: int64}
+    requestNamespace:
+      name: namespace
+      in: query
+      description: 'Default: all namespaces.'
+      schema: {type: string}
+    requestState:
+      name: state
+      in: query
+      description: '`open` includes approved requests, and `closed` published ones.'
+      schema: {type: string, enum: [open, closed, all], default: open}
+    requestLimit:
+      name: limit
+      in: query
+      description: 'The size of a page, at most 1000.'
+      schema: {type: integer, default: 100}
+    requestBefore:
+      name: before
+      in: query
+      description: 'Lists only lower IDs.'
+      schema: {type: integer, format: int64}
     versionInPath:
       name: version
       in: path
@@ -2785,6 +3032,130 @@ components:
           items:
             $ref: '#/components/schemas/DocumentDeletion'
           description: The documents to delete.
+    Protection:
+      type: object
+      description: Whether a namespace requires approval.
+      required: [namespace, protected]
+      properties:
+        namespace: {type: string, description: 'The namespace.'}
+        protected: {type: boolean, description: 'Whether changes need an approved change request.'}
+    NewChangeRequest:
+      type: object
+      description: The changes to store.
+      required: [changes]
+      properties:
+        namespace: {type: string, description: 'Default: `public`.'}
+        comment: {type: string, description: 'The reason for the changes.'}
+        changes: {type: array, items: {$ref: '#/components/schemas/ProposedChange'}, description: 'One entry per document.'}
+    ChangeRequestEdit:
+      type: object
+      description: The parts of a change request to replace.
+      required: [revision]
+      properties:
+        revision: {type: integer, format: int64, description: 'The revision of the request that the caller has seen.'}
+        comment: {type: string, description: 'The new comment.'}
+        changes: {type: array, items: {$ref: '#/components/schemas/ProposedChange'}, description: 'Replaces all changes.'}
+    ChangeRequestRebase:
+      type: object
+      description: The revision to merge.
+      required: [revision]
+      properties:
+        revision: {type: integer, format: int64, description: 'The revision of the request that the caller has seen.'}
+    ChangeRequestDecision:
+      type: object
+      description: The revision that was reviewed.
+      properties:
+        revision: {type: integer, format: int64, description: 'The revision that the caller has seen. Required for an approval.'}
+        comment: {type: string, description: 'The reason for the decision.'}
+    ChangeRequestPublication:
+      type: object
+      description: The revision to publish.
+      required: [revision]
+      properties:
+        revision: {type: integer, format: int64, description: 'The revision of the request that the caller has seen.'}
+        override: {type: string, description: 'The reason for publishing without approval. Requires the `root` role.'}
+    ProposedChange:
+      type: object
+      description: A change of one document.
+      required: [name]
+      properties:
+        group: {type: string, description: 'Default: `DEFAULT_GROUP`.'}
+        name: {type: string, description: 'The document.'}
+        action: {type: string, description: '`publish` (the default), `delete`, `canary` or `promote`.'}
+        base: {type: integer, format: int64, description: 'The published version that the change is based on; 0 for a new document. Default: the current one.'}
+        canary: {type: integer, format: int64, description: 'The expected version of the canary release; 0 for none. Default: the current one.'}
+        content: {type: string, description: 'The new text. Default for `promote`: the canary release, merged with later publications.'}
+        type: {type: string, description: 'The format. Default: that of the document, or of its extension.'}
+        rule: {allOf: [{$ref: '#/components/schemas/CanaryRule'}], description: 'The clients of a canary release.'}
+        description: {type: string, description: 'The new description.'}
+        tags: {type: string, description: 'The new tags, separated by commas.'}
+        application: {type: string, description: 'The new application.'}
+    CanaryRule:
+      type: object
+      description: A client is selected if it meets any condition.
+      properties:
+        labels: {type: array, items: {type: string}, description: 'Client labels.'}
+        addresses: {type: array, items: {type: string}, description: 'IP addresses or CIDR ranges.'}
+        percent: {type: integer, description: 'A percentage of clients.'}
+    ChangeRequests:
+      type: object
+      description: A page of change requests.
+      required: [total, requests]
+      properties:
+        total: {type: integer, format: int64, description: 'The number of matches on all pages.'}
+        requests: {type: array, items: {$ref: '#/components/schemas/ChangeRequest'}, description: 'Newest first.'}
+    ChangeRequest:
+      type: object
+      description: A stored draft of one or more documents.
+      required: [id, namespace, revision, state, comment, author, editors, created, updated, overridden, protected, mayEdit, mayApprove, mayPublish, mayOverride, changes]
+      properties:
+        id: {type: integer, format: int64, description: 'Unique in the cluster.'}
+        namespace: {type: string, description: 'The namespace of the documents.'}
+        revision: {type: integer, format: int64, description: 'Increases with each edit.'}
+        state: {type: string, description: '`open`, `approved`, `published` or `closed`.'}
+        comment: {type: string, description: 'The reason for the changes.'}
+        author: {type: string, description: 'The user who created it.'}
+        editors: {type: array, items: {type: string}, description: 'The users who cannot approve it.'}
+        created: {type: string, format: date-time, description: 'When it was created.'}
+        updated: {type: string, format: date-time, description: 'The time of the last step.'}
+        approval: {allOf: [{$ref: '#/components/schemas/ReviewStep'}], description: 'The approval of this revision.'}
+        closing: {allOf: [{$ref: '#/components/schemas/ReviewStep'}], description: 'The publication or closing. For an override, the comment is its reason.'}
+        overridden: {type: boolean, description: 'Whether it was published by an override.'}
+        protected: {type: boolean, description: 'Whether the namespace requires approval.'}
+        stale: {type: boolean, description: 'Whether a document has changed since its base. Not in lists.'}
+        mayEdit: {type: boolean, description: 'Whether the caller may edit or close it.'}
+        mayApprove: {type: boolean, description: 'Whether the caller may approve it.'}
+        mayPublish: {type: boolean, description: 'Whether the caller may publish it.'}
+        mayOverride: {type: boolean, description: 'Whether the caller may publish it only by an override.'}
+        changes: {type: array, items: {$ref: '#/components/schemas/RequestedChange'}, description: 'One entry per document.'}
+    ReviewStep:
+      type: object
+      description: A decision on a change request.
+      required: [user, time, comment]
+      properties:
+        user: {type: string, description: 'Who decided.'}
+        time: {type: string, format: date-time, description: 'The time of the decision.'}
+        comment: {type: string, description: 'The stated reason.'}
+    RequestedChange:
+      type: object
+      description: A stored change. Lists have only the names, the action and the versions.
+      required: [group, name, action, base]
+      properties:
+        group: {type: string, description: 'The group.'}
+        name: {type: string, description: 'The document.'}
+        action: {type: string, description: '`publish`, `delete`, `canary` or `promote`.'}
+        base: {type: integer, format: int64, description: 'The published version that it is based on; 0 for a new document.'}
+        canary: {type: integer, format: int64, description: 'The canary release that it replaces or ends; 0 for none.'}
+        version: {type: integer, format: int64, description: 'The version that its publication created.'}
+        type: {type: string, description: 'The format.'}
+        content: {type: string, description: 'The new text.'}
+        baseContent: {type: string, description: 'The text of the base version.'}
+        diff: {type: string, description: 'A unified diff, with passwords masked.'}
+        stale: {type: boolean, description: 'Whether the document has changed since.'}
+        rule: {allOf: [{$ref: '#/components/schemas/CanaryRule'}], description: 'The clients of a canary release.'}
+        description: {type: string, description: 'The new description.'}
+        tags: {type: string, description: 'The new tags, separated by commas.'}
+        application: {type: string, description: 'The new application.'}
     Released:
       type: object
       description: The result of an atomic release.

@@ -78,6 +78,18 @@ class OpenApiResponsesTest {
             200 getNamespace
             200 listNamespaces
             200 deleteNamespace
+            200 protectNamespace
+            200 getProtection
+            201 createChangeRequest {'changes':[{'name':'new','content':'a','tags':'t'}]}
+            200 editChangeRequest {'revision':1,'comment':'c'}
+            200 rebaseChangeRequest {'revision':2}
+            403 approveChangeRequest {'revision':3}
+            200 listChangeRequests
+            200 publishChangeRequest {'revision':3,'override':'outage'}
+            409 closeChangeRequest
+            200 getChangeRequest
+            201 createChangeRequest {'changes':[{'name':'new','action':'canary','content':'b','rule':{'percent':5}}]}
+            200 unprotectNamespace
             200 listMembers
             200 diagnoseCluster
             400 checkNewMember?peerURLs=x
