@@ -7,6 +7,7 @@ const send = application(base);
 
 const NAMESPACE = '5f1c0a52-7d0e-4b9a-9c35-0d6b2f8e41aa';
 const LABEL = `Production (${NAMESPACE})`;
+const DOCUMENT = '/config/v1/documents/old.json';
 const INSTANCE = { host: '127.0.0.1', port: 8080, ttlSeconds: 0 };
 
 async function seeDisplayName(admin) {
@@ -33,23 +34,68 @@ async function seeTags(admin) {
   await admin.look('tags');
 }
 
-/** Each removal has an event that the page hides, so the member's limit is reached with fewer than 1,000 rows. */
-async function seeHistoryLimit(admin) {
-  const notice = /Changes before .* are not all listed or searched/;
+async function pageHistory(admin) {
+  await Promise.all(Array.from({ length: 120 }, (_, i) => send('PUT', `/registry/v1/services/job-${i}/instances/1?group=batch`, INSTANCE)));
   await admin.go('History');
-  await admin.row('redis-1').first().waitFor();
-  assert.doesNotMatch(await admin.main.innerText(), notice);
-  await admin.go('Keys');
-  await Promise.all(Array.from({ length: 10 }, async (_, worker) => {
-    for (let i = 0; i < 35; i++) {
-      const address = `/registry/v1/services/jobs/instances/${worker}-${i}`;
-      await send('PUT', address, INSTANCE);
-      await send('DELETE', `${address}?why=finished`);
-    }
-  }));
-  await admin.go('History');
-  await admin.sees(notice);
-  await admin.look('history-limit');
+  await admin.button('Next').click();
+  await admin.row('orders.json').waitFor();
+  await admin.button('Documents 1').click();
+  await admin.row('job-').first().waitFor({ state: 'detached' });
+  await admin.row('orders.json').waitFor();
+  await admin.go('Services');
+  await admin.main.getByLabel('Group').selectOption('batch');
+  await admin.sees('1–100 of 120');
+  await admin.button('Next').click();
+  await admin.row('job-119').waitFor();
+  await admin.look('service-group');
+}
+
+async function findDeleted(admin) {
+  await send('PUT', DOCUMENT, { pool: 1 });
+  await send('GET', `${DOCUMENT}?client=stuck`);
+  await send('DELETE', DOCUMENT);
+  await admin.go('Configuration');
+  await admin.page.getByRole('searchbox').fill('old');
+  await admin.button('Show the deleted documents that match (1)').click();
+  await admin.row('old.json').waitFor();
+  await admin.look('deleted');
+  await admin.link('Review and restore').click();
+  await send('POST', `${DOCUMENT}/rollback?to=1`);
+  await admin.button('Delete').waitFor();
+  await Promise.all(Array.from({ length: 30 }, (_, i) => send('GET', `${DOCUMENT}?client=pod-${i}`)));
+  await admin.sees('1–25 of 31');
+  await admin.sees('stuck');
+  await admin.look('clients');
+}
+
+/** Requests that the browser holds back look like those to a member that hangs. */
+async function cancelWithoutResponse(admin) {
+  const isDeletion = (request) => request.method() === 'DELETE';
+  await admin.page.route('**/v1/**', () => {});
+  await admin.button('Delete').click();
+  await Promise.all([admin.page.waitForRequest(isDeletion), admin.button('Delete from public').click()]);
+  await Promise.all([admin.page.waitForEvent('requestfailed', isDeletion), admin.confirm('Cancel')]);
+  await admin.sees('The outcome is unknown');
+  await admin.sees('Connection lost');
+  await admin.look('cancelled');
+  await admin.page.unrouteAll();
+  await admin.page.getByText('Connection lost').waitFor({ state: 'detached' });
+  await send('GET', DOCUMENT);
+}
+
+async function openTwentyTabs(admin) {
+  const tabs = [];
+  while (tabs.length < 20) {
+    tabs.push(await admin.page.context().newPage());
+    await tabs.at(-1).goto(`${base}/ui/#/${tabs.length % 3 ? 'services/public/batch/job-1' : 'config/public/DEFAULT_GROUP/old.json'}`);
+    await admin.sees(/registered|stuck/, tabs.at(-1));
+  }
+  await send('PUT', '/registry/v1/services/job-1/instances/newest?group=batch', INSTANCE);
+  await send('PUT', `${DOCUMENT}?comment=newest`, { pool: 2 });
+  for (const tab of tabs) {
+    assert.equal(await tab.evaluate(() => document.hidden), false);
+    await admin.sees('newest', tab);
+  }
 }
 
 run(async (browser) => {
@@ -60,7 +106,7 @@ run(async (browser) => {
     await send('PUT', '/v1/agent/service/register', { Name: 'redis', ID: `redis-${i}`, Address: `127.0.0.${i}`, Port: 6379, Tags });
   }
   const admin = await User.open(browser, `${base}/`, pictures);
-  for (const task of [seeDisplayName, seeTags, seeHistoryLimit]) {
+  for (const task of [seeDisplayName, seeTags, pageHistory, findDeleted, cancelWithoutResponse, openTwentyTabs]) {
     await task(admin);
     console.log(task.name);
   }

@@ -59,6 +59,9 @@ class TeamRoutesTest {
             Map.entry("POST /config/v1/documents/{document}/merge", "?from=1"),
             Map.entry("GET /config/v1/documents/{document}/gray/promote", ""),
             Map.entry("GET /registry/v1/summary", ""),
+            Map.entry("GET /config/v1/summary", ""),
+            Map.entry("GET /config/v1/documents/{document}/clients", ""),
+            Map.entry("GET /cluster/v1/history", "?from=1"),
             Map.entry("GET /cluster/v1/new-member", "?peerURLs=http://127.0.0.1:1"));
 
     /** Matches the routes that only operators may call, regardless of a team's grants. */

@@ -248,13 +248,21 @@ public final class KvStore {
      * @return a result without a body, or {@link KvError#COMPACTED}, in which case no events were passed
      */
     public KvResult changes(KeyRange range, long from, boolean withPrevious, Consumer<Event> events) {
+        return changes(range, from, withPrevious, Long.MAX_VALUE, events);
+    }
+
+    /**
+     * Like {@link #changes(KeyRange, long, boolean, Consumer)}, but stops at the end of the revision in which it has
+     * examined {@code maxChanges} changes (at least 1), inside or outside the range. The result has that revision.
+     */
+    public KvResult changes(KeyRange range, long from, boolean withPrevious, long maxChanges, Consumer<Event> events) {
         return withCurrentView(view -> {
             StoreState state = view.state();
             if (from < state.compactedRevision() || state.skipped().invalidatesWatchFrom(from)) {
                 return KvResult.failed(KvError.COMPACTED);
             }
-            new ChangeReader(view).read(range, from, withPrevious, events);
-            return KvResult.of(view.state().revision());
+            long last = new ChangeReader(view).read(range, from, withPrevious, maxChanges, events);
+            return KvResult.of(Math.min(last, state.revision()));
         });
     }
 

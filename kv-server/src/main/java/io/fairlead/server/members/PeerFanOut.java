@@ -6,13 +6,16 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Sends the same HTTP request to the peer ports of all members, and collects the responses.
@@ -23,12 +26,18 @@ public final class PeerFanOut {
     private static final int MAX_THREADS = 8;
     private static final int MAX_WAITING = 100;
     private static final long IDLE_SECONDS = 10;
+    private static final long PROBE_WAIT_MILLIS = 500;
 
     private final Members members;
     private final long self;
     private final PeerHttpHandler localHandler;
     private final Optional<TlsPort> tls;
     private final ThreadPoolExecutor executor;
+
+    /** The members whose last poll failed, and for each of them the poll that is in flight. */
+    private final Set<Long> failing = ConcurrentHashMap.newKeySet();
+
+    private final Map<Long, CompletableFuture<Boolean>> probes = new ConcurrentHashMap<>();
 
     /**
      * Creates a fan-out to the given members.
@@ -67,11 +76,43 @@ public final class PeerFanOut {
      * @param uri the path and query
      */
     public CompletionStage<Map<Long, String>> query(String uri) {
+        return collect(uri, member -> query(member, uri));
+    }
+
+    /**
+     * Like {@link #query}, but only one request at a time waits for the timeout of a member that has failed before.
+     * Otherwise, the polls of a few console tabs would occupy all connections of their browser.
+     */
+    public CompletionStage<Map<Long, String>> poll(String uri) {
+        return collect(uri, member -> poll(member, uri));
+    }
+
+    private CompletableFuture<String> poll(Member member, String uri) {
+        long id = member.getID();
+        CompletableFuture<Boolean> own = new CompletableFuture<>();
+        CompletableFuture<Boolean> other = failing.contains(id)
+                ? probes.putIfAbsent(id, own.orTimeout(PROBE_WAIT_MILLIS, TimeUnit.MILLISECONDS))
+                : null;
+        if (other != null) {
+            return other.thenCompose(any -> query(member, uri));
+        }
+        return query(member, uri).whenComplete((response, failure) -> {
+            if (failure == null) {
+                failing.remove(id);
+            } else {
+                failing.add(id);
+            }
+            probes.remove(id, own);
+            own.complete(true);
+        });
+    }
+
+    private CompletionStage<Map<Long, String>> collect(String uri, Function<Member, CompletableFuture<String>> remote) {
         Map<Long, CompletableFuture<String>> requests = new TreeMap<>(Long::compareUnsigned);
         for (Member member : members.list()) {
             requests.put(
                     member.getID(),
-                    member.getID() == self ? localHandler.invoke(uri).toCompletableFuture() : query(member, uri));
+                    member.getID() == self ? localHandler.invoke(uri).toCompletableFuture() : remote.apply(member));
         }
         return CompletableFuture.allOf(requests.values().toArray(CompletableFuture[]::new))
                 .handle((done, failure) -> {

@@ -39,8 +39,24 @@ public final class ChangeReader {
      * @param withPrevious whether each event includes the key's previous version, if that is still readable
      */
     public void read(KeyRange range, long from, boolean withPrevious, Consumer<Event> events) {
+        read(range, from, withPrevious, Long.MAX_VALUE, events);
+    }
+
+    /**
+     * Stops at the end of the revision in which it has passed {@code maxChanges} changes of any keys.
+     *
+     * @return that revision; {@link Long#MAX_VALUE} if no change follows it
+     */
+    public long read(KeyRange range, long from, boolean withPrevious, long maxChanges, Consumer<Event> events) {
+        long passed = 0;
+        long last = Long.MAX_VALUE;
         try (RocksIterator changes = db.iterator(Family.REV, readOptions)) {
             for (changes.seek(Records.revisionKey(from, 0)); db.isIteratorValid(changes); changes.next()) {
+                if (++passed == maxChanges) {
+                    last = Records.getLong(changes.key(), 0);
+                } else if (passed > maxChanges && Records.getLong(changes.key(), 0) > last) {
+                    return last;
+                }
                 byte[] record = changes.value();
                 change.parseFrom(record, 0, record.length - Records.TRAILER_BYTES, 0, false);
                 if (change.compareKey(range.from()) >= 0 && change.isKeyBeforeRangeEnd(range)) {
@@ -48,6 +64,7 @@ public final class ChangeReader {
                 }
             }
         }
+        return Long.MAX_VALUE;
     }
 
     /**

@@ -27,7 +27,7 @@ import io.fairlead.server.observability.diagnostics.PeerDiagnosticsEndpoints;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
-import io.fairlead.server.service.configcenter.ClientVersionTracker;
+import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentScope;
 import io.fairlead.server.service.registry.InstanceKey;
@@ -75,13 +75,18 @@ public final class ClusterRoutes {
             Replica replica,
             PeerFanOut fanOut,
             MemberStats stats,
-            ClientVersionTracker readers) {
-        new PeerDiagnosticsEndpoints(replica, stats, readers).addTo(peerHandler);
+            ConfigCenter center) {
+        new PeerDiagnosticsEndpoints(replica, stats, center.versionTracker()).addTo(peerHandler);
         ClusterRoutes own = new ClusterRoutes(replica, fanOut);
         // Stale reads let a user's password be checked without a quorum, when these routes are needed most.
         routes.withStaleReads(Duration.ZERO)
                 .add("GET", ROOT + "/members", request -> own.members(request).thenApply(ClusterRoutes::jsonResponse))
-                .add("GET", ROOT + "/explain", own::explain);
+                .add("GET", ROOT + "/explain", own::explain)
+                .add(
+                        "GET",
+                        "/config/v1/documents/{document}/clients",
+                        EnvironmentRoutes.accepting(
+                                "namespace group q state offset limit stale", request -> own.clients(request, center)));
         routes.add("GET", ROOT + "/new-member", EnvironmentRoutes.accepting("peerURLs replaces", own::checkNewMember))
                 .add("GET", ROOT + "/hour", own::hour)
                 .add("GET", ROOT + "/slow-calls", own::slowCalls)
@@ -102,7 +107,7 @@ public final class ClusterRoutes {
             throw RestLimits.CLUSTER_QUERIES.busy(RestLimits.CLUSTER_QUERIES.maxText());
         }
         return CompletableFuture.completedFuture(uri)
-                .thenCompose(fanOut::query)
+                .thenCompose(fanOut::poll)
                 .whenCompleteAsync((responses, failure) -> queries.release(), WorkerPools.RENDER);
     }
 
@@ -267,19 +272,34 @@ public final class ClusterRoutes {
 
     /** Lists the clients that have read a document and those that watch it. */
     private CompletionStage<WebResponse> readers(WebRequest request) {
-        DocumentId document = new DocumentId(
-                request.query().find("namespace").orElse(DocumentId.DEFAULT_NAMESPACE),
-                request.query().find("group").orElse(DocumentId.DEFAULT_GROUP),
-                request.parameter("document"));
+        return reports(request, "").thenApply(reports -> jsonResponse(reports.retain("readers", "watchers")));
+    }
+
+    private CompletionStage<WebResponse> clients(WebRequest request, ConfigCenter center) {
+        ListQuery query = ListQuery.of(request);
+        // The document is read last, so that no client has a newer version.
+        return reports(request, "&all=true")
+                .thenCompose(reports -> center.readWithoutContent(
+                                request.caller(), List.of(new ConfigRequest(request).documentId()))
+                        .thenApplyAsync(
+                                found -> jsonResponse(ClientList.page(reports, found.get(0), query)
+                                        .setAll(reports.retain("missingMembers", "restricted"))),
+                                WorkerPools.RENDER));
+    }
+
+    private CompletionStage<ObjectNode> reports(WebRequest request, String options) {
+        DocumentId document = new ConfigRequest(request).documentId();
         KeyRange range = DocumentScope.of(document).range();
         String uri = PeerDiagnosticsEndpoints.READERS + "?namespace=" + encoded(document.namespace()) + "&group="
-                + encoded(document.group()) + "&document=" + encoded(document.name());
+                + encoded(document.group()) + "&document=" + encoded(document.name()) + options;
         return queryAllMembers(request, Need.reading(range), uri)
                 .thenCompose(readers -> query(PeerDiagnosticsEndpoints.watchersUri(range))
                         .thenApply(watchers -> {
                             Predicate<JsonNode> isVisible = visibleTo(request, rights -> rights.mayWrite(range));
-                            return jsonResponse(mergeLists("readers", readers, isVisible)
-                                    .setAll(mergeLists("watchers", watchers, isVisible)));
+                            return mergeLists("readers", readers, isVisible)
+                                    .put("missingMembers", fanOut.members().size() - readers.size())
+                                    .put("restricted", !isVisible.test(ConfigJson.object()))
+                                    .setAll(mergeLists("watchers", watchers, isVisible));
                         }));
     }
 

@@ -3,7 +3,6 @@ package io.fairlead.server.adapter.rest;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.adapter.shared.ConfigRequest;
 import io.fairlead.server.adapter.shared.JsonStream;
-import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
@@ -31,11 +30,7 @@ record DocumentChangeRoutes(ConfigCenter center, ChangeFeed feed, Registry regis
     }
 
     private CompletionStage<WebResponse> changes(WebRequest request) {
-        boolean isEverywhere = request.query().isEnabled("allNamespaces");
-        if (isEverywhere && request.query().find("namespace").isPresent()) {
-            throw new WebException(400, "give either 'namespace' or 'allNamespaces', not both");
-        }
-        Optional<String> namespace = isEverywhere ? Optional.empty() : Optional.of(RegistryRoutes.namespaceOf(request));
+        Optional<String> namespace = ListQuery.namespaceOf(request);
         int limit = (int) request.query().number("limit", 100, 1, RegistryLimits.HISTORY_EVENTS.max());
         return new PointInTimeParser(registry)
                 .keptRevision(request, "from")

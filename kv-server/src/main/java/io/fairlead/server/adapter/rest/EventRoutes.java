@@ -70,7 +70,7 @@ final class EventRoutes {
                                 .thenApply(done -> WebResponse.empty(204)));
     }
 
-    private static KeyRange rangeOf(WebRequest request) {
+    static KeyRange rangeOf(WebRequest request) {
         if (request.query().isEnabled("allNamespaces")) {
             return SummaryRoutes.namespacesOf(request);
         }

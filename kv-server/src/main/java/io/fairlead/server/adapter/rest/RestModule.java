@@ -11,6 +11,7 @@ import io.fairlead.server.limits.LimitGroup;
 import io.fairlead.server.observability.metrics.FleetMetrics;
 import io.fairlead.server.replica.Protocol;
 import io.fairlead.server.service.configcenter.ChangeFeed;
+import io.fairlead.server.service.configcenter.DocumentCatalog;
 import io.fairlead.server.service.configcenter.DocumentScanner;
 import io.fairlead.server.service.environment.DocumentTransfer;
 import io.fairlead.server.service.environment.NamespaceStore;
@@ -79,6 +80,11 @@ public final class RestModule implements AdapterModule {
                 context.registry(),
                 changes,
                 context.replica().subscribers());
+        new DocumentSummaryRoutes(
+                        new DocumentCatalog(context.replica()),
+                        context.replica().memory())
+                .addTo(routes);
+        new HistoryRoutes(context.replica(), context.registry()).addTo(routes);
         new SubscriptionRoutes(context).addTo(routes);
         ClusterRoutes.add(
                 routes,
@@ -86,7 +92,7 @@ public final class RestModule implements AdapterModule {
                 context.replica(),
                 context.peers(),
                 context.stats(),
-                context.configCenter().versionTracker());
+                context.configCenter());
         new AccessRoutes(
                         context.replica(),
                         context.clock(),

@@ -21,6 +21,8 @@ import io.fairlead.server.service.registry.RegistrySnapshot;
 import io.fairlead.server.service.registry.Service;
 import io.fairlead.server.service.registry.ServiceHealth;
 import io.fairlead.server.service.registry.ServiceKey;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
@@ -38,7 +40,7 @@ record SummaryRoutes(Registry registry, MemoryBudget memory) {
         routes.add(
                 "GET",
                 RegistryRoutes.ROOT + "/summary",
-                EnvironmentRoutes.accepting("namespace allNamespaces q", this::summary));
+                EnvironmentRoutes.accepting("namespace allNamespaces q group state sort offset limit", this::summary));
         routes.add("GET", RegistryRoutes.ROOT + "/namespaces", this::namespaces);
     }
 
@@ -55,6 +57,10 @@ record SummaryRoutes(Registry registry, MemoryBudget memory) {
     }
 
     private CompletionStage<WebResponse> summary(WebRequest request) {
+        if (Stream.of("group", "state", "sort", "offset", "limit")
+                .anyMatch(name -> request.query().get(name) != null)) {
+            return page(request);
+        }
         KeyRange range = namespacesOf(request);
         String search = request.query().find("q").orElse("").strip().toLowerCase(Locale.ROOT);
         return respond(
@@ -74,6 +80,30 @@ record SummaryRoutes(Registry registry, MemoryBudget memory) {
                                         ? nameOf(lost.getKey(), lost.getKey().service())
                                                 .put("lostMillis", lost.getValue())
                                         : null));
+    }
+
+    private CompletionStage<WebResponse> page(WebRequest request) {
+        ListQuery query = ListQuery.of(request);
+        KeyRange range =
+                ListQuery.namespaceOf(request).map(InstanceKey::ofNamespace).orElseGet(InstanceKey::all);
+        return respond(request, range, snapshot -> {
+            List<ServiceRow> rows = new ArrayList<>();
+            for (Service one : snapshot.services()) {
+                if (range.meets(one.key().range())) {
+                    rows.add(new ServiceRow(one.key(), one.health(), word -> matches(one, word), () -> toJson(one)));
+                }
+            }
+            lost(snapshot, range)
+                    .forEach((key, millis) -> rows.add(new ServiceRow(
+                            key,
+                            ServiceHealth.NONE,
+                            key.service()::contains,
+                            () -> nameOf(key, key.service())
+                                    .put("instances", 0)
+                                    .put("available", 0)
+                                    .put("lostMillis", millis))));
+            return ServiceRow.page(RegistryJson.object().put("revision", snapshot.revision()), rows, query);
+        });
     }
 
     private CompletionStage<WebResponse> namespaces(WebRequest request) {

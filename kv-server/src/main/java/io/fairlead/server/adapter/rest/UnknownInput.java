@@ -34,11 +34,12 @@ final class UnknownInput {
 
     /** The query parameters of all routes, in lower case. */
     static final Set<String> PARAMETERS =
-            Set.of(("address after ago allnamespaces application apply at available before client comment"
+            Set.copyOf(List.of(("address after ago allnamespaces application apply at available before client comment"
                             + " consistent count description details displayname document field format from group known label limit name"
                             + " namespace peerurls percent plan policy q replaces revision revisions service source stale state tags text to"
+                            + " kind offset sort"
                             + " togroup tonamespace type validate value wait why zone")
-                    .split(" ", -1));
+                    .split(" ", -1)));
 
     private UnknownInput() {}
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.members.PeerHttpHandler;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
@@ -50,7 +51,9 @@ public final class PeerDiagnosticsEndpoints {
                         .toString()));
         peerHandler.add(SLOW, query -> slowCalls());
         peerHandler.add(WATCHERS, this::watchers);
-        peerHandler.add(READERS, query -> completed(readers(query).toString()));
+        peerHandler.add(
+                READERS,
+                query -> CompletableFuture.supplyAsync(() -> readers(query).toString(), WorkerPools.RENDER));
     }
 
     private static CompletionStage<String> completed(String json) {
@@ -122,7 +125,7 @@ public final class PeerDiagnosticsEndpoints {
                 query.getOrDefault("namespace", DocumentId.DEFAULT_NAMESPACE),
                 query.getOrDefault("group", DocumentId.DEFAULT_GROUP),
                 query.getOrDefault("document", ""));
-        readers.clientsOf(document)
+        (query.containsKey("all") ? readers.allClientsOf(document) : readers.clientsOf(document))
                 .forEach(reading -> list.addObject()
                         .put("client", reading.client())
                         .put("address", reading.address())

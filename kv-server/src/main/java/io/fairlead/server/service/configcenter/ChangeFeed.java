@@ -56,9 +56,7 @@ public final class ChangeFeed {
      * @param namespace empty for all
      */
     public CompletionStage<List<Change>> since(Caller caller, Optional<String> namespace, long from, int limit) {
-        KeyRange range = namespace
-                .map(name -> KeyRange.ofPrefix(ConfigKeys.namespacePrefix(name).toByteArray()))
-                .orElse(ALL);
+        KeyRange range = rangeOf(namespace);
         return replica.read(caller, Need.listing(range), Freshness.LOCAL, Length.LONG, store -> {
             Rights rights = replica.rights(caller);
             Deque<KeyValue> newest = new ArrayDeque<>();
@@ -79,6 +77,24 @@ public final class ChangeFeed {
         });
     }
 
+    /** The keys of the documents and histories of a namespace, or of all. */
+    public static KeyRange rangeOf(Optional<String> namespace) {
+        return namespace
+                .map(name -> KeyRange.ofPrefix(ConfigKeys.namespacePrefix(name).toByteArray()))
+                .orElse(ALL);
+    }
+
+    /** Returns the version that a store event adds, if any. */
+    public static Optional<Change> changeOf(Event event) {
+        return isNewVersion(event) ? decode(event.getKv()) : Optional.empty();
+    }
+
+    private static Optional<Change> decode(KeyValue entry) {
+        return ConfigKeys.parseDocumentOfVersion(entry.getKey())
+                .flatMap(id -> DocumentCodec.readVersion(id, entry)
+                        .map(version -> new Change(id, entry.getModRevision(), version.withoutContent())));
+    }
+
     private static boolean isNewVersion(Event event) {
         return event.getType() == Event.EventType.PUT
                 && ConfigKeys.parseHistoryPrefix(event.getKv().getKey()).isPresent();
@@ -87,11 +103,7 @@ public final class ChangeFeed {
     private static Optional<Change> read(KvStore store, KeyValue key) {
         RangeRequest.Builder request =
                 RangeRequest.newBuilder().setKey(key.getKey()).setRevision(key.getModRevision());
-        return ConfigKeys.parseDocumentOfVersion(key.getKey())
-                .flatMap(id -> PagedScan.entries(store, request).stream()
-                        .findFirst()
-                        .flatMap(entry -> DocumentCodec.readVersion(id, entry))
-                        .map(version -> new Change(id, key.getModRevision(), version.withoutContent())));
+        return PagedScan.entries(store, request).stream().findFirst().flatMap(ChangeFeed::decode);
     }
 
     private final class Counter implements WatchListener {

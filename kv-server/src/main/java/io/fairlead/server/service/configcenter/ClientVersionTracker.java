@@ -81,12 +81,16 @@ public final class ClientVersionTracker {
 
     /** Returns the most recent readers of a document, newest first. */
     public List<ClientVersion> clientsOf(DocumentId document) {
+        return allClientsOf(document).stream().limit(MAX_RESULTS).toList();
+    }
+
+    /** Returns all tracked readers of a document, newest first. */
+    public List<ClientVersion> allClientsOf(DocumentId document) {
         synchronized (entries) {
             return entries.entrySet().stream()
                     .filter(entry -> entry.getKey().document.equals(document))
                     .map(Map.Entry::getValue)
                     .sorted(Comparator.comparingLong(ClientVersion::atMillis).reversed())
-                    .limit(MAX_RESULTS)
                     .toList();
         }
     }

@@ -35,10 +35,11 @@ public record LastChange(long version, long millis) {
         });
     }
 
-    private static LastChange of(KvStore store, long revision, DocumentSnapshot snapshot) {
-        Stream<DocumentVersion> newest = PagedScan.entries(
+    /** The newest entry of a history, if there is one. */
+    static Stream<DocumentVersion> newest(KvStore store, long revision, DocumentId id) {
+        return PagedScan.entries(
                         store,
-                        ConfigKeys.prefixRange(ConfigKeys.historyPrefix(snapshot.id()))
+                        ConfigKeys.prefixRange(ConfigKeys.historyPrefix(id))
                                 .setKeysOnly(true)
                                 .setRevision(revision))
                 .stream()
@@ -49,9 +50,14 @@ public record LastChange(long version, long millis) {
                                 store,
                                 RangeRequest.newBuilder().setKey(entry.getKey()).setRevision(revision))
                                 .stream())
-                .flatMap(entry -> DocumentCodec.readVersion(snapshot.id(), entry).stream());
+                .flatMap(entry -> DocumentCodec.readVersion(id, entry).stream());
+    }
+
+    private static LastChange of(KvStore store, long revision, DocumentSnapshot snapshot) {
         // A document that was written directly has a version that the history lacks.
-        return Stream.concat(newest, Stream.ofNullable(snapshot.document()).map(Document::current))
+        return Stream.concat(
+                        newest(store, revision, snapshot.id()),
+                        Stream.ofNullable(snapshot.document()).map(Document::current))
                 .max(Comparator.comparingLong(DocumentVersion::number))
                 .map(last -> new LastChange(last.number(), last.time()))
                 .orElse(new LastChange(0, 0));

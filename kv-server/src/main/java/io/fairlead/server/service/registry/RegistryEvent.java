@@ -1,7 +1,9 @@
 package io.fairlead.server.service.registry;
 
 import io.fairlead.kv.proto.Event;
+import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +62,23 @@ public record RegistryEvent(
                     before.instance().toBuilder().change(change).build(), before.lease(), before.revision());
         }
         return new RegistryEvent(revision, atMillis, Kind.LEFT, last, before);
+    }
+
+    /**
+     * Converts a store event for a history that people read. It omits the change that only records the reason of a
+     * removal, and a removal whose last value was compacted. Only a removal has {@link #before}.
+     */
+    public static Optional<RegistryEvent> forHistory(Event event, LongUnaryOperator timeOf) {
+        RegisteredInstance after =
+                event.getType() == Event.EventType.PUT ? InstanceLoader.readOrSkip(event.getKv()) : null;
+        if (after == null) {
+            return Optional.ofNullable(event.hasPrevKv() ? InstanceLoader.toRegistryEvent(event, timeOf) : null);
+        }
+        ChangeInfo change = after.instance().change();
+        Kind kind = event.getKv().getVersion() == 1 ? Kind.REGISTERED : Kind.CHANGED;
+        return after.instance().key().isNode() || change.why().startsWith(DEREGISTRATION_PREFIX)
+                ? Optional.empty()
+                : Optional.of(new RegistryEvent(after.revision(), change.atMillis(), kind, after, null));
     }
 
     /** The human-readable reason for the event. */

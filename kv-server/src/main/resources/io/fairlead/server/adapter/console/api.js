@@ -3,14 +3,44 @@
 const TOKEN = 'fairlead.token';
 /** The console is at `ui/` below the APIs, also behind a proxy that adds a path prefix. */
 const API = new URL('..', document.baseURI).pathname.replace(/\/$/, '');
-const FIRST_PAUSE_MILLIS = 250;
-const LONGEST_PAUSE_MILLIS = 5000;
+/** How long a request may receive nothing. */
+const DEADLINE_MILLIS = 20_000;
+const BULK_DEADLINE_MILLIS = 120_000;
+const BULK = /^\/(config\/v1\/(import|export|clone|compare|search)|v3\/maintenance\/snapshot)/;
 
-/** What a request failed with: HTTP's status, 0 if there was no answer, and what the server says. */
+/** The POST requests that change nothing. */
+const READS = [/^\/v3\/.*\/(range|get|list|status|leases|timetolive|authenticate|snapshot)$/, /\/(validate|merge|encrypt)(\?|$)/,
+  /^\/config\/v1\/(import|clone)(?!.*[?&]apply)/];
+
+/**
+ * What a request failed with: the HTTP status, or 0 if there was no response, and the server's message and JSON `body`.
+ * `isOutcomeUnknown` is set for a change that may have been made anyway.
+ */
 export class Problem extends Error {
-  constructor(status, message) {
+  constructor(status, message, body = {}) {
     super(message);
     this.status = status;
+    this.body = body;
+  }
+}
+
+/** The running operation. Dialogs are modal, so every change that is requested meanwhile belongs to it. */
+let operation;
+
+export const currentOperation = () => operation;
+
+/** The action of a dialog. Aborting it ends its requests, also those that the browser has queued, and refuses its later ones. */
+export class Operation extends AbortController {
+  hasChanged = false;
+  isOutcomeUnknown = false;
+
+  async run(action) {
+    operation = this;
+    try {
+      return await action();
+    } finally {
+      operation = operation === this ? undefined : operation;
+    }
   }
 }
 
@@ -51,26 +81,57 @@ export function signOut() {
   location.reload();
 }
 
-/** The response of a request that succeeded. */
-export async function request(method, path, { body, headers = {}, signal } = {}) {
-  const token = credentials();
-  let response;
+/** Reads the whole response within the deadline, so that no connection stays occupied. `onChunk` consumes a long body instead. */
+async function exchange(path, { deadlineMillis = BULK.test(path) ? BULK_DEADLINE_MILLIS : DEADLINE_MILLIS, onChunk, ...init }, signal) {
+  const end = new AbortController();
+  const abort = () => end.abort();
+  const lost = () => Promise.reject(new Problem(0, ''));
+  let timer = setTimeout(abort, deadlineMillis);
+  signal?.addEventListener('abort', abort);
   try {
-    response = await fetch(API + path, {
-      method, body, signal, credentials: 'omit',
-      // Behind a proxy that rewrites Host, this header shows the member that the page is its own.
-      headers: { ...headers, 'x-fairlead-origin': location.origin, ...(token === null ? {} : { authorization: token }) },
-    });
-  } catch (failure) {
-    if (failure.name === 'AbortError') {
-      throw failure;
+    // With its cache, a browser makes the tabs that request one URL wait for each other.
+    const response = await fetch(API + path, { ...init, signal: end.signal, credentials: 'omit', cache: 'no-store' }).catch(lost);
+    const reader = response.body?.getReader();
+    const chunks = [];
+    const consume = (response.ok && onChunk) || ((chunk) => chunks.push(chunk));
+    for (let part = await reader?.read().catch(lost); part?.value; part = await reader.read().catch(lost)) {
+      clearTimeout(timer);
+      timer = setTimeout(abort, deadlineMillis);
+      consume(part.value);
     }
-    throw new Problem(0, '');
+    return new Response(chunks.length > 1 ? new Blob(chunks) : chunks[0], response);
+  } catch (failure) {
+    abort();
+    throw failure;
+  } finally {
+    clearTimeout(timer);
+    signal?.removeEventListener('abort', abort);
   }
+}
+
+/** The response of a request that succeeded. */
+export async function request(method, path, { headers = {}, ...options } = {}) {
+  const token = credentials();
+  const owner = operation ?? new Operation();
+  owner.signal.throwIfAborted();
+  const isChange = method !== 'GET' && !(method === 'POST' && READS.some((pattern) => pattern.test(path)));
+  const unknown = (failure) => {
+    owner.isOutcomeUnknown ||= isChange;
+    throw Object.assign(failure, { isOutcomeUnknown: isChange });
+  };
+  const response = await exchange(path, {
+    ...options, method, priority: isChange ? 'high' : 'low',
+    // Behind a proxy that rewrites Host, this header shows the member that the page is its own.
+    headers: { ...headers, 'x-fairlead-origin': location.origin, ...(token === null ? {} : { authorization: token }) },
+  }, owner.signal).catch(unknown);
   if (response.ok) {
+    owner.hasChanged ||= isChange;
     return response;
   }
-  const problem = new Problem(response.status, messageOf(await response.text()));
+  const problem = problemOf(response, await response.text());
+  if (response.status >= 500 && response.headers.get('fairlead-outcome') !== 'not-applied' && ![501, 507].includes(response.status)) {
+    unknown(problem);
+  }
   if (response.status === 401 || /user name is empty|invalid auth token/.test(problem.message)) {
     // A request that was sent before the user signed in again must not sign them out.
     if (token === credentials()) {
@@ -81,12 +142,13 @@ export async function request(method, path, { body, headers = {}, signal } = {})
   throw problem;
 }
 
-function messageOf(body) {
+function problemOf({ status, statusText, headers }, text) {
   try {
-    const answer = JSON.parse(body);
-    return answer.error ?? answer.message ?? body;
+    const body = JSON.parse(text);
+    return new Problem(status, body.error ?? body.message ?? text, body);
   } catch {
-    return body;
+    // An HTML page comes from a proxy.
+    return new Problem(status, headers.get('content-type')?.includes('html') ? `HTTP ${status} ${statusText}` : text);
   }
 }
 
@@ -112,42 +174,6 @@ export function path(parts, query = {}) {
     .filter(([, value]) => value !== undefined && value !== '');
   const search = new URLSearchParams(some).toString();
   return `/${parts.map(encodeURIComponent).join('/')}${search && `?${search}`}`;
-}
-
-// ------------------------------------------------------------------------------------------------ as it happens
-
-/** Follows server-sent events until `signal` ends it. `onEvent` is also called after a reconnect, which may have missed some. */
-export async function follow(address, signal, onEvent) {
-  for (let pause = FIRST_PAUSE_MILLIS, isFirst = true; !signal.aborted; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS), isFirst = false) {
-    try {
-      const response = await request('GET', address, { headers: { accept: 'text/event-stream' }, signal });
-      pause = FIRST_PAUSE_MILLIS;
-      if (!isFirst) {
-        onEvent();
-      }
-      for await (const event of piecesOf(response.body, '\n\n')) {
-        if (!event.startsWith(':')) {
-          onEvent();
-        }
-      }
-    } catch (problem) {
-      if (problem.status === 403) {
-        return;
-      }
-    }
-    await new Promise((resolve) => setTimeout(resolve, pause));
-  }
-}
-
-/** The pieces of a text that does not end soon, as they come. One without its separator was cut, and is none. */
-export async function* piecesOf(body, separator) {
-  const reader = body.pipeThrough(new TextDecoderStream()).getReader();
-  let text = '';
-  for (let part = await reader.read(); !part.done; part = await reader.read()) {
-    const pieces = (text + part.value).split(separator);
-    text = pieces.pop();
-    yield* pieces;
-  }
 }
 
 // ------------------------------------------------------------------------------------------------ keys and values

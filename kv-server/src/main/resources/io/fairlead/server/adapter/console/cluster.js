@@ -1,6 +1,6 @@
 // The members, what is wrong with them, and their last hour. Nothing here needs a quorum to be shown.
 import { html, useState } from 'htm/preact';
-import { download, fromBase64, json, piecesOf, request } from './api.js';
+import { download, fromBase64, json, request } from './api.js';
 import { Charts } from './charts.js';
 import { AddMember, MoveLeader, RemoveMember } from './members.js';
 import { Ago, Card, Failure, Table, useData, useEvery } from './parts.js';
@@ -79,15 +79,21 @@ function Copy() {
     setLeft(0);
     try {
       const parts = [];
-      const response = await request('POST', '/v3/maintenance/snapshot', { body: '{}' });
-      for await (const line of piecesOf(response.body, '\n')) {
+      const add = (line) => {
         const { result, error } = JSON.parse(line);
         if (error) {
           throw new Error(error.message);
         }
         parts.push(fromBase64(result.blob));
         setLeft(Number(result.remaining_bytes ?? 0));
-      }
+      };
+      let rest = '';
+      const onChunk = (bytes) => {
+        const lines = (rest + new TextDecoder().decode(bytes)).split('\n');
+        rest = lines.pop();
+        lines.forEach(add);
+      };
+      await request('POST', '/v3/maintenance/snapshot', { body: '{}', onChunk });
       download('fairlead.db', parts);
     } catch (failure) {
       setProblem(failure);

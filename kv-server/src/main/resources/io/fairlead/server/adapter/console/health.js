@@ -1,11 +1,10 @@
 // The health of services, as the overview and the list of services show it.
 import { html } from 'htm/preact';
-import { inNamespace, json, path } from './api.js';
-import { Ago, Badge, DEFAULT_GROUP, sortedBy, useData, useEvery } from './parts.js';
+import { inNamespace, path } from './api.js';
+import { useList } from './list.js';
+import { Ago, Badge, DEFAULT_GROUP, sortedBy } from './parts.js';
 import { link } from './route.js';
 import { number, t } from './text.js';
-
-const PERIOD_MILLIS = 3000;
 
 /** From worst to best. */
 export const STATES = {
@@ -23,20 +22,9 @@ export function stateOf({ instances, available, outOfService, warningChecks }) {
   return available + outOfService < instances || warningChecks > 0 ? 'degraded' : 'healthy';
 }
 
-export const rankOf = (service) => Object.keys(STATES).indexOf(stateOf(service)) + service.available / (service.instances + 1);
-
-/** The services of a namespace or of all, the least healthy first. `search` also finds addresses. */
-export function useServices(namespace, search = '') {
-  const address = path(['registry', 'v1', 'summary'], { ...inNamespace(namespace), q: search });
-  const state = useData(async () => {
-    const { services, lost } = await json('GET', address);
-    const empty = { instances: 0, available: 0, outOfService: 0, zones: {}, versions: {}, protocols: {} };
-    return sortedBy([...lost.map((one) => ({ ...empty, ...one })), ...services],
-      (one) => (stateOf(one) === 'healthy' ? Object.keys(STATES).length : rankOf(one)), (one) => one.service.toLowerCase(), (one) => one.namespace);
-  }, [address]);
-  useEvery(PERIOD_MILLIS, state.reload);
-  return state;
-}
+/** The services of a namespace or of all, the least healthy first. */
+export const useServices = (namespace, filter, limit) =>
+  useList((query) => path(['registry', 'v1', 'summary'], query), { ...inNamespace(namespace), ...filter }, { limit });
 
 export const keyOf = ({ namespace, group, service }) => JSON.stringify([namespace, group, service]);
 
@@ -58,7 +46,7 @@ export function Availability({ service: { instances, available, outOfService, lo
 }
 
 /** Values with their numbers of instances, such as versions. */
-export const Counts = ({ counts, name = String }) => sortedBy(Object.entries(counts).filter(([value]) => value), ([value]) => value)
+export const Counts = ({ counts = {}, name = String }) => sortedBy(Object.entries(counts).filter(([value]) => value), ([value]) => value)
   .map(([value, count]) => html`<span class="chip">${name(value)}${Object.keys(counts).length > 1 && html` <b>${number(count)}</b>`}</span>`);
 
 export const protocolName = (protocol) =>

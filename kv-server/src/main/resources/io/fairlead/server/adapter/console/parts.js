@@ -1,28 +1,44 @@
 // What the pages are made of.
 import { createContext, html, useCallback, useContext, useEffect, useRef, useState } from 'htm/preact';
-import { Problem, follow } from './api.js';
+import { Operation, Problem, currentOperation } from './api.js';
 import { ago, moment, number, reason, t } from './text.js';
 
 /** The number of rows shown until the user requests more, because a table with thousands of rows is slow to render. */
 const ROWS = 100;
 
+const LONGEST_PAUSE_MILLIS = 10_000;
+
+const unknownOutcome = () => t('The outcome is unknown: the change may have been made, or may still be made. Check before you try again.');
+
 /** What went wrong, in words. */
-export const wordsOf = (problem) =>
-  problem instanceof Problem
+export function wordsOf(problem) {
+  const words = problem instanceof Problem
     ? problem.status === 0 ? t('The server is not responding.') : reason(problem.message)
     : problem.message ?? String(problem);
+  return problem.isOutcomeUnknown && !words.includes(unknownOutcome()) ? `${unknownOutcome()} ${words}` : words;
+}
+
+const isJson = (value) => Array.isArray(value) || value?.constructor === Object;
+
+const isEqual = (a, b) => a === b || (isJson(a) && isJson(b) && Object.keys(a).length === Object.keys(b).length
+  && Object.keys(a).every((key) => key in b && isEqual(a[key], b[key])));
 
 /**
  * The result of `load`, which is loaded again when `inputs` change or `reload` is called. The previous result stays until
- * then. A response that arrives after that of a later request is dropped.
+ * then, and also if the new one is equal. A response that arrives after that of a later request is dropped.
  */
 export function useData(load, inputs) {
   const [state, setState] = useState({});
   const turns = useRef({ started: 0, shown: 0 }).current;
   const reload = useCallback(async () => {
     const turn = ++turns.started;
-    const next = await (async () => load())().then((data) => () => ({ data }), (problem) => (before) => ({ ...before, problem }));
-    if (turn > turns.shown) {
+    const startedIn = currentOperation();
+    const next = await (async () => load())().then((data) => (before) => ({ data: isEqual(before.data, data) ? before.data : data }),
+      (problem) => (before) => ({ ...before, problem }));
+    if ((startedIn ?? currentOperation())?.signal.aborted) {
+      // Cancel in a dialog has also ended this request.
+      setTimeout(() => turn > turns.shown && reload(), 100);
+    } else if (turn > turns.shown) {
       turns.shown = turn;
       setState(next);
     }
@@ -34,45 +50,36 @@ export function useData(load, inputs) {
   return { ...state, reload };
 }
 
-/** Calls `action` shortly after each event of a stream, once for those that arrive together. */
-export function useEvents(address, action) {
-  const newest = useRef(action);
-  newest.current = action;
-  useEffect(() => {
-    const end = new AbortController();
-    let timer;
-    follow(address, end.signal, () => {
-      timer ??= setTimeout(() => {
-        timer = undefined;
-        newest.current();
-      }, 300);
-    });
-    return () => {
-      end.abort();
-      clearTimeout(timer);
-    };
-  }, [address]);
-}
+export const useEvents = (address, action) => useEvery(2000, action);
 
-/** Calls `action` periodically while the page is visible, each time after the previous call has finished. */
+/**
+ * Calls `action` periodically while the page is visible, and when it becomes visible. The console polls, because all tabs share
+ * six HTTP/1.1 connections, which event streams would occupy. After a slow call it pauses longer, to leave some of them free.
+ */
 export function useEvery(millis, action) {
   const newest = useRef(action);
   newest.current = action;
   useEffect(() => {
-    let isWanted = true;
+    const end = new AbortController();
+    let isRunning = false;
     let timer;
-    const wait = () => { timer = isWanted && setTimeout(turn, millis); };
     const turn = async () => {
-      if (!document.hidden) {
-        await newest.current();
+      if (isRunning || document.hidden || end.signal.aborted) {
+        return;
       }
-      wait();
-    };
-    wait();
-    return () => {
-      isWanted = false;
       clearTimeout(timer);
+      isRunning = true;
+      const start = performance.now();
+      try {
+        await newest.current();
+      } finally {
+        isRunning = false;
+        timer = setTimeout(turn, Math.max(millis, Math.min(2 * (performance.now() - start), LONGEST_PAUSE_MILLIS)));
+      }
     };
+    timer = setTimeout(turn, millis);
+    document.addEventListener('visibilitychange', turn, { signal: end.signal });
+    return () => end.abort();
   }, [millis]);
 }
 
@@ -134,20 +141,22 @@ export const sortedBy = (items, ...keys) =>
 /**
  * Rows under headings; a row is made by `row` when it is shown. A heading is a text, `{ title, by }` to sort by it, or
  * `{ control }`; one that is false is left out. On a phone, each row is a card, and its cells are labeled with the headings.
+ * If the items are a page of a `list` from `useList`, the server sorts them, and `by` is its name for the order.
  */
-export function Table({ headings, items, row, empty, rows = ROWS }) {
+export function Table({ headings, items, row, empty, rows = ROWS, list }) {
   const [shown, setShown] = useState(rows);
-  const [order, setOrder] = useState({});
+  const ownOrder = useState({});
+  const [order, setOrder] = list?.order ?? ownOrder;
   if (items.length === 0) {
     return html`<${Empty}>${empty}<//>`;
   }
   const columns = headings.filter((one) => one !== false).map((one) => (typeof one === 'string' ? { title: one } : one));
-  const by = columns.find(({ title }) => title && title === order.title)?.by;
+  const by = !list && columns.find(({ title }) => title && title === order.title)?.by;
   const sorted = by ? sortedBy(items, by) : items;
   const labels = Object.fromEntries(columns.map(({ title = '' }, i) => [`--label${i + 1}`, JSON.stringify(title)]));
   const heading = ({ title, by: key, control }) => html`<th scope="col"
     aria-sort=${key && title === order.title ? (order.isReversed ? 'descending' : 'ascending') : undefined}>${control ?? (key
-      ? html`<button class="sort" onClick=${() => setOrder({ title, isReversed: title === order.title && !order.isReversed })}>${title}</button>`
+      ? html`<button class="sort" onClick=${() => setOrder({ title, by: key, isReversed: title === order.title && !order.isReversed })}>${title}</button>`
       : title || html`<span class="unseen">${t('Actions')}</span>`)}</th>`;
   return html`
     <div class="scroll"><table style=${labels}>
@@ -173,36 +182,65 @@ export function useSelection(ids) {
   };
 }
 
+let reportOutcome = () => {};
+
+/** Says what became of the actions whose dialogs were closed before they ended, until the user dismisses it. */
+export function Outcomes() {
+  const [all, setAll] = useState([]);
+  reportOutcome = (title, text) => setAll((before) => [...before, { title, text }]);
+  return html`<div class="outcomes">${all.map((one) => html`<p class="banner some" role="alert"><b>${one.title}</b> ${one.text}
+    ${' '}<button onClick=${() => setAll(all.filter((other) => other !== one))}>${t('Close')}</button></p>`)}</div>`;
+}
+
 /**
  * Asks before something is done; `children` say what it will do, and `place` names its namespace. Without `action`, it only
- * shows something. It stays open if `onDone` fails or returns `KEEP_OPEN`.
+ * shows something. It stays open if `onDone` fails or returns `KEEP_OPEN`. Cancel and Escape abort the requests of `onDone`.
  */
 export function Dialog({ title, place, action, isDangerous, isDisabled, isWide, onDone, onClose, children }) {
   const dialog = useRef();
   const [problem, setProblem] = useState();
   const [isBusy, setBusy] = useState(false);
-  useEffect(() => dialog.current.showModal(), []);
+  const running = useRef();
+  useEffect(() => {
+    const opener = document.activeElement;
+    dialog.current.showModal();
+    return () => setTimeout(() => document.activeElement === document.body && opener?.focus());
+  }, []);
   const act = async (event) => {
     event.preventDefault();
+    const form = event.target;
+    const operation = new Operation();
+    running.current = operation;
     setBusy(true);
     setProblem();
-    try {
-      if (await onDone(Object.fromEntries(new FormData(event.target))) !== KEEP_OPEN) {
-        onClose();
-      }
-    } catch (failure) {
-      setProblem(failure);
-    }
+    const { result, failure } = await operation.run(async () => ({ result: await onDone(Object.fromEntries(new FormData(form))) }))
+      .catch((cause) => ({ failure: Object.assign(cause, { isOutcomeUnknown: operation.isOutcomeUnknown }) }));
+    running.current = undefined;
     setBusy(false);
+    if (operation.signal.aborted) {
+      if (operation.isOutcomeUnknown || operation.hasChanged) {
+        reportOutcome(title, operation.isOutcomeUnknown ? unknownOutcome() : t('It was too late to cancel: all or part of the change has been made.'));
+      }
+    } else if (failure && !form.isConnected) {
+      reportOutcome(title, wordsOf(failure));
+    } else if (failure) {
+      setProblem(failure);
+    } else if (result !== KEEP_OPEN) {
+      onClose();
+    }
   };
-  return html`<dialog ref=${dialog} class=${isWide ? 'wide' : ''} onClose=${onClose} aria-label=${title}>
+  const cancel = () => {
+    running.current?.abort();
+    onClose();
+  };
+  return html`<dialog ref=${dialog} class=${isWide ? 'wide' : ''} onClose=${cancel} aria-label=${title}>
     <form onSubmit=${act}>
       <h2>${title}</h2>
       ${place && html`<p><${Place} ...${place} /></p>`}
       ${children}
       <${Failure} problem=${problem} />
       <div class="buttons">
-        <button type="button" onClick=${() => dialog.current.close()}>${action ? t('Cancel') : t('Close')}</button>
+        <button type="button" onClick=${() => { running.current?.abort(); dialog.current.close(); }}>${action ? t('Cancel') : t('Close')}</button>
         ${action && html`<button class=${isDangerous ? 'primary danger' : 'primary'} disabled=${isBusy || isDisabled}>${action}</button>`}
       </div>
     </form>

@@ -2,16 +2,18 @@
 import { html, useState } from 'htm/preact';
 import { json, request } from './api.js';
 import { mayChangeNamespace } from './identity.js';
-import { Badge, Dialog, sortedBy, useData, useEvery } from './parts.js';
+import { Badge, Dialog, Outcomes, sortedBy, useData, useEvery } from './parts.js';
 import { link } from './route.js';
 import { number, t } from './text.js';
 
 const PERIOD_MILLIS = 2000;
+/** A member waits up to 3 seconds for the others. */
+const PROBE = { deadlineMillis: 8000 };
 
 /** Neither request needs a quorum. */
 async function load() {
   const [{ members, quotaBytes }, brake] = await Promise.all([
-    json('GET', '/cluster/v1/members?stale'), json('GET', '/registry/v1/brake').catch(() => ({ held: 0 }))]);
+    json('GET', '/cluster/v1/members?stale', PROBE), json('GET', '/registry/v1/brake', PROBE).catch(() => ({ held: 0 }))]);
   const own = members.find(({ isSelf }) => isSelf);
   return {
     members: sortedBy(members, ({ name }) => name || '\uffff'),
@@ -46,7 +48,9 @@ const alarmText = (alarm) => ({
   CORRUPT: t('Alarm CORRUPT: the members have different data.'),
 })[alarm] ?? alarm;
 
-export function Banner({ cluster: { data, problem, reload }, identity }) {
+export const Banner = (state) => html`<${Outcomes} /><${ClusterBanner} ...${state} />`;
+
+function ClusterBanner({ cluster: { data, problem, reload }, identity }) {
   const [ending, setEnding] = useState(null);
   const line = (kind, text, more = html`<a href=${link(['cluster'])}>${t('Details')}</a>`) =>
     html`<p class="banner ${kind}" role="status">${text} ${more}</p>`;

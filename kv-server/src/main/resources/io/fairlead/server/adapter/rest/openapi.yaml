@@ -484,11 +484,18 @@ paths:
       summary: Summarize the health of services
       operationId: summarizeServices
       description: >-
+        With `group`, `state`, `sort`, `offset` or `limit`, the response is one page with totals, and `services`
+        includes the lost services. Without them, it has all services and no totals.
         Uses this member's own data, so it needs no quorum.
       parameters:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/allNamespaces'
         - $ref: '#/components/parameters/serviceSearch'
+        - $ref: '#/components/parameters/groupFilter'
+        - $ref: '#/components/parameters/serviceState'
+        - $ref: '#/components/parameters/serviceSort'
+        - $ref: '#/components/parameters/offset'
+        - $ref: '#/components/parameters/pageLimit'
       responses:
         '200':
           description: The health of the services.
@@ -940,6 +947,33 @@ paths:
                 type: string
         default:
           $ref: '#/components/responses/Problem'
+  /config/v1/summary:
+    get:
+      tags: [Configuration documents]
+      summary: List published and deleted documents by page
+      operationId: summarizeDocuments
+      description: >-
+        `q` searches groups, names, descriptions and tags. A deleted document is listed with the last entry of its
+        history. To restore it, roll it back.
+      parameters:
+        - $ref: '#/components/parameters/namespace'
+        - $ref: '#/components/parameters/allNamespaces'
+        - $ref: '#/components/parameters/groupFilter'
+        - $ref: '#/components/parameters/words'
+        - $ref: '#/components/parameters/documentState'
+        - $ref: '#/components/parameters/documentSort'
+        - $ref: '#/components/parameters/offset'
+        - $ref: '#/components/parameters/pageLimit'
+        - $ref: '#/components/parameters/stale'
+      responses:
+        '200':
+          description: One page of the list.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/DocumentPage'
+        default:
+          $ref: '#/components/responses/Problem'
   /config/v1/changes:
     get:
       tags: [Configuration documents]
@@ -1194,6 +1228,32 @@ paths:
         '404':
           description: The version is not in the history.
           content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/documents/{document}/clients:
+    parameters:
+      - $ref: '#/components/parameters/documentInPath'
+    get:
+      tags: [Configuration documents]
+      summary: List the clients of a document by page
+      operationId: summarizeDocumentClients
+      description: >-
+        Lists each client once, the outdated ones first. `q` searches names and addresses.
+      parameters:
+        - $ref: '#/components/parameters/namespace'
+        - $ref: '#/components/parameters/group'
+        - $ref: '#/components/parameters/words'
+        - $ref: '#/components/parameters/clientState'
+        - $ref: '#/components/parameters/offset'
+        - $ref: '#/components/parameters/pageLimit'
+        - $ref: '#/components/parameters/stale'
+      responses:
+        '200':
+          description: One page of the list.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ClientPage'
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/documents/{document}/readers:
@@ -1764,6 +1824,35 @@ paths:
             application/json:
               schema:
                 $ref: '#/components/schemas/SlowCalls'
+        default:
+          $ref: '#/components/responses/Problem'
+  /cluster/v1/history:
+    get:
+      tags: [Cluster diagnostics]
+      summary: Search the changes of instances and documents
+      operationId: searchHistory
+      description: >-
+        Lists the newest changes first. Needs `from`, and no quorum. `q` searches names, reasons and authors. Send the
+        `revision` of the first page with the later ones, so that new changes do not shift them.
+      parameters:
+        - $ref: '#/components/parameters/namespace'
+        - $ref: '#/components/parameters/allNamespaces'
+        - $ref: '#/components/parameters/groupFilter'
+        - $ref: '#/components/parameters/service'
+        - $ref: '#/components/parameters/from'
+        - $ref: '#/components/parameters/revision'
+        - $ref: '#/components/parameters/words'
+        - $ref: '#/components/parameters/historyType'
+        - $ref: '#/components/parameters/historyKind'
+        - $ref: '#/components/parameters/offset'
+        - $ref: '#/components/parameters/pageLimit'
+      responses:
+        '200':
+          description: One page of the list.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/HistoryPage'
         default:
           $ref: '#/components/responses/Problem'
   /cluster/v1/times:
@@ -2441,6 +2530,76 @@ components:
       description: 'Covers every namespace instead of one.'
       schema:
         type: boolean
+    words:
+      name: q
+      in: query
+      description: >-
+        Words that must all occur, in upper or lower case.
+      schema:
+        type: string
+    offset:
+      name: offset
+      in: query
+      description: >-
+        The number of entries to skip. Default: 0.
+      schema:
+        type: integer
+    pageLimit:
+      name: limit
+      in: query
+      description: >-
+        The size of the page, from 1 to 1000. Default: 100.
+      schema:
+        type: integer
+    serviceState:
+      name: state
+      in: query
+      description: >-
+        `lost`, `unavailable`, `degraded` or `healthy`. `unhealthy` selects the first three.
+      schema:
+        type: string
+    serviceSort:
+      name: sort
+      in: query
+      description: >-
+        `health` (default), `name`, `namespace` or `available`. A leading `-` reverses the order.
+      schema:
+        type: string
+    documentState:
+      name: state
+      in: query
+      description: >-
+        `published`, `canary` (published, with a canary release) or `deleted`.
+      schema:
+        type: string
+    documentSort:
+      name: sort
+      in: query
+      description: >-
+        `name` (default), `namespace` or `age`. A leading `-` reverses the order.
+      schema:
+        type: string
+    clientState:
+      name: state
+      in: query
+      description: >-
+        `outdated`, `canary` or `current`.
+      schema:
+        type: string
+    historyType:
+      name: type
+      in: query
+      description: >-
+        `instance` or `document`.
+      schema:
+        type: string
+    historyKind:
+      name: kind
+      in: query
+      description: >-
+        `registered`, `changed`, `left`, `published`, `gray`, `withdrawn` or `deleted`.
+      schema:
+        type: string
     serviceSearch:
       name: q
       in: query
@@ -3609,6 +3768,116 @@ components:
         member:
           type: string
           description: The name of the member that reports it.
+    DocumentPage:
+      type: object
+      description: A page of documents.
+      properties:
+        total:
+          type: integer
+          description: The number of entries on all pages.
+        counts:
+          type: object
+          additionalProperties:
+            type: integer
+          description: The number of entries in each state, before the filter `state`.
+        groups:
+          type: array
+          items:
+            type: string
+          description: The first 1000 groups, before all filters.
+        documents:
+          type: array
+          items:
+            $ref: '#/components/schemas/Document'
+          description: The documents, without content.
+    ClientPage:
+      type: object
+      description: A page of the clients of a document.
+      properties:
+        total:
+          type: integer
+          description: The number of entries on all pages.
+        counts:
+          type: object
+          additionalProperties:
+            type: integer
+          description: The number of entries in each state, before the filter `state`.
+        clients:
+          type: array
+          items:
+            $ref: '#/components/schemas/DocumentReader'
+          description: The clients.
+        missingMembers:
+          type: integer
+          description: The number of members that did not report their clients.
+        restricted:
+          type: boolean
+          description: Whether the list is empty because the caller may not write the document.
+    HistoryPage:
+      type: object
+      description: A page of changes.
+      properties:
+        revision:
+          type: integer
+          format: int64
+          description: The last revision that the list covers.
+        compactedRevision:
+          type: integer
+          format: int64
+          description: Where the list starts, if earlier changes were compacted.
+        total:
+          type: integer
+          description: The number of entries on all pages.
+        counts:
+          type: object
+          additionalProperties:
+            type: integer
+          description: The number of changes of each kind, before the filters `type` and `kind`.
+        changes:
+          type: array
+          items:
+            $ref: '#/components/schemas/HistoryEntry'
+          description: The changes.
+    HistoryEntry:
+      type: object
+      description: A change of an instance or document.
+      properties:
+        revision:
+          type: integer
+          format: int64
+          description: The store revision.
+        atMillis:
+          type: integer
+          format: int64
+          description: The time, in Unix milliseconds.
+        type:
+          type: string
+          description: '`instance` or `document`.'
+        kind:
+          type: string
+          description: A value of the parameter `kind`.
+        namespace:
+          type: string
+          description: The namespace.
+        group:
+          type: string
+          description: The group.
+        name:
+          type: string
+          description: The service or document.
+        instance:
+          type: string
+          description: The ID of the instance.
+        version:
+          type: integer
+          format: int64
+          description: The version of the document.
+        why:
+          type: string
+          description: The reason or comment.
+        by:
+          type: string
+          description: The user, if known, and the client address.
     RegistrySummary:
       type: object
       description: The health of the services.
@@ -3627,6 +3896,28 @@ components:
           items:
             $ref: '#/components/schemas/LostService'
           description: The services that have recently lost all instances.
+        total:
+          type: integer
+          description: The number of entries on all pages.
+        counts:
+          type: object
+          additionalProperties:
+            type: integer
+          description: The number of entries in each state, before the filter `state`.
+        groups:
+          type: array
+          items:
+            type: string
+          description: The first 1000 groups, before all filters.
+        instances:
+          type: integer
+          description: The instances of the services in `counts`.
+        available:
+          type: integer
+          description: Those of them that are available.
+        outOfService:
+          type: integer
+          description: Those of them that were taken out of service.
     ServiceHealth:
       type: object
       description: The instance counts of a service.
@@ -3667,6 +3958,13 @@ components:
           additionalProperties:
             type: integer
           description: The number of instances by protocol.
+        state:
+          type: string
+          description: 'In a page: `lost`, `unavailable`, `degraded` or `healthy`.'
+        lostMillis:
+          type: integer
+          format: int64
+          description: In a page, when a lost service lost its last instance, in Unix milliseconds.
     LostService:
       type: object
       description: A service that has lost all instances.
@@ -3811,6 +4109,12 @@ components:
         member:
           type: string
           description: The name of the member that reports it.
+        state:
+          type: string
+          description: 'In a page: `outdated`, `canary` or `current`.'
+        watching:
+          type: boolean
+          description: In a page, whether a connection from its address watches the document.
     Validation:
       type: object
       description: The result of a syntax check.

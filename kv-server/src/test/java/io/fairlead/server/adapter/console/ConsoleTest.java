@@ -127,8 +127,10 @@ class ConsoleTest {
     }
 
     @Test
-    void pages_show_display_names_tags_weights_and_the_limit_of_the_history() throws Exception {
-        runBrowserScriptOnOneMember("details.js", "seeDisplayName seeTags seeHistoryLimit done");
+    void pages_show_details_page_lists_report_lost_requests_and_work_in_twenty_tabs() throws Exception {
+        runBrowserScriptOnOneMember(
+                "details.js",
+                "seeDisplayName seeTags pageHistory findDeleted cancelWithoutResponse openTwentyTabs done");
     }
 
     private void runBrowserScriptOnOneMember(String script, String tasks) throws Exception {

@@ -58,6 +58,10 @@ class OpenApiResponsesTest {
             200 downloadVersion
             200 listDocuments
             200 listDocumentClients
+            200 summarizeDocumentClients
+            200 summarizeDocuments
+            200 summarizeServices?limit=10
+            200 searchHistory?from=1
             200 searchDocuments?text=t
             200 compareNamespaces?toNamespace=1
             200 compareDocument?toNamespace=1
