@@ -36,6 +36,7 @@ import io.fairlead.server.service.healthcheck.TaskStatistics;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.SelfPreservation;
+import io.fairlead.server.service.secrets.KeyFile;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -118,6 +119,7 @@ final class SimulatedServer {
         new ConsulRoutes(registry, replica, worker, ConsulRules.DEFAULTS).addTo(routes);
         new NacosAdapter(replica, registry, new ConfigCenter(replica, false), worker)
                 .addTo(
+                        KeyFile.NONE,
                         new Rpcs(),
                         routes,
                         new Authenticator(replica, tokens, new PasswordHasher(BCRYPT_COST)),

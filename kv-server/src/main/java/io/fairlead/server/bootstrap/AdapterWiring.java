@@ -6,6 +6,7 @@ import io.fairlead.server.Version;
 import io.fairlead.server.adapter.AdapterModules;
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterModule;
+import io.fairlead.server.adapter.springconfig.SecretOptions;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.members.PeerFanOut;
 import io.fairlead.server.members.PeerHttpHandler;
@@ -19,6 +20,7 @@ import io.fairlead.server.service.healthcheck.MemberPorts;
 import io.fairlead.server.service.healthcheck.ProbeAddressFilter;
 import io.fairlead.server.service.healthcheck.RegistryServices;
 import io.fairlead.server.service.healthcheck.TaskStatistics;
+import io.fairlead.server.service.secrets.KeyFile;
 import io.fairlead.server.tls.TlsPort;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Clock;
@@ -77,6 +79,7 @@ final class AdapterWiring {
                 probeStatistics);
         startup.addBackgroundTask(registryServices::close);
         ConfigCenter configCenter = new ConfigCenter(replica, config.rules().compactsAtQuota());
+        KeyFile keyFile = SecretOptions.open(AdapterContext.optionsOf(config));
         WebRoutes routes = new WebRoutes();
         for (AdapterModule module : AdapterModules.ALL) {
             module.start(new AdapterContext(
@@ -85,6 +88,7 @@ final class AdapterWiring {
                     authenticator,
                     registryServices.registry(),
                     configCenter,
+                    keyFile,
                     registryServices.worker(),
                     clock,
                     peers,

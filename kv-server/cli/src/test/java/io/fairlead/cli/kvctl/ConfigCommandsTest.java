@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,6 +76,42 @@ class ConfigCommandsTest {
             assertThat(runKvctl(member, "config get a.yml -n prod").out()).isEqualTo("pool: 10\n");
             assertThat(runKvctl(member, "config history a.yml -n prod").out())
                     .contains("rolled back to version 1", "deleted", "canary for label blue");
+        }
+    }
+
+    @Test
+    void changes_are_merged_or_conflict_and_no_diff_shows_a_password(@TempDir Path directory) throws IOException {
+        try (TestMember member = new TestMember()) {
+            HttpTester http = new HttpTester(member.port());
+            String path = "/config/v1/documents/a.yml";
+            http.send("PUT", path, "pool: 1\npassword: hidden1\n");
+            http.send("PUT", path + "/gray?label=a", "pool: 9\npassword: hidden1\n");
+            http.send("PUT", path, "pool: 1\npassword: hidden2\n");
+            Path file = Files.writeString(directory.resolve("a.yml"), "pool: 2\npassword: hidden1\n");
+            for (String command : List.of(
+                    "diff a.yml",
+                    "put --base 1 " + file,
+                    "canary show a.yml",
+                    "rollback a.yml --to 1 --dry-run",
+                    "compare a.yml --to-namespace b",
+                    "secrets a.yml",
+                    "canary promote a.yml --yes")) {
+                assertThat(runKvctl(member, "config " + command).out())
+                        .as(command)
+                        .contains("password: ********")
+                        .doesNotContain("hidden");
+            }
+            assertThat(http.send("GET", path).body()).isEqualTo("pool: 2\npassword: hidden2\n");
+            assertThat(runKvctl(member, "config canary promote a.yml --yes").out())
+                    .contains("+<<<<<<< yours\n+pool: 9");
+
+            Map<String, String> editor =
+                    Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + member.port(), "EDITOR", "sed -i '/^<</d;/^==/,/^>>/d'");
+            assertThat(CommandRun.runKvctl(editor, "", "config", "canary", "edit", "a.yml", "--yes")
+                            .err())
+                    .isEmpty();
+            runKvctl(member, "config canary promote a.yml --yes");
+            assertThat(http.send("GET", path).body()).isEqualTo("pool: 9\npassword: hidden2\n");
         }
     }
 

@@ -15,6 +15,7 @@ import io.fairlead.server.service.environment.DocumentTransfer;
 import io.fairlead.server.service.environment.NamespaceStore;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.release.ReleaseService;
+import io.fairlead.server.service.secrets.KeyFile;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -52,14 +53,14 @@ public final class NacosAdapter {
     }
 
     /** Adds the RPCs and routes; {@code tokenTtl} is the lifetime of an access token. */
-    public void addTo(Rpcs rpcs, WebRoutes routes, Authenticator authenticator, Duration tokenTtl) {
+    public void addTo(KeyFile keyFile, Rpcs rpcs, WebRoutes routes, Authenticator authenticator, Duration tokenTtl) {
         BasicAuthenticator passwords = new BasicAuthenticator(authenticator);
         grpcService.addTo(rpcs, passwords);
         NacosHttpApi api = new NacosHttpApi(routes, passwords, access, Need.USER);
         api.claimPaths();
         ConfigCenter center = documents.center();
         NacosTransferRoutes transfers = new NacosTransferRoutes(
-                new DocumentTransfer(replica, center, new ReleaseService(replica, catalog.registry(), center)),
+                new DocumentTransfer(replica, center, new ReleaseService(replica, catalog.registry(), center), keyFile),
                 new DocumentScanner(replica),
                 documents);
         transfers.addTo(routes);

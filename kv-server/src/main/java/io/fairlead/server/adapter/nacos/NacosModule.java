@@ -55,6 +55,7 @@ public final class NacosModule implements AdapterModule {
         NacosAdapter adapter =
                 new NacosAdapter(context.replica(), context.registry(), context.configCenter(), context.worker());
         adapter.addTo(
+                context.keyFile(),
                 context.rpcs(),
                 context.routes(),
                 context.authenticator(),

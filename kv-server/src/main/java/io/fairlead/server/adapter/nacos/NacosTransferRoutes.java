@@ -169,6 +169,10 @@ record NacosTransferRoutes(DocumentTransfer transfer, DocumentScanner scanner, N
         refused.forEach(step -> named.addObject()
                 .put("dataId", step.id().name())
                 .put("group", step.id().group()));
+        report.steps()
+                .forEach(step -> step.notes()
+                        .forEach(note ->
+                                result.withArray("warnings").add(step.id().path() + ": " + note)));
         if (!report.ignored().isEmpty()) {
             ArrayNode files =
                     result.put("unrecognizedCount", report.ignored().size()).putArray("unrecognizedData");

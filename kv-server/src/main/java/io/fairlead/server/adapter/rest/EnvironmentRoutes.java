@@ -47,7 +47,7 @@ record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
     static final List<String> LISTS = List.of("label", "address", "tags", "document");
 
     private static final String ROOT = "/config/v1";
-    private static final String TRANSFER = " policy apply plan comment";
+    private static final String TRANSFER = " policy apply plan comment diff";
     private static final String TWO_SCOPES = "namespace group toNamespace toGroup";
 
     void addTo(WebRoutes routes) {
@@ -56,7 +56,8 @@ record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
                 .add("POST", ROOT + "/import", accepting("namespace group" + TRANSFER, this::importArchive));
         routes.add("POST", ROOT + "/clone", accepting(TWO_SCOPES + " document" + TRANSFER, this::copy));
         routes.add("GET", ROOT + "/compare", accepting(TWO_SCOPES, this::compare));
-        routes.add("GET", ROOT + "/documents/{document}/compare", accepting(TWO_SCOPES, this::compareDocument));
+        routes.add(
+                "GET", ROOT + "/documents/{document}/compare", accepting(TWO_SCOPES + " mask", this::compareDocument));
         routes.add("GET", ROOT + "/search", accepting("namespace group allNamespaces text tags", this::search));
     }
 
@@ -97,7 +98,8 @@ record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
                 query.find("policy").map(Policy::parse).orElse(Policy.ABORT),
                 query.isEnabled("apply"),
                 query.find("plan").orElse(""),
-                query.find("comment").orElse(defaultComment));
+                query.find("comment").orElse(defaultComment),
+                query.isEnabled("diff"));
     }
 
     private MemoryBudget memory() {
@@ -198,7 +200,7 @@ record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
             counts.put(label(outcome), report.with(outcome).size());
         }
         JsonStream lists = JsonStream.text(head)
-                .add("documents", report::steps, EnvironmentRoutes::toJson)
+                .add("documents", report::steps, step -> toJson(step, report))
                 .add("ignored", report::ignored, TextNode::valueOf);
         return CostlyWork.render(
                 memory(),
@@ -210,8 +212,11 @@ record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
         return outcome.name().toLowerCase(Locale.ROOT);
     }
 
-    private static ObjectNode toJson(Step step) {
+    private static ObjectNode toJson(Step step, TransferReport report) {
         ObjectNode json = ConfigJson.of(step.id()).put("outcome", label(step.outcome()));
+        if (report.diffs().containsKey(step.id())) {
+            json.put("diff", report.diffs().get(step.id()));
+        }
         if (!step.differences().isEmpty()) {
             json.set("differences", ConfigJson.array(step.differences()));
         }
@@ -253,7 +258,8 @@ record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
                 target(request, new DocumentScope(id.namespace(), Optional.of(id.group()), Optional.empty()));
         return transfer.center()
                 .read(request.caller(), List.of(target.place(id), id))
-                .thenCompose(both -> scanner.diff(both.get(0), both.get(1)))
+                .thenCompose(both ->
+                        scanner.diff(both.get(0), both.get(1), request.query().isEnabled("mask")))
                 .thenApply(diff -> WebResponse.of(200, "text/x-diff; charset=utf-8", HttpBody.of(diff)));
     }
 

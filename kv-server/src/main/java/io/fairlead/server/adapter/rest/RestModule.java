@@ -57,7 +57,7 @@ public final class RestModule implements AdapterModule {
         new ConfigRoutes(context.configCenter(), context.replica()).addTo(routes);
         ReleaseService releases = new ReleaseService(context.replica(), context.registry(), context.configCenter());
         new EnvironmentRoutes(
-                        new DocumentTransfer(context.replica(), context.configCenter(), releases),
+                        new DocumentTransfer(context.replica(), context.configCenter(), releases, context.keyFile()),
                         new DocumentScanner(context.replica()))
                 .addTo(routes);
         new NamespaceRoutes(

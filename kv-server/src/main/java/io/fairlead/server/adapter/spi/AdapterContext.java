@@ -12,6 +12,7 @@ import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Rpcs;
 import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.registry.Registry;
+import io.fairlead.server.service.secrets.KeyFile;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Clock;
 
@@ -23,6 +24,7 @@ import java.time.Clock;
  * @param authenticator checks passwords
  * @param registry the service registry
  * @param configCenter the configuration documents
+ * @param keyFile the keys for encrypted values in documents
  * @param worker the thread for timers and notifications that the registry and the adapters share; it must not block
  * @param clock the wall clock
  * @param peers sends requests to all members
@@ -39,6 +41,7 @@ public record AdapterContext(
         Authenticator authenticator,
         Registry registry,
         ConfigCenter configCenter,
+        KeyFile keyFile,
         Worker worker,
         Clock clock,
         PeerFanOut peers,

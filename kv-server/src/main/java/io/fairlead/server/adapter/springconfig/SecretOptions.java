@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 
 /** The options for encrypted values. */
-final class SecretOptions {
+public final class SecretOptions {
     private static final Option KEY_FILE = Option.of(
             "encrypt-key-file",
             ValueType.TEXT,
@@ -39,7 +39,8 @@ final class SecretOptions {
         }
     }
 
-    static KeyFile open(OptionValues values) {
+    /** Opens the key file, which all adapters share. */
+    public static KeyFile open(OptionValues values) {
         String path = values.text(KEY_FILE);
         return path.isEmpty()
                 ? KeyFile.NONE

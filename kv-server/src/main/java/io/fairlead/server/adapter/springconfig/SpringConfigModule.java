@@ -35,7 +35,7 @@ public final class SpringConfigModule implements AdapterModule {
 
     @Override
     public void start(AdapterContext context) {
-        KeyFile keyFile = SecretOptions.open(context.options());
+        KeyFile keyFile = context.keyFile();
         WebRoutes routes =
                 context.routes().withStaleReads(context.replica().staleReads().defaultMaxAge());
         new SecretRoutes(new SecretService(context.replica(), context.configCenter(), keyFile)).addTo(routes);

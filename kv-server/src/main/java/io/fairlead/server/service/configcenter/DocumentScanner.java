@@ -104,14 +104,16 @@ public record DocumentScanner(Replica replica) {
     }
 
     /** Returns the unified diff of two documents; one that is not published counts as empty. */
-    public CompletionStage<String> diff(DocumentSnapshot from, DocumentSnapshot to) {
+    public CompletionStage<String> diff(DocumentSnapshot from, DocumentSnapshot to, boolean masks) {
         if (!from.isPublished() && !to.isPublished()) {
             throw ConfigException.notFound(from.id());
         }
         return CostlyWork.runCharged(
                 replica.memory(),
                 from.heapBytes() + to.heapBytes(),
-                () -> TextDiff.of(label(from), content(from), label(to), content(to)));
+                () -> masks
+                        ? TextDiff.masked(label(from), content(from), label(to), content(to))
+                        : TextDiff.of(label(from), content(from), label(to), content(to)));
     }
 
     private static String label(DocumentSnapshot one) {

@@ -62,9 +62,32 @@ public final class SecretMask {
     /** Returns a text with the same number of lines, each ending in a line feed, without its secrets. */
     public static String apply(String text) {
         SecretMask mask = new SecretMask();
+        SecretMask beforeConflict = null;
         StringBuilder masked = new StringBuilder();
-        text.lines().forEachOrdered(line -> masked.append(mask.next(line)).append('\n'));
+        for (String line : TextDiff.lines(text)) {
+            // Both sides of a conflict continue the lines before it.
+            if (TextMerge.hasMarkers(line)) {
+                beforeConflict = line.startsWith("<") ? mask.copy() : null;
+                masked.append(line);
+            } else if (beforeConflict != null && line.equals("=======")) {
+                mask = beforeConflict;
+                masked.append(line);
+            } else {
+                masked.append(mask.next(line));
+            }
+            masked.append('\n');
+        }
         return masked.toString();
+    }
+
+    private SecretMask copy() {
+        SecretMask copy = new SecretMask();
+        copy.keyIndent = keyIndent;
+        copy.hasNestedKeys = hasNestedKeys;
+        copy.isContinued = isContinued;
+        copy.followsVariableName = followsVariableName;
+        copy.terminator = terminator;
+        return copy;
     }
 
     private String next(String line) {

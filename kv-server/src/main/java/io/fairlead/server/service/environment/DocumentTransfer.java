@@ -9,22 +9,27 @@ import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.server.api.http.BatchedImport;
 import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.WritePlan;
 import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.configcenter.ConfigException;
+import io.fairlead.server.service.configcenter.CostlyWork;
 import io.fairlead.server.service.configcenter.DocumentDraft;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentScanner;
 import io.fairlead.server.service.configcenter.DocumentScope;
 import io.fairlead.server.service.configcenter.DocumentSummary;
 import io.fairlead.server.service.configcenter.EditRequest;
+import io.fairlead.server.service.configcenter.TextDiff;
 import io.fairlead.server.service.environment.TransferOptions.Policy;
 import io.fairlead.server.service.environment.TransferReport.Outcome;
 import io.fairlead.server.service.environment.TransferReport.Step;
 import io.fairlead.server.service.release.Release;
 import io.fairlead.server.service.release.ReleaseService;
+import io.fairlead.server.service.secrets.KeyFile;
+import io.fairlead.server.service.secrets.KeyRing;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -51,8 +56,9 @@ import org.jspecify.annotations.Nullable;
  * @param replica has the store
  * @param center has the documents
  * @param releases writes each batch in one transaction
+ * @param keyFile has the keys with which encrypted values are converted
  */
-public record DocumentTransfer(Replica replica, ConfigCenter center, ReleaseService releases) {
+public record DocumentTransfer(Replica replica, ConfigCenter center, ReleaseService releases, KeyFile keyFile) {
     /** The heap of one batch while it is read, checked and published. */
     private static final long WORKING_BYTES = 2 << 20;
 
@@ -103,6 +109,11 @@ public record DocumentTransfer(Replica replica, ConfigCenter center, ReleaseServ
             Map<DocumentId, DocumentSummary> byCopy)
             implements DocumentSource {
         @Override
+        public DocumentId originOf(IncomingDocument document) {
+            return requireNonNull(byCopy.get(document.id())).id();
+        }
+
+        @Override
         public CompletionStage<List<String>> contents(List<IncomingDocument> batch) {
             return scanner.contents(
                     caller,
@@ -123,7 +134,8 @@ public record DocumentTransfer(Replica replica, ConfigCenter center, ReleaseServ
                     account.reserve(WORKING_BYTES);
                     return opener.apply(account);
                 })
-                .thenCompose(source -> plan(caller, namespace, source, options.policy())
+                .thenComposeAsync(source -> withTargetKeys(caller, source), WorkerPools.RENDER)
+                .thenCompose(source -> plan(caller, namespace, source, options, account)
                         .thenCompose(report -> {
                             if (!options.expectedPlan().isEmpty()
                                     && !options.expectedPlan().equals(report.plan())) {
@@ -138,7 +150,11 @@ public record DocumentTransfer(Replica replica, ConfigCenter center, ReleaseServ
     }
 
     private CompletionStage<TransferReport> plan(
-            Caller caller, String namespace, DocumentSource source, Policy policy) {
+            Caller caller,
+            String namespace,
+            DocumentSource source,
+            TransferOptions options,
+            MemoryBudget.Account account) {
         Set<DocumentId> ids =
                 source.documents().stream().map(IncomingDocument::id).collect(Collectors.toSet());
         TxnRequest.Builder reads = TxnRequest.newBuilder();
@@ -148,19 +164,72 @@ public record DocumentTransfer(Replica replica, ConfigCenter center, ReleaseServ
         return replica.require(caller, Need.of(reads.build()))
                 .thenCompose(allowed ->
                         new DocumentScanner(replica).list(caller, List.of(DocumentScope.of(namespace)), ids::contains))
-                .thenApply(listed -> {
+                .thenCompose(listed -> {
                     Map<DocumentId, DocumentSummary> present =
                             listed.stream().collect(Collectors.toMap(DocumentSummary::id, one -> one));
                     List<Step> steps = new ArrayList<>();
                     PlanDigest digest = new PlanDigest();
                     for (IncomingDocument document : source.documents()) {
-                        Step step = step(document, present.get(document.id()), policy);
+                        Step step = step(document, present.get(document.id()), options.policy());
                         steps.add(step);
                         digest.add(step.id(), step.outcome(), step.targetVersion(), document.md5(), document.type());
                         digest.add(new TreeMap<>(document.details()));
                     }
-                    return new TransferReport(steps, source.ignored(), digest.finish());
+                    CompletionStage<Map<DocumentId, String>> diffs =
+                            options.showsDiffs() ? diffs(caller, source, present, account) : completedFuture(Map.of());
+                    return diffs.thenApply(
+                            found -> new TransferReport(steps, source.ignored(), digest.finish(), found));
                 });
+    }
+
+    private CompletionStage<DocumentSource> withTargetKeys(Caller caller, DocumentSource source) {
+        KeyRing keys = keyFile.keys();
+        return keys.isEmpty()
+                ? completedFuture(source)
+                : ReencryptedSource.open(
+                        source,
+                        keys,
+                        replica.rights(caller).isRoot(),
+                        replica.rights(caller).isAnonymous());
+    }
+
+    static BatchedImport<IncomingDocument> readBatches(List<IncomingDocument> documents) {
+        return new BatchedImport<>(documents, one -> one.id().path(), IncomingDocument::writtenBytes, WORKING_BYTES);
+    }
+
+    /** Compares one document at a time with the version that the plan names, until the report is full. */
+    private CompletionStage<Map<DocumentId, String>> diffs(
+            Caller caller,
+            DocumentSource source,
+            Map<DocumentId, DocumentSummary> present,
+            MemoryBudget.Account account) {
+        Map<DocumentId, String> diffs = new HashMap<>();
+        long maxBytes = account.bytes() + WORKING_BYTES;
+        CompletionStage<?> done = completedFuture(true);
+        for (IncomingDocument document : source.documents()) {
+            DocumentSummary old = present.get(document.id());
+            if (old != null && old.version().md5().equals(document.md5())) {
+                continue;
+            }
+            String name = document.id().path();
+            done = done.thenCompose(any -> account.bytes() > maxBytes
+                            ? completedFuture(
+                                    "The diff of " + name + " is left out, because the preview is too long.\n")
+                            : new DocumentScanner(replica)
+                                    .contents(caller, old == null ? List.of() : List.of(old))
+                                    .thenCombine(
+                                            source.contents(List.of(document)),
+                                            (before, after) -> CostlyWork.run(
+                                                    document.length() + (old == null ? 0L : old.length()),
+                                                    () -> TextDiff.masked(
+                                                            name, String.join("", before), name, after.get(0))))
+                                    .thenCompose(diff -> diff))
+                    .thenAccept(diff -> {
+                        account.reserve(2L * diff.length());
+                        diffs.put(document.id(), diff);
+                    });
+        }
+        return done.thenApply(any -> diffs);
     }
 
     private static Step step(IncomingDocument document, @Nullable DocumentSummary present, Policy policy) {

@@ -11,8 +11,14 @@ import java.util.Arrays;
  * @param applies false for a preview, which writes nothing
  * @param expectedPlan the {@linkplain TransferReport#plan plan} of a preview, which must still hold; empty for any
  * @param comment the reason, stored in the history
+ * @param showsDiffs whether the report has a diff for each document whose content differs
  */
-public record TransferOptions(Policy policy, boolean applies, String expectedPlan, String comment) {
+public record TransferOptions(Policy policy, boolean applies, String expectedPlan, String comment, boolean showsDiffs) {
+    /** Options for a report without diffs. */
+    public TransferOptions(Policy policy, boolean applies, String expectedPlan, String comment) {
+        this(policy, applies, expectedPlan, comment, false);
+    }
+
     /** Checks the length of the comment. */
     public TransferOptions {
         ConfigLimits.COMMENT.check(comment.length());

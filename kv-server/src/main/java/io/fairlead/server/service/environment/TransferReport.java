@@ -2,6 +2,7 @@ package io.fairlead.server.service.environment;
 
 import io.fairlead.server.service.configcenter.DocumentId;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What an import or a clone did, or would do.
@@ -9,8 +10,9 @@ import java.util.List;
  * @param steps one for each document of the source
  * @param ignored the files of an archive that are not imported, each with the reason
  * @param plan a digest of the source and of what happens to the target
+ * @param diffs the unified diffs, with secrets masked, if they were requested
  */
-public record TransferReport(List<Step> steps, List<String> ignored, String plan) {
+public record TransferReport(List<Step> steps, List<String> ignored, String plan, Map<DocumentId, String> diffs) {
     /** What happens to a document. */
     public enum Outcome {
         /** The target does not have it. */

@@ -6,9 +6,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Optional;
 import javax.crypto.BadPaddingException;
 import javax.crypto.Cipher;
+import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.IvParameterSpec;
@@ -42,6 +45,30 @@ final class AesKey {
     byte[] encrypt(String text) {
         byte[] vector = new byte[BLOCK_BYTES];
         RANDOM.nextBytes(vector);
+        return encrypt(text, vector);
+    }
+
+    /**
+     * Derives the vector from the old cipher text, so that a preview, its transfer and a repeated transfer give the same
+     * digits. It is unpredictable without this key.
+     */
+    String encryptAgain(String text, String oldDigits) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(key.getEncoded(), mac.getAlgorithm()));
+            return HexFormat.of()
+                    .formatHex(encrypt(
+                            text, Arrays.copyOf(mac.doFinal((oldDigits + " " + text).getBytes(UTF_8)), BLOCK_BYTES)));
+        } catch (GeneralSecurityException e) {
+            throw unsupported(e);
+        }
+    }
+
+    boolean isSameAs(AesKey other) {
+        return key.equals(other.key);
+    }
+
+    private byte[] encrypt(String text, byte[] vector) {
         try {
             byte[] encrypted = cipher(Cipher.ENCRYPT_MODE, vector).doFinal(text.getBytes(UTF_8));
             return ByteBuffer.allocate(BLOCK_BYTES + encrypted.length)

@@ -74,7 +74,7 @@ public final class KeyRing {
         return parts.stream().map(part -> part.replace("(_)", "/")).toList();
     }
 
-    private List<AesKey> keysOf(DocumentId id) {
+    List<AesKey> keysOf(DocumentId id) {
         return sections.stream()
                 .filter(section -> section.covers(id))
                 .findFirst()
@@ -109,12 +109,15 @@ public final class KeyRing {
 
     /** Like {@link #decrypt}, with the keys of all documents. Only for callers who may read all documents. */
     Optional<String> decryptWithAnyKey(String value) {
-        return decrypt(
-                sections.stream().flatMap(section -> section.keys.stream()).toList(), value);
+        return decrypt(allKeys(), value);
+    }
+
+    List<AesKey> allKeys() {
+        return sections.stream().flatMap(section -> section.keys.stream()).toList();
     }
 
     /** A wrong key gives valid UTF-8 about once in a million values, nearly always with control characters. */
-    private static Optional<String> decrypt(List<AesKey> keys, String value) {
+    static Optional<String> decrypt(List<AesKey> keys, String value) {
         byte[] bytes;
         try {
             bytes = HexFormat.of().parseHex(digitsOf(value));

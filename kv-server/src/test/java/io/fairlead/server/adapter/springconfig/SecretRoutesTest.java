@@ -79,6 +79,33 @@ class SecretRoutesTest {
     }
 
     @Test
+    void clone_encrypts_again_only_what_the_keys_of_the_source_decrypt() {
+        String own = post("encrypt", "mine", teams.rootHeader()).body();
+        String foreign =
+                post("encrypt?document=vault", "theirs", teams.rootHeader()).body();
+        teams.sendAsRoot(
+                "PUT",
+                "/config/v1/documents/vaulted.yml?namespace=test",
+                "a: '{cipher}" + own + "'\nb: '{cipher}" + foreign + "'");
+        String clone = "/config/v1/clone?namespace=test&diff=true&toNamespace=";
+
+        HttpResult preview = teams.sendAsRoot("POST", clone + "public", "");
+        assertThat(preview.body()).contains("encrypted again", "copied unchanged", "+a: '{cipher}...'");
+        teams.sendAsRoot(
+                "POST",
+                clone + "public&apply&plan=" + preview.json().path("plan").asText(),
+                "");
+        assertThat(teams.sendAsRoot("GET", "/spring/vaulted/default", "").body())
+                .contains("\"a\":\"mine\"");
+        assertThat(teams.sendAsRoot("POST", clone + "public", "").body()).contains("\"unchanged\":1");
+
+        teams.sendAsRoot("POST", clone + "other&apply", "");
+        assertThat(teams.sendAsRoot("GET", "/config/v1/documents/vaulted.yml?namespace=other", "")
+                        .body())
+                .contains(own, foreign);
+    }
+
+    @Test
     void status_and_errors_match_spring_config_server() {
         assertThat(teams.sendAsRoot("GET", "/spring/encrypt/status", "").body()).isEqualTo("{\"status\":\"OK\"}");
         HttpResult invalid = post("decrypt", "00", teams.rootHeader());

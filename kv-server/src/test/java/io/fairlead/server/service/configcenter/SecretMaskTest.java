@@ -14,6 +14,7 @@ class SecretMaskTest {
                 "password: 'a''XX'",
                 "DB_PASS=XX",
                 "db.password XX",
+                "token: |\n<<<<<<< yours\n  XX\na: 1\n=======\n  XX\n>>>>>>> version 2",
                 "# password: XX",
                 "password=a\\\nXX\\\nXX",
                 "{\"apiKey\":\"a\\\"XX\",\"token\":\"XX\"}",

@@ -32,6 +32,24 @@ class KeyFileTest {
     }
 
     @Test
+    void import_converts_values_only_for_root_and_tells_others_nothing_about_them() {
+        KeyRing keys = KeyRing.parse("shared\n[prod]\nown", new byte[] {1});
+        DocumentId test = new DocumentId("test", "g", "a");
+        String foreign =
+                "{cipher}" + keys.encrypt(new DocumentId("prod", "g", "a"), "x").orElseThrow();
+        String fitting = "{cipher}" + keys.encrypt(test, "x").orElseThrow();
+
+        assertThat(keys.decrypt(
+                        test,
+                        ReencryptedText.of(keys, foreign, null, test, true).text()))
+                .contains("x");
+        assertThat(ReencryptedText.of(keys, foreign, null, test, false))
+                .isEqualTo(new ReencryptedText(
+                        foreign,
+                        ReencryptedText.of(keys, fitting, null, test, false).notes()));
+    }
+
+    @Test
     void values_that_spring_encrypted_are_decrypted() throws IOException {
         KeyRing keys = writeAndOpenKeyFile("\uFEFFold-key\r\n").keys();
         KeyRing salted = KeyRing.parse("clé 密钥", HexFormat.of().parseHex("0a1b2c"));

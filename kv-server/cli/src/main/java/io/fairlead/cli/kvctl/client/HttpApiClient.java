@@ -102,6 +102,20 @@ public final class HttpApiClient {
                 isRepeatable));
     }
 
+    /** Posts a text, with retries, and returns the text of the response. */
+    public String postText(String path, String text) {
+        return send(
+                        new Request(
+                                "POST",
+                                path,
+                                text.getBytes(StandardCharsets.UTF_8),
+                                "text/plain",
+                                config.timeout(),
+                                HttpResponse.BodyHandlers.ofString()),
+                        true)
+                .body();
+    }
+
     /** Posts one batch of binary data, with retries. The timeout is long enough to outlast an election under load. */
     public JsonNode postBytes(String path, byte[] body) {
         Duration timeout = config.timeout().compareTo(BATCH_TIMEOUT) > 0 ? config.timeout() : BATCH_TIMEOUT;

@@ -43,6 +43,12 @@ public final class CanaryCommands {
                     @Nullable List<String> addresses,
             @Option(names = "--percent", paramLabel = "N", description = "This percentage of clients, from 1 to 100.")
                     @Nullable Integer percent,
+            @Option(
+                            names = "--base",
+                            paramLabel = "N",
+                            description =
+                                    "The version that the file started from. Later changes are merged into it; a conflict changes nothing.")
+                    @Nullable Long base,
             @Option(names = "--no-validate", description = "Skip the syntax check.") boolean skipsValidation) {
         if (labels == null && addresses == null && percent == null) {
             throw new CommandException(
@@ -51,7 +57,16 @@ public final class CanaryCommands {
         ObjectNode rule = Json.MAPPER.createObjectNode().put("percent", percent);
         rule.set("labels", Json.MAPPER.valueToTree(labels));
         rule.set("addresses", Json.MAPPER.valueToTree(addresses));
-        change.startCanary(context, file, rule, !skipsValidation);
+        change.startCanary(context, file, rule, base, !skipsValidation);
+    }
+
+    @Command(
+            description = "Opens the canary release in $VISUAL or $EDITOR, and merges later publications into it.",
+            footer = "  kvctl config canary edit orders.yml -n prod")
+    void edit(
+            @Mixin DocumentChange change,
+            @Option(names = "--no-validate", description = "Skip the syntax check.") boolean skipsValidation) {
+        change.edit(context, !skipsValidation, true);
     }
 
     @Command(
@@ -75,7 +90,7 @@ public final class CanaryCommands {
     }
 
     @Command(
-            description = "Publishes the canary release to all clients.",
+            description = "Publishes the canary release to all clients, merged with later publications.",
             footer = "  kvctl config canary promote orders.yml -n prod")
     void promote(@Mixin DocumentChange change) {
         change.promoteCanary(context);

@@ -6,6 +6,7 @@ import io.fairlead.cli.kvctl.client.HttpApiClient;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.output.ConfirmationPrompt;
 import io.fairlead.server.common.Json;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -73,6 +74,11 @@ final class ConfigApi {
     /** Sends a PUT request with retries, which are safe because publishing the same content again changes nothing. */
     JsonNode put(String path, byte[] body) {
         return http.sendWithLongTimeout("PUT", ROOT + path, body, true);
+    }
+
+    /** Sends a POST request that changes nothing, with retries. */
+    JsonNode preview(String path, String text) {
+        return http.sendWithLongTimeout("POST", ROOT + path, text.getBytes(StandardCharsets.UTF_8), true);
     }
 
     String getText(String path) {

@@ -105,7 +105,8 @@ public final class ConfigCommands {
             footer = "  kvctl config get orders.yml -n prod > orders.yml")
     void get(
             @Mixin DocumentRef document,
-            @Option(names = "--version", paramLabel = "N", description = "A version from the history.") @Nullable Long version,
+            @Option(names = "--version", paramLabel = "N", description = "A version from the history.") @Nullable
+                    Long version,
             @Option(names = "--canary", description = "The content of the canary release.") boolean isCanary) {
         document.printContent(context, version, isCanary);
     }
@@ -117,7 +118,7 @@ public final class ConfigCommands {
     void edit(
             @Mixin DocumentChange change,
             @Option(names = "--no-validate", description = "Skip the syntax check.") boolean skipsValidation) {
-        change.edit(context, !skipsValidation);
+        change.edit(context, !skipsValidation, false);
     }
 
     @Command(
@@ -136,8 +137,24 @@ public final class ConfigCommands {
                             names = {"-f", "--file"},
                             paramLabel = "FILE",
                             description = "Compare with this file.")
-                    @Nullable Path file) {
-        document.printDiff(context, from, to, file);
+                    @Nullable Path file,
+            @Option(names = "--show-secrets", description = "Do not mask passwords in the diff.")
+                    boolean showsSecrets) {
+        document.printDiff(context, from, to, file, showsSecrets);
+    }
+
+    @Command(
+            description = "Encrypts a value from standard input with the key of a document, and prints it.",
+            footer = "  kvctl config encrypt orders.yml -n prod < password.txt")
+    void encrypt(@Mixin DocumentRef document) {
+        new DocumentSecrets(context, document).encrypt();
+    }
+
+    @Command(
+            description = "Lists the passwords and other secrets of a document, and whether each is encrypted.",
+            footer = "  kvctl config secrets orders.yml -n prod")
+    void secrets(@Mixin DocumentRef document) {
+        new DocumentSecrets(context, document).list();
     }
 
     @Command(
@@ -262,7 +279,7 @@ public final class ConfigCommands {
         ConfigApi api = new ConfigApi(context);
         api.previewAndApply(
                         "POST",
-                        path + queryParameter("policy", options.policy),
+                        path + queryParameter("policy", options.policy) + "&diff=true",
                         body,
                         options.confirmation,
                         report -> printTransferReport(api, report),
@@ -303,6 +320,10 @@ public final class ConfigCommands {
                         "document",
                         "differences",
                         "notes");
+        rows.stream()
+                .filter(item -> item.path("outcome").asText().matches("changed|conflict"))
+                .flatMap(item -> item.path("diff").asText().lines())
+                .forEach(line -> api.printIfSimpleFormat(replaceControlCharacters(line)));
         report.path("ignored")
                 .forEach(file -> api.printIfSimpleFormat("ignored     " + replaceControlCharacters(file.asText())));
         api.printIfSimpleFormat(OUTCOMES.stream()
@@ -331,11 +352,14 @@ public final class ConfigCommands {
                             description = "One document, which is in DEFAULT_GROUP unless --group is given.")
                     @Nullable String name,
             @Mixin ScopeOptions scope,
-            @Mixin TargetOptions target) {
+            @Mixin TargetOptions target,
+            @Option(names = "--show-secrets", description = "Do not mask passwords in the diff.")
+                    boolean showsSecrets) {
         ConfigApi api = new ConfigApi(context);
         String route = "/compare" + scope.toQueryString() + target.toQueryParameters();
         if (name != null) {
-            api.printDiff(api.getText("/documents/" + AccessApi.encodePathSegment("DOCUMENT", name) + route));
+            api.printDiff(api.getText("/documents/" + AccessApi.encodePathSegment("DOCUMENT", name) + route
+                    + (showsSecrets ? "" : "&mask=true")));
             return;
         }
         JsonNode found = api.get(route);
@@ -360,7 +384,8 @@ public final class ConfigCommands {
                 "  kvctl config search --tag payments -n prod"
             })
     void search(
-            @Parameters(paramLabel = "TEXT", arity = "0..1", description = "The text to look for.") @Nullable String text,
+            @Parameters(paramLabel = "TEXT", arity = "0..1", description = "The text to look for.") @Nullable
+                    String text,
             @Mixin ScopeOptions scope,
             @Option(names = "--tag", paramLabel = "TAG", description = "Only documents with this tag. May be repeated.")
                     @Nullable List<String> tags,

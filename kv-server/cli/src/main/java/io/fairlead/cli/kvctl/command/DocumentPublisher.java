@@ -45,6 +45,13 @@ final class DocumentPublisher {
     @Option(names = "--no-validate", description = "Skip the syntax check.")
     boolean skipsValidation;
 
+    @Option(
+            names = "--base",
+            paramLabel = "N",
+            description =
+                    "The version that the file started from. Later changes are merged into it; a conflict changes nothing.")
+    @Nullable Long base;
+
     /** Reads a file in any charset; {@code charset} is empty to detect it. */
     static String readFile(CommandContext context, Path file, String charset, boolean validates) {
         if (!Files.exists(file) || Files.isDirectory(file)) {
@@ -61,6 +68,15 @@ final class DocumentPublisher {
         String text = readFile(context, file, charset, !skipsValidation);
         ConfigApi api = new ConfigApi(context);
         String document = name == null ? String.valueOf(file.getFileName()) : name;
+        if (base != null) {
+            DocumentChange change = new DocumentChange();
+            change.document.name = document;
+            change.document.location = location;
+            change.confirmation.isConfirmed = true;
+            change.confirmation.comment = comment;
+            change.mergeAndPublish(context, new DocumentChange.Draft(text, type, base, !skipsValidation), null);
+            return;
+        }
         JsonNode published = api.put(
                 "/documents/" + HttpApiClient.urlEncode(document)
                         + location.toQueryString() + "&validate=" + !skipsValidation + queryParameter("type", type)

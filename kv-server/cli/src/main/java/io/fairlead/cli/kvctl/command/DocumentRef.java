@@ -3,9 +3,8 @@ package io.fairlead.cli.kvctl.command;
 import static io.fairlead.cli.kvctl.command.ConfigApi.replaceControlCharacters;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.github.difflib.DiffUtils;
-import com.github.difflib.UnifiedDiffUtils;
 import io.fairlead.cli.kvctl.common.CommandException;
+import io.fairlead.server.service.configcenter.TextDiff;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -115,32 +114,58 @@ final class DocumentRef {
     }
 
     /** Compares two versions, or the published version with a file. */
-    void printDiff(CommandContext context, @Nullable Long from, @Nullable Long to, @Nullable Path file) {
+    void printDiff(
+            CommandContext context, @Nullable Long from, @Nullable Long to, @Nullable Path file, boolean showsSecrets) {
         if (file != null && to != null) {
             throw new CommandException(CommandException.BAD_ARGUMENTS, "use either --to or --file");
         }
         ConfigApi api = new ConfigApi(context);
-        String diff;
+        JsonNode before;
+        String label;
+        String text;
         if (file == null) {
-            diff = api.getText(
-                    requestPath("/diff") + (from == null ? "" : "&from=" + from) + (to == null ? "" : "&to=" + to));
+            long newer = to == null ? publicationBefore(api, Long.MAX_VALUE) : to;
+            before = fetchVersion(api, from == null ? publicationBefore(api, newer) : from);
+            label = name + "\tversion " + newer;
+            text = fetchVersion(api, newer).path("content").asText();
         } else {
-            JsonNode base = from == null ? fetchCurrent(api) : fetchVersion(api, from);
-            diff = unifiedDiff(base, file.toString(), DocumentPublisher.readFile(context, file, "", true));
+            before = from == null ? fetchCurrent(api) : fetchVersion(api, from);
+            label = file.toString();
+            text = DocumentPublisher.readFile(context, file, "", true);
         }
-        api.printDiff(diff);
+        api.printDiff(
+                showsSecrets
+                        ? TextDiff.of(labelOf(before), before.path("content").asText(), label, text)
+                        : unifiedDiff(before, label, text));
     }
 
-    /** Returns the unified diff from a document version to a text, or an empty string if no line differs. */
+    private long publicationBefore(ConfigApi api, long number) {
+        return api.get(requestPath("/history"))
+                .path("versions")
+                .valueStream()
+                .filter(item -> item.path("action").asText().equals("published"))
+                .mapToLong(item -> item.path("version").asLong())
+                .filter(version -> version < number)
+                .max()
+                .orElseThrow(() ->
+                        new CommandException(CommandException.FAILED, this + " has no earlier published version"));
+    }
+
+    private String labelOf(JsonNode version) {
+        return name + "\tversion " + version.path("version").asLong();
+    }
+
+    /** Returns the masked diff from a document version to a text, or an empty string if no line differs. */
     String unifiedDiff(JsonNode version, String textName, String text) {
-        List<String> before = version.path("content").asText().lines().toList();
-        return String.join(
-                "\n",
-                UnifiedDiffUtils.generateUnifiedDiff(
-                        name + " (version " + version.path("version").asLong() + ")",
-                        textName,
-                        before,
-                        DiffUtils.diff(before, text.lines().toList()),
-                        3));
+        return TextDiff.masked(labelOf(version), version.path("content").asText(), textName, text);
+    }
+
+    /** Returns the masked diff from the published version to the result of a merge. */
+    String mergeDiff(JsonNode merge, String textName) {
+        return TextDiff.masked(
+                labelOf(merge),
+                merge.path("published").asText(),
+                textName,
+                merge.path("content").asText());
     }
 }
