@@ -52,6 +52,11 @@ public enum Feature {
      * handles lower feature levels.
      */
     LOCAL_PROBING(3),
+    /**
+     * A drain has a reason, an out-of-service mark can outlast a deregistration, and a lost service can be dismissed.
+     * {@code MaintenanceRoutes} handles lower feature levels.
+     */
+    SERVICE_MAINTENANCE(3),
     /** A Consul session has an owner and health checks. {@code ConsulSessionStore} handles lower feature levels. */
     CONSUL_SESSION_BINDINGS(2),
     /**

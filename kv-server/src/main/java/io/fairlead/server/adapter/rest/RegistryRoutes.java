@@ -18,7 +18,6 @@ import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.registry.CheckStatus;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
-import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.LoadBalancingPolicy;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
@@ -45,8 +44,8 @@ import org.jspecify.annotations.Nullable;
 public final class RegistryRoutes {
     static final String ROOT = "/registry/v1";
     private static final String SERVICES = ROOT + "/services";
-    private static final String SERVICE = SERVICES + "/{service}";
-    private static final String INSTANCE = SERVICE + "/instances/{id}";
+    static final String SERVICE = SERVICES + "/{service}";
+    static final String INSTANCE = SERVICE + "/instances/{id}";
 
     /** A response with at most this many entries is rendered on the event loop. */
     private static final int MAX_SMALL_ENTRIES = 50;
@@ -60,6 +59,7 @@ public final class RegistryRoutes {
     private WeakReference<@Nullable RegistrySnapshot> cachedSnapshot = new WeakReference<>(null);
     private long generation;
     private final RequestBodies bodies;
+    private final MaintenanceRoutes maintenance;
 
     /** Routes to {@code registry}. */
     public RegistryRoutes(Registry registry, Replica replica) {
@@ -68,6 +68,7 @@ public final class RegistryRoutes {
         this.responseCache = new ResponseCache(memory);
         this.renderedServices = new RenderedServices(memory);
         this.bodies = new RequestBodies(replica);
+        this.maintenance = new MaintenanceRoutes(registry, replica, bodies);
         this.registry = registry;
         this.pointInTime = new PointInTimeParser(registry);
     }
@@ -76,6 +77,7 @@ public final class RegistryRoutes {
     public void addTo(WebRoutes routes) {
         new EventRoutes(registry, pointInTime, memory, quorum).addTo(routes);
         new SummaryRoutes(registry, memory).addTo(routes);
+        maintenance.addTo(routes);
         routes.add("GET", SERVICES, this::list)
                 .add("GET", SERVICE, this::service)
                 .add("GET", SERVICE + "/resolve", this::resolve)
@@ -83,10 +85,6 @@ public final class RegistryRoutes {
                 .add("PUT", INSTANCE, this::register)
                 .add("POST", INSTANCE + "/heartbeat", this::renew)
                 .add("PUT", INSTANCE + "/checks/{check}/status", this::reportCheck)
-                .add(
-                        "POST",
-                        INSTANCE + "/drain",
-                        request -> change(request, "draining", old -> old.withOverrides(set -> set.withDraining(true))))
                 .add("DELETE", INSTANCE + "/drain", request -> removeOverride(request, "drain"))
                 .add(
                         "DELETE",
@@ -95,8 +93,6 @@ public final class RegistryRoutes {
                                 .find("field")
                                 .map(field -> removeOverride(request, field))
                                 .orElseGet(() -> change(request, "overrides removed", Instance::withoutOverrides)))
-                .add("PUT", INSTANCE + "/status", this::overrideStatus)
-                .add("DELETE", INSTANCE + "/status", request -> removeOverride(request, "status"))
                 .add("PATCH", INSTANCE, this::patch)
                 .add("DELETE", INSTANCE, this::deregister);
     }
@@ -113,7 +109,7 @@ public final class RegistryRoutes {
         return request.query().find("group").orElse(InstanceKey.DEFAULT_GROUP);
     }
 
-    private static InstanceKey keyOf(WebRequest request) {
+    static InstanceKey keyOf(WebRequest request) {
         return validated(() -> new InstanceKey(
                 namespaceOf(request), groupOf(request), request.parameter("service"), request.parameter("id")));
     }
@@ -250,7 +246,7 @@ public final class RegistryRoutes {
         return read(request, key.range(), snapshot -> instanceOrNotFound(snapshot.find(key), key));
     }
 
-    private static WebResponse instanceOrNotFound(@Nullable RegisteredInstance instance, InstanceKey key) {
+    static WebResponse instanceOrNotFound(@Nullable RegisteredInstance instance, InstanceKey key) {
         if (instance == null) {
             throw new WebException(404, "service '" + key.service() + "' has no instance '" + key.id() + "'");
         }
@@ -334,26 +330,6 @@ public final class RegistryRoutes {
                         return WebResponse.empty(204);
                     });
         });
-    }
-
-    private CompletionStage<WebResponse> overrideStatus(WebRequest request) {
-        return request.query()
-                .find("value")
-                .map(value -> overrideStatus(request, value))
-                .orElseGet(() -> bodies.parseFor(
-                        keyOf(request),
-                        request,
-                        json -> overrideStatus(
-                                request,
-                                RegistryJson.excerpt(json.path("status").asText()))));
-    }
-
-    private CompletionStage<WebResponse> overrideStatus(WebRequest request, String value) {
-        InstanceStatus status = validated(() -> InstanceStatus.of(value));
-        return change(
-                request,
-                "status set to " + status,
-                old -> old.toBuilder().override(status).build());
     }
 
     private CompletionStage<WebResponse> removeOverride(WebRequest request, String field) {

@@ -62,8 +62,9 @@ public final class CatalogChecks {
         }
         if (status == InstanceStatus.DRAINING
                 || (instance.override() != null && instance.override() != InstanceStatus.UP)) {
+            String drainReason = instance.overridesOrNone().drainReason();
             String reason = instance.override() == null
-                    ? "draining"
+                    ? (drainReason.isEmpty() ? "draining" : drainReason)
                     : instance.overridesOrNone().reason();
             checks.add(Check.of(
                     maintenanceId(instance),

@@ -24,7 +24,8 @@ final class DirectRegistryWrites {
             InstanceKey key = InstanceKey.parseOrNull(put.getKey());
             return key == null ? Optional.empty() : checkInstance(rights, put, stored(replica, key), cache.latest());
         });
-        for (String prefix : List.of(StoredInstance.OVERRIDES_PREFIX, ConnectionCountStore.KEY_PREFIX)) {
+        for (String prefix : List.of(
+                StoredInstance.OVERRIDES_PREFIX, ConnectionCountStore.KEY_PREFIX, LostServices.DISMISSED_PREFIX)) {
             replica.checkDirectWrites(prefix, (rights, put) -> checkCompanion(rights, put, prefix));
         }
     }

@@ -19,9 +19,7 @@ final class HealthChanges {
     /** Whether the health or status differs, and nothing else does that could enlarge the record. */
     static boolean isOnlyHealth(Instance old, Instance after) {
         return differsInHealth(old, after)
-                && after.overridesOrNone().reason().length()
-                        <= Math.max(
-                                MAX_REASON_CHARS, old.overridesOrNone().reason().length())
+                && reasonChars(after) <= Math.max(MAX_REASON_CHARS, reasonChars(old))
                 && after.change().why().length() <= 2 * MAX_REASON_CHARS
                 && extrasChars(after) <= Math.max(MAX_NEW_EXTRAS_CHARS, extrasChars(old))
                 && withoutHealth(old).equals(withoutHealth(after));
@@ -34,6 +32,11 @@ final class HealthChanges {
                 || old.nodeDown() != after.nodeDown()
                 || old.isHeartbeatOverdue() != after.isHeartbeatOverdue()
                 || !old.checks().equals(after.checks());
+    }
+
+    private static int reasonChars(Instance instance) {
+        Overrides set = instance.overridesOrNone();
+        return set.reason().length() + set.keptOn().length() + set.drainReason().length();
     }
 
     private static long extrasChars(Instance instance) {

@@ -60,6 +60,7 @@ final class HeapSizes {
         ReportedValues reported = instance.reported();
         if (overrides != null) {
             bytes += 128 + sizeOf(overrides.reason()) + sizeOf(reported.zone()) + of(overrides.metadata());
+            bytes += sizeOf(overrides.keptOn()) + sizeOf(overrides.drainReason());
             bytes += overrides.changesMetadata() ? of(reported.metadata()) : 0;
             for (String name : overrides.removedMetadata()) {
                 bytes += 64 + sizeOf(name);

@@ -51,13 +51,13 @@ public final class InstanceChange {
             value = null;
             secrets = before.secrets();
             lease = before.lease();
-            retained = kind == Kind.DEREGISTRATION && before.registered() == null ? Overrides.NONE : before.retained();
+            retained = before.registered() == null ? kind.retain(before.retained()) : before.retained();
             isEmpty = retained.equals(before.retained());
         } else if (kind.removes()) {
             value = asStored(wanted, rules);
             secrets = CheckSecrets.NONE;
             lease = 0;
-            retained = kind == Kind.DEREGISTRATION ? Overrides.NONE : wanted.overridesOrNone();
+            retained = kind.retain(wanted.overridesOrNone());
             isEmpty = false;
         } else {
             Instance old = before.instance();

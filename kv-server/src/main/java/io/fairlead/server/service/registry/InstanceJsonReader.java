@@ -188,7 +188,9 @@ final class InstanceJsonReader {
     Overrides readOverrides() throws IOException {
         InstanceStatus status = null;
         String reason = "";
+        String keptOn = "";
         boolean draining = false;
+        String drainReason = "";
         Double weight = null;
         String zone = null;
         Map<String, String> metadata = Map.of();
@@ -198,7 +200,9 @@ final class InstanceJsonReader {
             switch (in.name()) {
                 case "status" -> status = in.isNull() ? null : in.constant(STATUSES);
                 case "reason" -> reason = in.text();
+                case "keptOn" -> keptOn = in.text();
                 case "draining" -> draining = in.booleanValue();
+                case "drainReason" -> drainReason = in.text();
                 case "weight" -> weight = in.doubleOrNull();
                 case "zone" -> zone = in.isNull() ? null : in.text();
                 case "metadata" -> metadata = in.textMap();
@@ -206,7 +210,7 @@ final class InstanceJsonReader {
                 default -> in.skip();
             }
         }
-        return new Overrides(status, reason, draining, weight, zone, metadata, removedMetadata);
+        return new Overrides(status, reason, keptOn, draining, drainReason, weight, zone, metadata, removedMetadata);
     }
 
     private HealthCheck readShortForm() throws IOException {

@@ -63,7 +63,9 @@ record InstanceJsonWriter(JsonGenerator out) {
         out.writeStartObject();
         optional("status", overrides.status());
         optional("reason", overrides.reason());
+        optional("keptOn", overrides.keptOn());
         optional("draining", overrides.draining());
+        optional("drainReason", overrides.drainReason());
         if (overrides.weight() != null) {
             out.writeNumberField("weight", overrides.weight());
         }

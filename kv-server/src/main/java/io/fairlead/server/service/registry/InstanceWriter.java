@@ -48,10 +48,21 @@ final class InstanceWriter {
         HEARTBEAT,
         /** Any other update; the instance's time to live is not renewed. */
         CHANGE,
-        /** The instance is removed together with its overrides. */
+        /** The status is removed from the retained overrides of an absent instance. */
+        RETURN_TO_SERVICE,
+        /** The instance is removed together with its overrides, apart from a kept status. */
         DEREGISTRATION,
         /** The instance is removed, but is expected to return. Its overrides are retained. */
         DISCONNECTION;
+
+        /** What stays of the overrides of an instance that is absent after the write. */
+        Overrides retain(Overrides overrides) {
+            return switch (this) {
+                case DEREGISTRATION -> overrides.afterDeregistration();
+                case RETURN_TO_SERVICE -> overrides.withStatus(null);
+                default -> overrides;
+            };
+        }
 
         boolean removes() {
             return this == DEREGISTRATION || this == DISCONNECTION;

@@ -1,30 +1,39 @@
 package io.fairlead.server.service.registry;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.Event;
+import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.StoreOps;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Remembers the services that have lost all instances, which the registry itself no longer has, and logs when a service
  * becomes unavailable. Each member does this on its own. After a restart it finds them in the store's history.
+ * A dismissal is a key in the store, which hides the earlier losses of its service on all members.
  *
  * <p><b>Threads:</b> any.
  */
 public final class LostServices {
     private static final Logger LOG = LoggerFactory.getLogger(LostServices.class);
+
+    static final String DISMISSED_PREFIX = "@sys/registry/dismissed/";
 
     /** Bounds the work after a restart. */
     private static final long MAX_SCANNED_REVISIONS = 100_000;
@@ -32,8 +41,11 @@ public final class LostServices {
     private final Replica replica;
     private final RegistryCache cache;
     private final Clock clock;
-    /** When each lost its last instance, in epoch milliseconds; the oldest first. */
-    private final Map<ServiceKey, Long> lostMillis = new LinkedHashMap<>();
+    /** The oldest first. */
+    private final Map<ServiceKey, Loss> losses = new LinkedHashMap<>();
+
+    /** When a service lost its last instance. */
+    private record Loss(long millis, long revision) {}
 
     LostServices(Replica replica, RegistryCache cache, Clock clock) {
         this.replica = replica;
@@ -52,15 +64,59 @@ public final class LostServices {
     public synchronized Map<ServiceKey, Long> list() {
         long oldest = clock.millis() - TimeUnit.HOURS.toMillis(RegistryLimits.LOST_SERVICE_HOURS.max());
         RegistrySnapshot now = cache.latest();
-        lostMillis.entrySet().removeIf(entry -> entry.getValue() < oldest || now.find(entry.getKey()) != null);
-        return Map.copyOf(lostMillis);
+        losses.entrySet()
+                .removeIf(entry -> entry.getValue().millis < oldest
+                        || now.find(entry.getKey()) != null
+                        || dismissedRevision(entry.getKey()) > entry.getValue().revision);
+        return losses.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().millis));
     }
 
-    private synchronized void remember(ServiceKey key, long millis) {
-        Long before = lostMillis.remove(key);
-        lostMillis.put(key, before == null ? millis : Math.max(before, millis));
-        if (RegistryLimits.LOST_SERVICES.isExceededBy(lostMillis.size())) {
-            lostMillis.remove(lostMillis.keySet().iterator().next());
+    /**
+     * Stops listing a service until it loses instances again. The caller needs write permission on the whole service.
+     *
+     * @return false if the service has instances
+     */
+    public CompletionStage<Boolean> dismiss(Caller caller, ServiceKey key) {
+        InstanceKey marker = markerOf(key);
+        long lease = replica.randomId();
+        AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder().addPermissionKeys(marker.storeKey());
+        // The key must outlive the loss, also on a member whose clock is behind.
+        write.addGrantsBuilder()
+                .setID(lease)
+                .setTTL(TimeUnit.HOURS.toSeconds(RegistryLimits.LOST_SERVICE_HOURS.max() + 1));
+        write.getTxnBuilder()
+                .addCompare(StoreOps.unchangedSince(key.range(), 0))
+                .addSuccess(StoreOps.put(DISMISSED_PREFIX + marker.path(), ByteString.EMPTY, lease));
+        return replica.require(caller, Need.writing(key.range()))
+                .thenCompose(allowed -> AtomicWrites.execute(replica, caller, write.build()))
+                .thenApply(response -> response.getSucceeded());
+    }
+
+    /** A dismissal is named like an instance, so that the same permissions apply. */
+    private static InstanceKey markerOf(ServiceKey key) {
+        return new InstanceKey(key.namespace(), key.group(), key.service(), "*");
+    }
+
+    /** Returns 0 if there is no dismissal. A short local read completes at once. */
+    private long dismissedRevision(ServiceKey key) {
+        return replica.read(
+                        Caller.SERVER,
+                        Need.NOTHING,
+                        Freshness.LOCAL,
+                        Length.SHORT,
+                        store -> StoredInstance.revisionOf(
+                                store, DISMISSED_PREFIX + markerOf(key).path()))
+                .exceptionally(unreadable -> 0L)
+                .toCompletableFuture()
+                .getNow(0L);
+    }
+
+    private synchronized void remember(ServiceKey key, long millis, long revision) {
+        Loss before = losses.remove(key);
+        losses.put(key, before != null && before.revision > revision ? before : new Loss(millis, revision));
+        if (RegistryLimits.LOST_SERVICES.isExceededBy(losses.size())) {
+            losses.remove(losses.keySet().iterator().next());
         }
     }
 
@@ -87,7 +143,7 @@ public final class LostServices {
         RegisteredInstance before = event.before();
         String state;
         if (service == null) {
-            remember(key, event.atMillis());
+            remember(key, event.atMillis(), event.revision());
             state = "lost all instances";
         } else if (before != null
                 && before.instance().isAvailable()
@@ -116,7 +172,8 @@ public final class LostServices {
                     ? InstanceKey.parseOrNull(event.getKv().getKey())
                     : null;
             if (key != null && !key.isNode() && now.find(ServiceKey.of(key)) == null) {
-                remember(ServiceKey.of(key), store.timeOf(event.getKv().getModRevision()));
+                long revision = event.getKv().getModRevision();
+                remember(ServiceKey.of(key), store.timeOf(revision), revision);
             }
         });
         return true;

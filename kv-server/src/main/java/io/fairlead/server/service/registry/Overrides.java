@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param status replaces the status while the instance reports {@code UP} or {@code OUT_OF_SERVICE}; null if not set
  * @param reason why the status is set; may be empty
+ * @param keptOn if the status outlasts a deregistration, the instance's host when it was set; otherwise empty
  * @param draining whether the instance is drained
+ * @param drainReason why it is drained; may be empty
  * @param weight null if not set
  * @param zone null if not set
  * @param metadata entries that are added or replaced
@@ -23,13 +25,15 @@ import org.jspecify.annotations.Nullable;
 public record Overrides(
         @Nullable InstanceStatus status,
         String reason,
+        String keptOn,
         boolean draining,
+        String drainReason,
         @Nullable Double weight,
         @Nullable String zone,
         Map<String, String> metadata,
         Set<String> removedMetadata) {
     /** Nothing is set. */
-    public static final Overrides NONE = new Overrides(null, "", false, null, null, Map.of(), Set.of());
+    public static final Overrides NONE = new Overrides(null, "", "", false, "", null, null, Map.of(), Set.of());
 
     /** Fills in what JSON omits, and sorts so that equal values are stored as equal bytes. */
     public Overrides {
@@ -50,29 +54,77 @@ public record Overrides(
         return withStatus(value, "");
     }
 
-    /** With another status and the reason for it. */
+    /** With another status and the reason for it. An application that marks itself does not replace a kept mark. */
     public Overrides withStatus(@Nullable InstanceStatus value, String why) {
-        return new Overrides(value, why, draining, weight, zone, metadata, removedMetadata);
+        boolean staysKept = isKept() && value != null && value != InstanceStatus.UP;
+        return new Overrides(
+                value,
+                staysKept ? reason : why,
+                staysKept ? keptOn : "",
+                draining,
+                drainReason,
+                weight,
+                zone,
+                metadata,
+                removedMetadata);
+    }
+
+    /** Out of service, also after a deregistration. An empty reason leaves the present one. */
+    public Overrides keptOutOfService(String host, String why) {
+        return new Overrides(
+                InstanceStatus.OUT_OF_SERVICE,
+                why.isEmpty() ? reason : why,
+                host,
+                draining,
+                drainReason,
+                weight,
+                zone,
+                metadata,
+                removedMetadata);
+    }
+
+    boolean isKept() {
+        return !keptOn.isEmpty();
+    }
+
+    /** What a deregistration leaves. Applications set the other overrides themselves when they shut down. */
+    Overrides afterDeregistration() {
+        return isKept() ? NONE.keptOutOfService(keptOn, reason) : NONE;
+    }
+
+    /** Drained. An empty reason leaves the present one. */
+    public Overrides drained(String why) {
+        return new Overrides(
+                status,
+                reason,
+                keptOn,
+                true,
+                why.isEmpty() ? drainReason : why,
+                weight,
+                zone,
+                metadata,
+                removedMetadata);
     }
 
     /** Drained or not. */
     public Overrides withDraining(boolean value) {
-        return new Overrides(status, reason, value, weight, zone, metadata, removedMetadata);
+        return new Overrides(
+                status, reason, keptOn, value, value ? drainReason : "", weight, zone, metadata, removedMetadata);
     }
 
     /** With another weight; null unsets it. */
     public Overrides withWeight(@Nullable Double value) {
-        return new Overrides(status, reason, draining, value, zone, metadata, removedMetadata);
+        return new Overrides(status, reason, keptOn, draining, drainReason, value, zone, metadata, removedMetadata);
     }
 
     /** With another zone; null unsets it. */
     public Overrides withZone(@Nullable String value) {
-        return new Overrides(status, reason, draining, weight, value, metadata, removedMetadata);
+        return new Overrides(status, reason, keptOn, draining, drainReason, weight, value, metadata, removedMetadata);
     }
 
     /** With exactly these entries set, and none hidden. */
     public Overrides withMetadata(Map<String, String> entries) {
-        return new Overrides(status, reason, draining, weight, zone, entries, Set.of());
+        return new Overrides(status, reason, keptOn, draining, drainReason, weight, zone, entries, Set.of());
     }
 
     /** With the entries of {@code set} added to those that are set, and those of {@code removed} neither set nor visible. */
@@ -83,7 +135,7 @@ public record Overrides(
         Set<String> hidden = new TreeSet<>(removedMetadata);
         hidden.removeAll(set.keySet());
         hidden.addAll(removed);
-        return new Overrides(status, reason, draining, weight, zone, entries, hidden);
+        return new Overrides(status, reason, keptOn, draining, drainReason, weight, zone, entries, hidden);
     }
 
     boolean changesMetadata() {

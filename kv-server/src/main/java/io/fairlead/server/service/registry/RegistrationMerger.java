@@ -15,7 +15,8 @@ final class RegistrationMerger {
             RegistrySnapshot registry) {
         // Many hosts use a service's name as its id, so what is retained for that id may be meant for another host.
         boolean isSharedId = reported.node() != null && reported.id().equalsIgnoreCase(reported.service());
-        return registry.nodes().applyTo(merge(old, isSharedId ? Overrides.NONE : retained, reported, change));
+        Overrides own = retained.keptOn().equals(reported.host()) ? retained.afterDeregistration() : Overrides.NONE;
+        return registry.nodes().applyTo(merge(old, isSharedId ? own : retained, reported, change));
     }
 
     private static Instance merge(@Nullable Instance old, Overrides retained, Instance reported, ChangeInfo change) {

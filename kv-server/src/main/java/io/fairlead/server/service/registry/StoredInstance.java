@@ -60,7 +60,7 @@ record StoredInstance(
                 && revisionOf(store, OVERRIDES_PREFIX + key.path()) == retainedRevision;
     }
 
-    private static long revisionOf(KvStore store, String name) {
+    static long revisionOf(KvStore store, String name) {
         RangeResponse found = StoreOps.read(store, StoreOps.key(name).setKeysOnly(true));
         return found.getKvsCount() == 0 ? 0 : found.getKvs(0).getModRevision();
     }

@@ -282,7 +282,7 @@ paths:
       tags: [Instance registration]
       summary: Deregister an instance
       operationId: deregisterInstance
-      description: Removes the instance and its overrides.
+      description: Removes the instance and its overrides, apart from a status that was set with `keep`.
       parameters:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/group'
@@ -371,6 +371,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/group'
+        - $ref: '#/components/parameters/why'
       responses:
         '200':
           description: The drained instance.
@@ -399,6 +400,56 @@ paths:
                 $ref: '#/components/schemas/Instance'
         '404':
           description: The instance is not registered.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+  /registry/v1/hosts/{host}:
+    parameters:
+      - name: host
+        in: path
+        required: true
+        description: An address, a Eureka host name, or the name of a node in Consul's catalog.
+        schema:
+          type: string
+    get:
+      tags: [Operator overrides]
+      summary: List the instances on a host
+      operationId: listHostInstances
+      parameters:
+        - name: namespace
+          in: query
+          description: 'Default: all namespaces.'
+          schema:
+            type: string
+        - name: group
+          in: query
+          description: 'Default: all groups.'
+          schema:
+            type: string
+        - $ref: '#/components/parameters/consistent'
+      responses:
+        '200':
+          description: The instances that the caller may read.
+          content: {application/json: {schema: {$ref: '#/components/schemas/HostInstances'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+  /registry/v1/services/{service}/dismiss:
+    parameters:
+      - $ref: '#/components/parameters/serviceInPath'
+    post:
+      tags: [Operator overrides]
+      summary: Dismiss a retired service
+      operationId: dismissService
+      description: Removes a service without instances from the summary and the metrics of all members.
+      parameters:
+        - $ref: '#/components/parameters/namespace'
+        - $ref: '#/components/parameters/group'
+      responses:
+        '200':
+          description: The service is no longer listed.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Dismissal'}}}
+        '409':
+          description: The service has instances, or the feature level is below 3.
           content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
@@ -447,6 +498,12 @@ paths:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/group'
         - $ref: '#/components/parameters/value'
+        - $ref: '#/components/parameters/why'
+        - name: keep
+          in: query
+          description: Keeps `OUT_OF_SERVICE` if the instance deregisters and returns within `--registry-override-retention`.
+          schema:
+            type: boolean
       responses:
         '200':
           description: The instance with the status override.
@@ -473,6 +530,8 @@ paths:
             application/json:
               schema:
                 $ref: '#/components/schemas/Instance'
+        '204':
+          description: The instance is not registered. Its kept status was removed.
         '404':
           description: The instance is not registered.
           content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
@@ -2293,7 +2352,7 @@ components:
     why:
       name: why
       in: query
-      description: 'The reason to record in the event history. Default: `deregistered`.'
+      description: The reason, which the event history and the overrides show.
       schema:
         type: string
     value:
@@ -2974,6 +3033,25 @@ components:
           allOf:
             - $ref: '#/components/schemas/Change'
           description: The last change.
+    Dismissal:
+      type: object
+      description: The result of dismissing a service.
+      properties:
+        wasListed: {type: boolean, description: Whether this member listed the service before.}
+    HostInstances:
+      type: object
+      description: What is registered on one host.
+      properties:
+        instances: {type: array, items: {$ref: '#/components/schemas/Instance'}, description: The instances.}
+        services: {type: array, items: {$ref: '#/components/schemas/HostService'}, description: Their services.}
+    HostService:
+      type: object
+      description: A service with an instance on the host.
+      properties:
+        namespace: {type: string, description: The namespace.}
+        group: {type: string, description: The group.}
+        service: {type: string, description: The name in lower case.}
+        available: {type: integer, format: int32, description: The number of available instances on all hosts.}
     Overrides:
       type: object
       description: The values that an operator has set for an instance.
@@ -2985,6 +3063,12 @@ components:
         reason:
           type: string
           description: The reason for the status override.
+        keptOn:
+          type: string
+          description: If the status was set with `keep`, the host of the instance at that time.
+        drainReason:
+          type: string
+          description: The reason for the drain.
         draining:
           type: boolean
           description: Whether the instance is drained.

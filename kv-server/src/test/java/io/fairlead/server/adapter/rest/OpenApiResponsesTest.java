@@ -27,7 +27,10 @@ class OpenApiResponsesTest {
             204 reportCheckStatus {'status':'passing','output':'fine'}
             200 resolveService
             200 overrideInstance {'weight':0.5,'zone':'b','metadata':{'a':null,'c':'d'}}
-            200 drainInstance
+            200 drainInstance?why=a
+            200 overrideStatus?value=OUT_OF_SERVICE&keep&why=b
+            200 listHostInstances
+            409 dismissService
             200 overrideStatus?value=DOWN
             200 getInstance
             200 listInstances
@@ -48,6 +51,7 @@ class OpenApiResponsesTest {
             200 applyRelease {'instances':[{'service':'1','id':'1','weight':2}],'documents':[{'name':'1','content':'two'}]}
             204 deregisterInstance
             200 summarizeServices
+            200 dismissService
             200 listRegistryEvents?from=1
             409 publishDocument?known=1 three
             400 publishDocument?type=json {
@@ -158,7 +162,9 @@ class OpenApiResponsesTest {
         api.get("paths")
                 .forEachEntry((template, item) -> item.forEachEntry((method, operation) -> {
                     if (operation.path("operationId").asText().equals(id)) {
-                        String path = template.replace("{protocol}", "dns").replaceAll("\\{\\w+}", "1")
+                        String path = template.replace("{protocol}", "dns")
+                                        .replace("{host}", "127.0.0.1")
+                                        .replaceAll("\\{\\w+}", "1")
                                 + words[1].substring(id.length());
                         HttpResult result = http.send(method.toUpperCase(Locale.ROOT), path, words[2].strip(), headers);
                         checkResponse(id, words[0], operation.get("responses"), result);

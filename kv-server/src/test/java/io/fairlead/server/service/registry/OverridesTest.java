@@ -119,6 +119,56 @@ class OverridesTest {
         }
     }
 
+    @Test
+    void only_a_kept_mark_survives_the_graceful_restart_of_an_application_that_marks_itself() {
+        assertOnlyKeptMarkSurvives(
+                "kept-http/instances/a",
+                () -> client.sendExpectingOk("PUT", "kept-http/instances/a", REPORT),
+                "kept-http/instances/a/status?value=OUT_OF_SERVICE",
+                "DELETE",
+                "kept-http/instances/a");
+        assertOnlyKeptMarkSurvives(
+                "kept-eureka/instances/a",
+                () -> client.sendExpectingOk(
+                        "POST", "/eureka/apps/KEPT-EUREKA", RegistryClient.eurekaRegistrationJson("KEPT-EUREKA", "a")),
+                "/eureka/apps/KEPT-EUREKA/a/status?value=DOWN",
+                "DELETE",
+                "/eureka/apps/KEPT-EUREKA/a");
+        assertOnlyKeptMarkSurvives(
+                "kept/instances/kept",
+                () -> client.sendExpectingOk(
+                        "PUT", "/v1/agent/service/register", "{'Name':'kept','Address':'127.0.0.1'}"),
+                "/v1/agent/service/maintenance/kept?enable=true&reason=stopping",
+                "PUT",
+                "/v1/agent/service/deregister/kept");
+    }
+
+    private void assertOnlyKeptMarkSurvives(
+            String instance, Runnable start, String mark, String method, String removal) {
+        Runnable stop = () -> {
+            client.sendExpectingOk("PUT", mark);
+            client.sendExpectingOk(method, removal);
+            client.send(method, removal, ""); // A client repeats a request whose response was lost.
+        };
+        start.run();
+        stop.run();
+        start.run();
+        assertThat(client.fetchInstance(instance).get("available").asBoolean()).isTrue();
+
+        client.sendExpectingOk("PUT", instance + "/status?value=OUT_OF_SERVICE&keep&why=disk");
+        client.sendExpectingOk("POST", instance + "/drain");
+        stop.run();
+        start.run();
+        JsonNode restarted = client.fetchInstance(instance);
+        assertThat(restarted.get("effectiveStatus").asText()).as(instance).isEqualTo("OUT_OF_SERVICE");
+        assertThat(restarted.at("/overrides/reason").asText()).isEqualTo("disk");
+
+        stop.run();
+        client.sendExpectingOk("DELETE", instance + "/status");
+        start.run();
+        assertThat(client.fetchInstance(instance).get("available").asBoolean()).isTrue();
+    }
+
     private void drainAndAwaitExpiry(String instance) {
         client.sendExpectingOk("PUT", instance, REPORT);
         client.sendExpectingOk("POST", instance + "/drain");
