@@ -2,8 +2,14 @@ package io.fairlead.cli.kvctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fairlead.cli.kvctl.output.Terminal;
 import io.fairlead.server.TestMember;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +56,51 @@ class ServiceCommandsTest {
             assertThat(runServiceCommand(member, "list -n prod")).contains("orders");
             assertThat(runKvctl(member, "namespace list").out()).contains("public");
         }
+    }
+
+    @Test
+    void host_is_drained_with_a_reason_and_the_last_instance_gets_a_warning() throws IOException {
+        try (TestMember member = new TestMember()) {
+            runServiceCommand(member, "register Orders [::1]:80 --id a -n prod");
+            runServiceCommand(member, "register cart [::1]:81 --id a");
+            runServiceCommand(member, "register cart 127.0.0.2:81 --id b");
+
+            CommandRun drain = runKvctl(member, "service drain --host 0:0:0:0:0:0:0:1 --reason kernel&co");
+            assertThat(drain.exitCode()).as(drain.err()).isZero();
+            assertThat(drain.err()).isEqualTo("Warning: no instance of orders in namespace prod will be available\n");
+            runServiceCommand(member, "metadata cart a --set version=7");
+            assertThat(runServiceCommand(member, "get cart")).contains("7, metadata changed, kernel&co");
+            assertThat(runServiceCommand(member, "list -A --unhealthy"))
+                    .contains("Orders")
+                    .doesNotContain("cart");
+
+            for (String command :
+                    List.of("drain", "out-of-service", "deregister", "weight --to 0", "metadata --set weight=0")) {
+                assertThat(declineOnTerminal(member, command + " cart b"))
+                        .contains("no instance of cart", "nothing was changed");
+            }
+            assertThat(declineOnTerminal(member, "out-of-service cart b --yes")).contains("OUT_OF_SERVICE");
+            runServiceCommand(member, "deregister cart b");
+            assertThat(runServiceCommand(member, "register cart 127.0.0.2:81 --id b"))
+                    .contains("OUT_OF_SERVICE");
+            assertThat(runServiceCommand(member, "in-service cart b")).contains("It is UP");
+
+            runServiceCommand(member, "undrain --host ::1 -n prod");
+            assertThat(runServiceCommand(member, "host [::1]")).contains(":80, UP", ":81, DRAINING, kernel&co");
+            runServiceCommand(member, "deregister orders a -n prod");
+            assertThat(runServiceCommand(member, "dismiss orders -n prod")).contains("Dismissed");
+            assertThat(runServiceCommand(member, "list -A --unhealthy")).isEmpty();
+        }
+    }
+
+    private static String declineOnTerminal(TestMember member, String command) {
+        ByteArrayOutputStream screen = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(screen, true, StandardCharsets.UTF_8);
+        Kvctl.run(
+                new Terminal(new ByteArrayInputStream(new byte[] {'n', '\n'}), out, out, true, true, false),
+                CommandRun.withLongTimeouts(Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + member.port())),
+                ("service " + command).split(" ", -1));
+        return screen.toString(StandardCharsets.UTF_8);
     }
 
     @Test

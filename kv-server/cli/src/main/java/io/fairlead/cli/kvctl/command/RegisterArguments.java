@@ -72,6 +72,15 @@ final class RegisterArguments extends ServiceRef {
             body.putObject("check").put("kind", "tcp");
         }
         api.changeInstances(
-                this, List.of(id == null ? address : id), new RegistryApi.Change("Registered", "PUT", "", "", body));
+                this,
+                List.of(id == null ? address : id),
+                new RegistryApi.Change(
+                        "Registered",
+                        "PUT",
+                        "",
+                        "",
+                        body,
+                        weight == 0 ? one -> !one.path("overrides").has("weight") : null),
+                true);
     }
 }

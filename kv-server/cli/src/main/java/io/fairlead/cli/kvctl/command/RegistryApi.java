@@ -8,11 +8,15 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.cli.kvctl.client.CallException;
 import io.fairlead.cli.kvctl.common.CommandException;
+import io.fairlead.cli.kvctl.output.ConfirmationPrompt;
+import io.fairlead.cli.kvctl.output.Terminal;
 import io.fairlead.server.common.Json;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,17 +29,37 @@ final class RegistryApi {
     private static final int MAX_OUTPUT_LENGTH = 120;
 
     private final AccessApi api;
+    private final Terminal terminal;
 
-    /** A request that changes one instance. {@code pastTenseVerb} starts the line that reports its success. */
+    /**
+     * A request that changes one instance.
+     *
+     * @param pastTenseVerb starts the line that reports its success
+     * @param stopsRequests whether it makes the given instance unavailable; null if it never does
+     */
     record Change(
             String pastTenseVerb,
             String method,
             String suffix,
             String parameters,
-            @Nullable JsonNode body) {}
+            @Nullable JsonNode body,
+            @Nullable Predicate<JsonNode> stopsRequests) {
+        /** Whether it leaves none of a service's {@code available} instances. */
+        boolean stopsAll(Stream<JsonNode> selected, long available) {
+            return stopsRequests != null
+                    && available > 0
+                    && selected.filter(RegistryApi::isAvailable)
+                                    .filter(stopsRequests)
+                                    .count()
+                            == available;
+        }
+    }
+
+    private record Target(ServiceRef service, String id) {}
 
     RegistryApi(CommandContext context) {
         this.api = new AccessApi(context, ROOT);
+        this.terminal = context.terminal();
     }
 
     void printServices(@Nullable String text, LocationOptions location, boolean allNamespaces, boolean onlyUnhealthy) {
@@ -49,8 +73,9 @@ final class RegistryApi {
                         found.path("services").valueStream())
                 .filter(item ->
                         location.group == null || item.path("group").asText().equals(location.group))
-                .filter(item -> !onlyUnhealthy || availableFraction(item) < 1)
-                .sorted(Comparator.comparingDouble(RegistryApi::availableFraction))
+                .filter(item -> !onlyUnhealthy || !isHealthy(item))
+                .sorted(Comparator.comparing(RegistryApi::isHealthy)
+                        .thenComparingDouble(RegistryApi::availableFraction))
                 .map(JsonNode.class::cast)
                 .toList();
         ObjectNode json = Json.MAPPER.createObjectNode();
@@ -65,6 +90,19 @@ final class RegistryApi {
                 "zones",
                 "versions",
                 "protocols");
+    }
+
+    /** As in the console, instances that were taken out of service on purpose do not make a service unhealthy. */
+    private static boolean isHealthy(JsonNode service) {
+        int available = service.path("available").asInt();
+        return available > 0
+                && available + service.path("outOfService").asInt()
+                        >= service.path("instances").asInt()
+                && service.path("warningChecks").asInt() == 0;
+    }
+
+    private static boolean isAvailable(JsonNode instance) {
+        return instance.path("available").asBoolean();
     }
 
     private static double availableFraction(JsonNode service) {
@@ -103,20 +141,48 @@ final class RegistryApi {
     }
 
     void printInstances(ServiceRef service) {
-        JsonNode found = fetchService(service);
+        printInstances(fetchService(service), "id", "address", "status", "weight", "zone", "version", "lastChange");
+    }
+
+    void printHost(String host, LocationOptions location) {
+        printInstances(
+                fetchHost(host, location.toQueryString()), "namespace", "group", "service", "id", "address", "status");
+    }
+
+    /** Adds the column {@code reason} if an instance has one. */
+    private void printInstances(JsonNode found, String... columns) {
+        List<JsonNode> rows = found.path("instances")
+                .valueStream()
+                .map(RegistryApi::instanceRow)
+                .toList();
+        boolean hasReason =
+                rows.stream().anyMatch(row -> !row.path("reason").asText().isEmpty());
         api.printRows(
                 found,
-                found.path("instances")
-                        .valueStream()
-                        .map(RegistryApi::instanceRow)
-                        .toList(),
-                "id",
-                "address",
-                "status",
-                "weight",
-                "zone",
-                "version",
-                "lastChange");
+                rows,
+                hasReason
+                        ? Stream.concat(Stream.of(columns), Stream.of("reason")).toArray(String[]::new)
+                        : columns);
+    }
+
+    private JsonNode fetchHost(String host, String query) {
+        JsonNode found = api.get("/hosts/" + AccessApi.encodePathSegment("HOST", host) + query);
+        if (found.path("instances").isEmpty()) {
+            throw new CommandException(
+                    CommandException.FAILED,
+                    "no instance is registered on the host " + replaceControlCharacters(host)
+                            + "\n  give the address that 'kvctl service get' shows, without the port");
+        }
+        return found;
+    }
+
+    void dismiss(ServiceRef service) {
+        JsonNode result = api.sendWriteRequest("POST", service.requestPath("/dismiss"), null);
+        api.printSingleResult(
+                result,
+                result.path("wasListed").asBoolean()
+                        ? "Dismissed " + service + "."
+                        : "The service " + service + " is not listed: it was dismissed before, or the name is wrong.");
     }
 
     private static String addressOf(JsonNode instance) {
@@ -127,7 +193,12 @@ final class RegistryApi {
     }
 
     private static JsonNode instanceRow(JsonNode instance) {
-        return ConfigCommands.printableRow(instance, "id", "weight", "zone")
+        String reason = Stream.of("/overrides/drainReason", "/overrides/reason")
+                .map(field -> instance.at(field).asText())
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining("; "));
+        return ConfigCommands.printableRow(instance, "namespace", "group", "service", "id", "weight", "zone")
+                .put("reason", replaceControlCharacters(reason))
                 .put("address", replaceControlCharacters(addressOf(instance)))
                 .put("status", instance.path("effectiveStatus").asText())
                 .put(
@@ -167,22 +238,94 @@ final class RegistryApi {
     }
 
     /** Applies a change to each instance in turn. All IDs are checked first, so a misspelled ID changes nothing. */
-    void changeInstances(ServiceRef service, List<String> ids, Change change) {
+    void changeInstances(ServiceRef service, List<String> ids, Change change, boolean isConfirmed) {
         if (ids.size() > 1) {
             ids.forEach(id ->
                     callWithHintIfIdNotFound(service, id, () -> api.get(service.instancePath(id, "") + "&consistent")));
         }
+        if (change.stopsRequests != null && leavesNoInstance(service, ids, change)) {
+            confirmOutage(List.of(service), isConfirmed);
+        }
+        apply(ids.stream().distinct().map(id -> new Target(service, id)).toList(), change);
+    }
+
+    private boolean leavesNoInstance(ServiceRef service, List<String> ids, Change change) {
+        try {
+            JsonNode available =
+                    api.get(service.requestPath("") + "&available&consistent").path("instances");
+            return change.stopsAll(
+                    available
+                            .valueStream()
+                            .filter(one -> ids.contains(one.path("id").asText())),
+                    available.size());
+        } catch (CallException e) {
+            if (e.canFailOver(true)) {
+                throw e;
+            }
+            // A user may have permission on single instances only.
+            terminal.warn("Warning: cannot check whether another instance stays available: " + e.reason());
+            return false;
+        }
+    }
+
+    /** Applies a change to each instance on a host. */
+    void changeHost(String host, LocationOptions location, Change change, boolean isConfirmed) {
+        JsonNode found = fetchHost(host, location.toQueryString() + "&consistent");
+        Map<List<String>, List<JsonNode>> byService =
+                found.path("instances").valueStream().collect(Collectors.groupingBy(RegistryApi::serviceKey));
+        confirmOutage(
+                found.path("services")
+                        .valueStream()
+                        .filter(one -> change.stopsAll(
+                                byService.getOrDefault(serviceKey(one), List.of()).stream(),
+                                one.path("available").asInt()))
+                        .map(RegistryApi::serviceOf)
+                        .toList(),
+                isConfirmed);
+        apply(
+                found.path("instances")
+                        .valueStream()
+                        .map(one -> new Target(serviceOf(one), one.path("id").asText()))
+                        .toList(),
+                change);
+    }
+
+    private static List<String> serviceKey(JsonNode item) {
+        return List.of(
+                item.path("namespace").asText(),
+                item.path("group").asText(),
+                item.path("service").asText().toLowerCase(Locale.ROOT));
+    }
+
+    private static ServiceRef serviceOf(JsonNode item) {
+        String group = item.path("group").asText();
+        return ServiceRef.of(
+                item.path("service").asText(),
+                item.path("namespace").asText(),
+                group.equals("DEFAULT_GROUP") ? null : group);
+    }
+
+    private void confirmOutage(List<ServiceRef> services, boolean isConfirmed) {
+        services.forEach(service -> terminal.warn("Warning: no instance of " + service + " will be available"));
+        if (!services.isEmpty() && terminal.isInteractive()) {
+            ConfirmationPrompt.confirm(terminal, isConfirmed, "Continue?");
+        }
+    }
+
+    /** An instance that is refused does not stop the others, or a team could never drain its part of a host. */
+    private void apply(List<Target> targets, Change change) {
         ObjectNode json = Json.MAPPER.createObjectNode();
         ArrayNode results = json.putArray("instances");
+        IdentityHashMap<JsonNode, ServiceRef> services = new IdentityHashMap<>();
         try {
-            for (String id : new LinkedHashSet<>(ids)) {
-                String path = service.instancePath(id, change.suffix) + change.parameters;
-                JsonNode result = callWithHintIfIdNotFound(
-                        service, id, () -> api.sendWriteRequest(change.method, path, change.body));
-                results.add(
-                        result.isObject()
-                                ? result
-                                : Json.MAPPER.createObjectNode().put("id", id));
+            for (Target target : targets) {
+                JsonNode result = targets.size() == 1
+                        ? callWithHintIfIdNotFound(target.service, target.id, () -> send(target, change))
+                        : sendOrWarn(target, change);
+                if (result != null) {
+                    results.add(result);
+                    services.put(result, target.service);
+                }
             }
         } finally {
             if (!results.isEmpty()) {
@@ -190,8 +333,7 @@ final class RegistryApi {
                         json,
                         results.valueStream().toList(),
                         item -> change.pastTenseVerb + " "
-                                + replaceControlCharacters(item.path("id").asText()) + " of " + service
-                                + "."
+                                + replaceControlCharacters(item.path("id").asText()) + " of " + services.get(item) + "."
                                 + (item.has("weight")
                                         ? " It is "
                                                 + item.path("effectiveStatus").asText() + " with weight "
@@ -201,6 +343,33 @@ final class RegistryApi {
                         "effectiveStatus",
                         "weight");
             }
+        }
+        if (results.size() < targets.size()) {
+            throw new CommandException(
+                    CommandException.FAILED,
+                    (targets.size() - results.size()) + " of " + targets.size() + " instances were not changed");
+        }
+    }
+
+    private JsonNode send(Target target, Change change) {
+        JsonNode result = api.sendWriteRequest(
+                change.method, target.service.instancePath(target.id, change.suffix) + change.parameters, change.body);
+        if (change.parameters.contains("&keep") && !result.path("overrides").has("keptOn")) {
+            terminal.warn("Warning: the mark ends when the instance deregisters; upgrade all members to keep it");
+        }
+        return result.isObject() ? result : Json.MAPPER.createObjectNode().put("id", target.id);
+    }
+
+    private @Nullable JsonNode sendOrWarn(Target target, Change change) {
+        try {
+            return send(target, change);
+        } catch (CallException e) {
+            if (e.canFailOver(true)) {
+                throw e;
+            }
+            terminal.warn(
+                    "Error: " + replaceControlCharacters(target.id) + " of " + target.service + ": " + e.reason());
+            return null;
         }
     }
 

@@ -2,8 +2,14 @@ package io.fairlead.cli.kvctl.command;
 
 import static io.fairlead.cli.kvctl.command.ConfigApi.queryParameter;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.cli.kvctl.command.RegistryApi.Change;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.server.common.Json;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,6 +23,15 @@ public final class ServiceCommands {
 
     public ServiceCommands(CommandContext context) {
         this.context = context;
+    }
+
+    static final class Reason {
+        @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, which other operators see.")
+        @Nullable String text;
+
+        String toParameter() {
+            return queryParameter("why", text);
+        }
     }
 
     private RegistryApi newRegistryApi() {
@@ -41,7 +56,10 @@ public final class ServiceCommands {
                             names = {"-A", "--all-namespaces"},
                             description = "List the services of every namespace.")
                     boolean allNamespaces,
-            @Option(names = "--unhealthy", description = "Only services that have no instances, or unavailable ones.")
+            @Option(
+                            names = "--unhealthy",
+                            description =
+                                    "Only services with no available instance, a failing instance or a check warning.")
                     boolean onlyUnhealthy) {
         newRegistryApi().printServices(text, location, allNamespaces, onlyUnhealthy);
     }
@@ -68,33 +86,117 @@ public final class ServiceCommands {
     @Command(
             description = "Removes instances. One that is still running may register again.",
             footer = "  kvctl service deregister orders orders-1 --reason 'scaled in'")
-    void deregister(
-            @Mixin ServiceRef.Instances instances,
-            @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, which the events show.")
-                    @Nullable String reason) {
-        newRegistryApi()
-                .changeInstances(
-                        instances,
-                        instances.ids,
-                        new RegistryApi.Change("Deregistered", "DELETE", "", queryParameter("why", reason), null));
+    void deregister(@Mixin InstanceSelection instances, @Mixin Reason reason) {
+        instances.apply(context, new Change("Deregistered", "DELETE", "", reason.toParameter(), null, any -> true));
     }
 
     @Command(
-            description = "Stops new requests to instances. They stay registered.",
-            footer = "  kvctl service drain orders orders-1 orders-2 -n prod")
-    void drain(@Mixin ServiceRef.Instances instances) {
-        newRegistryApi()
-                .changeInstances(
-                        instances, instances.ids, new RegistryApi.Change("Drained", "POST", "/drain", "", null));
+            description =
+                    "Removes a retired service without instances from the lists and metrics, which ends its alert.",
+            footer = "  kvctl service dismiss orders -n prod")
+    void dismiss(@Mixin ServiceRef service) {
+        newRegistryApi().dismiss(service);
+    }
+
+    @Command(
+            description = "Lists the instances on a host, in every namespace and group unless you name one.",
+            footer = "  kvctl service host 10.0.0.5")
+    void host(
+            @Parameters(paramLabel = "HOST", description = "An address or host name.") String host,
+            @Mixin LocationOptions location) {
+        newRegistryApi().printHost(host, location);
+    }
+
+    @Command(
+            description = "Stops new requests to instances until they are undrained or deregister.",
+            footer = {
+                "  kvctl service drain orders orders-1 orders-2 -n prod",
+                "  kvctl service drain --host 10.0.0.5 --reason 'kernel update'"
+            })
+    void drain(@Mixin InstanceSelection instances, @Mixin Reason reason) {
+        instances.apply(context, new Change("Drained", "POST", "/drain", reason.toParameter(), null, any -> true));
     }
 
     @Command(
             description = "Lets drained instances receive requests again.",
             footer = "  kvctl service undrain orders orders-1 -n prod")
-    void undrain(@Mixin ServiceRef.Instances instances) {
-        newRegistryApi()
-                .changeInstances(
-                        instances, instances.ids, new RegistryApi.Change("Undrained", "DELETE", "/drain", "", null));
+    void undrain(@Mixin InstanceSelection instances) {
+        instances.apply(context, new Change("Undrained", "DELETE", "/drain", "", null, null));
+    }
+
+    @Command(
+            name = "out-of-service",
+            description = "Stops requests to instances, also after they restart.",
+            footer = "  kvctl service out-of-service orders orders-1 --reason 'bad disk'")
+    void outOfService(@Mixin InstanceSelection instances, @Mixin Reason reason) {
+        String parameters = "&value=OUT_OF_SERVICE&keep" + reason.toParameter();
+        instances.apply(context, new Change("Marked", "PUT", "/status", parameters, null, any -> true));
+    }
+
+    @Command(
+            name = "in-service",
+            description = "Removes the out-of-service mark of instances.",
+            footer = "  kvctl service in-service orders orders-1")
+    void inService(@Mixin InstanceSelection instances) {
+        instances.apply(
+                context,
+                new Change(
+                        "Removed the mark of",
+                        "DELETE",
+                        "/status",
+                        "",
+                        null,
+                        one -> !one.path("healthy").asBoolean()
+                                || !one.path("status").asText().equals("UP")));
+    }
+
+    @Command(
+            description = "Overrides metadata entries of instances.",
+            footer = "  kvctl service metadata orders orders-1 --set canary=true --remove debug")
+    void metadata(
+            @Mixin InstanceSelection instances,
+            @Option(names = "--set", paramLabel = "KEY=VALUE", description = "An entry to set. May be repeated.")
+                    @Nullable Map<String, String> set,
+            @Option(names = "--remove", paramLabel = "KEY", description = "An entry to hide. May be repeated.")
+                    @Nullable List<String> removed,
+            @Option(names = "--reset", description = "Use the metadata that the instance reports again.")
+                    boolean resets) {
+        ObjectNode body = Json.MAPPER.createObjectNode();
+        ObjectNode entries = body.putObject("metadata");
+        if (removed != null) {
+            removed.forEach(entries::putNull);
+        }
+        if (set != null) {
+            set.forEach(entries::put);
+        }
+        if (resets != entries.isEmpty()) {
+            throw new CommandException(CommandException.BAD_ARGUMENTS, "give either --set or --remove, or --reset");
+        }
+        instances.apply(
+                context,
+                resets
+                        ? new Change(
+                                "Reset the metadata of",
+                                "DELETE",
+                                "/overrides",
+                                "&field=metadata",
+                                null,
+                                one -> hasZeroWeight(one, one.at("/overrides/weight"), MissingNode.getInstance()))
+                        : new Change(
+                                "Changed the metadata of",
+                                "PATCH",
+                                "",
+                                "",
+                                body,
+                                entries.has("weight")
+                                        ? one -> hasZeroWeight(one, one.at("/overrides/weight"), entries.path("weight"))
+                                        : null));
+    }
+
+    /** An operator's weight precedes an operator's metadata entry {@code weight}, which precedes the reported weight. */
+    private static boolean hasZeroWeight(JsonNode instance, JsonNode override, JsonNode entry) {
+        double reported = instance.at("/reported/weight").asDouble(1);
+        return override.asDouble(entry.asDouble(reported)) == 0;
     }
 
     @Command(
@@ -104,26 +206,32 @@ public final class ServiceCommands {
                 "  kvctl service weight orders orders-1 --reset"
             })
     void weight(
-            @Mixin ServiceRef.Instances instances,
-            @Option(names = "--to", paramLabel = "WEIGHT", description = "The new weight, from 0 to 1000000.") @Nullable Double weight,
+            @Mixin InstanceSelection instances,
+            @Option(names = "--to", paramLabel = "WEIGHT", description = "The new weight, from 0 to 1000000.") @Nullable
+                    Double weight,
             @Option(names = "--reset", description = "Use the weight that the instance reports again.")
                     boolean resets) {
         if (resets == (weight != null)) {
             throw new CommandException(CommandException.BAD_ARGUMENTS, "give either --to WEIGHT or --reset");
         }
-        newRegistryApi()
-                .changeInstances(
-                        instances,
-                        instances.ids,
-                        resets
-                                ? new RegistryApi.Change(
-                                        "Reset the weight of", "DELETE", "/overrides", "&field=weight", null)
-                                : new RegistryApi.Change(
-                                        "Set the weight of",
-                                        "PATCH",
-                                        "",
-                                        "",
-                                        Json.MAPPER.createObjectNode().put("weight", weight)));
+        instances.apply(
+                context,
+                weight == null
+                        ? new Change(
+                                "Reset the weight of",
+                                "DELETE",
+                                "/overrides",
+                                "&field=weight",
+                                null,
+                                one -> hasZeroWeight(
+                                        one, MissingNode.getInstance(), one.at("/overrides/metadata/weight")))
+                        : new Change(
+                                "Set the weight of",
+                                "PATCH",
+                                "",
+                                "",
+                                Json.MAPPER.createObjectNode().put("weight", weight),
+                                weight == 0 ? any -> true : null));
     }
 
     @Command(

@@ -1,7 +1,6 @@
 package io.fairlead.cli.kvctl.command;
 
-import java.util.ArrayList;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
@@ -13,14 +12,12 @@ class ServiceRef {
     @Mixin
     LocationOptions location = new LocationOptions();
 
-    /** The arguments that name some instances of one service. */
-    static final class Instances extends ServiceRef {
-        @Parameters(
-                index = "1..*",
-                arity = "1..*",
-                paramLabel = "ID",
-                description = "The IDs of instances, as 'kvctl service get' shows them.")
-        List<String> ids = new ArrayList<>();
+    static ServiceRef of(String name, @Nullable String namespace, @Nullable String group) {
+        ServiceRef service = new ServiceRef();
+        service.name = name;
+        service.location.namespace = namespace;
+        service.location.group = group;
+        return service;
     }
 
     final String requestPath(String suffix) {

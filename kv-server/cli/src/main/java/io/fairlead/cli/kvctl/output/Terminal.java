@@ -45,6 +45,13 @@ public record Terminal(
                         && !environment.getOrDefault("TERM", "dumb").equals("dumb"));
     }
 
+    /** Returns whether a person can answer a prompt. Redirected input belongs to a script, and must not be consumed. */
+    public boolean isInteractive() {
+        return isStderrTty
+                && (!in.equals(System.in)
+                        || System.getProperty("kvctl.screens", "").contains("0"));
+    }
+
     private static PrintStream openPrintStream(FileDescriptor file) {
         return new PrintStream(
                 new BufferedOutputStream(new FileOutputStream(file), 1 << 16), false, StandardCharsets.UTF_8);
