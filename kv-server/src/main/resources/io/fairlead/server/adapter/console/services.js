@@ -1,6 +1,7 @@
 // The list of services.
 import { html, useEffect, useState } from 'htm/preact';
 import { Availability, Counts, Health, STATES, ServiceLink, keyOf, protocolName, useServices } from './health.js';
+import { Host, HostButton } from './host.js';
 import { GroupFilter, Loading, Pager } from './list.js';
 import { Card, Failure, Scope, Search, Table, Tabs, useSettled } from './parts.js';
 import { setQuery } from './route.js';
@@ -8,6 +9,9 @@ import { Service } from './service.js';
 import { t } from './text.js';
 
 export default function Services({ parts, query, namespace, identity }) {
+  if (query.host) {
+    return html`<${Host} key=${query.host} host=${query.host} identity=${identity} />`;
+  }
   return parts.length === 3
     ? html`<${Service} key=${parts.join('/')} place=${{ namespace: parts[0], group: parts[1], name: parts[2] }} query=${query} identity=${identity} />`
     : html`<${List} namespace=${namespace} query=${query} />`;
@@ -24,7 +28,7 @@ function List({ namespace, query }) {
   const queryOf = ({ service }) => (service.toLowerCase().includes(search.toLowerCase()) ? {} : { q: search });
   const zonesOf = ({ zones = {} }) => Object.keys(zones).filter(Boolean);
   return html`
-    <div class="top"><h1>${t('Services')}</h1><${Scope} namespace=${namespace} /></div>
+    <div class="top"><h1>${t('Services')}</h1><${Scope} namespace=${namespace} /><span class="space"></span><${HostButton} /></div>
     <${Failure} problem=${problem} />
     <${Card}>
       <div class="top">

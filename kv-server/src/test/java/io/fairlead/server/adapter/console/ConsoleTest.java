@@ -133,6 +133,11 @@ class ConsoleTest {
                 "seeDisplayName seeTags pageHistory findDeleted cancelWithoutResponse openTwentyTabs done");
     }
 
+    @Test
+    void operator_drains_a_host_edits_instances_and_dismisses_a_service() throws Exception {
+        runBrowserScriptOnOneMember("maintenance.js", "drainHost editInstances dismiss done");
+    }
+
     private void runBrowserScriptOnOneMember(String script, String tasks) throws Exception {
         Map<String, String> environment = browserEnvironmentOrSkip();
         try (TestMember member = new TestMember()) {
