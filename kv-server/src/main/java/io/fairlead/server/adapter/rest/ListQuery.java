@@ -81,7 +81,7 @@ record ListQuery(RequestFields fields, List<String> words, int offset, int limit
                 .orElseGet(items::stream);
     }
 
-    /** Returns a page of the items in {@code state}, and puts {@code counts} and {@code total} into the response. */
+    /** Returns a page of the items in the wanted state, and puts {@code counts} and {@code total} into the response. */
     <T> List<T> page(
             ObjectNode response, List<T> items, List<String> states, BiPredicate<T, String> isIn, Comparator<T> order) {
         ObjectNode counts = response.putObject("counts");

@@ -35,10 +35,18 @@ export function useList(addressOf, filter, { limit = 100, isPinned = false } = {
 export const Loading = ({ list }) => list.isLoading && html`<small role="status">${t('Loading…')}</small>`;
 
 export function Pager({ list: { data: { total = 0, offset } = {}, limit, moveTo } }) {
+  const turnTo = (next) => (event) => {
+    const card = event.target.closest('.card');
+    if (card.getBoundingClientRect().top < 0) {
+      card.scrollIntoView();
+    }
+    card.querySelector('ul')?.scrollTo(0, 0);
+    moveTo(next);
+  };
   return total > limit && html`<div class="pager">
     <small>${t('{0} of {1}', `${number(offset + 1)}–${number(Math.min(total, offset + limit))}`, number(total))}</small><span class="space"></span>
-    <button type="button" disabled=${offset === 0} onClick=${() => moveTo(offset - limit)}>${t('Previous')}</button>
-    <button type="button" disabled=${offset + limit >= total} onClick=${() => moveTo(offset + limit)}>${t('Next')}</button></div>`;
+    <button type="button" disabled=${offset === 0} onClick=${turnTo(offset - limit)}>${t('Previous')}</button>
+    <button type="button" disabled=${offset + limit >= total} onClick=${turnTo(offset + limit)}>${t('Next')}</button></div>`;
 }
 
 export const GroupFilter = ({ groups, value = '' }) => (groups.length > 1 || value) && html`<${Choice} inline label=${t('Group')} value=${value}

@@ -188,8 +188,8 @@ let reportOutcome = () => {};
 export function Outcomes() {
   const [all, setAll] = useState([]);
   reportOutcome = (title, text) => setAll((before) => [...before, { title, text }]);
-  return html`<div class="outcomes">${all.map((one) => html`<p class="banner some" role="alert"><b>${one.title}</b> ${one.text}
-    ${' '}<button onClick=${() => setAll(all.filter((other) => other !== one))}>${t('Close')}</button></p>`)}</div>`;
+  return all.map((one) => html`<p class="banner some" role="alert"><b>${one.title}</b> ${one.text}
+    ${' '}<button onClick=${() => setAll(all.filter((other) => other !== one))}>${t('Close')}</button></p>`);
 }
 
 /**

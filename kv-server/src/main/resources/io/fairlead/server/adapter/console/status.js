@@ -48,7 +48,7 @@ const alarmText = (alarm) => ({
   CORRUPT: t('Alarm CORRUPT: the members have different data.'),
 })[alarm] ?? alarm;
 
-export const Banner = (state) => html`<${Outcomes} /><${ClusterBanner} ...${state} />`;
+export const Banner = (state) => html`<div class="banners"><${Outcomes} /><${ClusterBanner} ...${state} /></div>`;
 
 function ClusterBanner({ cluster: { data, problem, reload }, identity }) {
   const [ending, setEnding] = useState(null);
