@@ -1686,6 +1686,7 @@ paths:
         - $ref: '#/components/parameters/apply'
         - $ref: '#/components/parameters/plan'
         - $ref: '#/components/parameters/comment'
+        - $ref: '#/components/parameters/showDiff'
       requestBody:
         required: true
         description: A ZIP file that Fairlead or Nacos exported.
@@ -1724,6 +1725,7 @@ paths:
         - $ref: '#/components/parameters/apply'
         - $ref: '#/components/parameters/plan'
         - $ref: '#/components/parameters/comment'
+        - $ref: '#/components/parameters/showDiff'
       responses:
         '200':
           description: >-
@@ -1768,6 +1770,7 @@ paths:
         - $ref: '#/components/parameters/group'
         - $ref: '#/components/parameters/toNamespace'
         - $ref: '#/components/parameters/toGroup'
+        - $ref: '#/components/parameters/mask'
       responses:
         '200':
           description: >-
@@ -2448,6 +2451,16 @@ components:
       in: query
       description: The request fails unless this is the published version. A new canary release must include its changes.
       schema: {type: integer, format: int64}
+    showDiff:
+      name: diff
+      in: query
+      description: Adds a diff to each document whose content differs, up to about 1 MB in all.
+      schema: {type: boolean}
+    mask:
+      name: mask
+      in: query
+      description: Masks passwords and other secrets.
+      schema: {type: boolean}
     knownCanary:
       name: knownCanary
       in: query
@@ -4260,6 +4273,7 @@ components:
           items:
             type: string
           description: Remarks about the document, if any.
+        diff: {type: string, description: 'The unified diff with secrets masked, if it was requested.'}
     Comparison:
       type: object
       description: The differences between two namespaces or groups.
