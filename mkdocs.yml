@@ -81,6 +81,7 @@ nav:
       - Publish and roll back: config/publishing.md
       - Canary (gray) releases: config/canary-releases.md
       - Environments: config/environments.md
+      - Apply a Git directory: config/git.md
       - Watch changes: config/watching.md
       - Spring Cloud Config: config/spring-boot.md
       - Secrets: config/secrets.md

@@ -33,6 +33,7 @@ class ManualPagesTest {
             "docs/config/atomic-releases.md",
             "docs/config/canary-releases.md",
             "docs/config/environments.md",
+            "docs/config/git.md",
             "docs/config/publishing.md",
             "docs/config/resilience-rules.md",
             "docs/config/spring-boot.md",

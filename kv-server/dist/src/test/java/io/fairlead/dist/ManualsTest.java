@@ -28,7 +28,7 @@ class ManualsTest {
 
     @Test
     void environments_page_compares_clones_exports_and_imports() throws Exception {
-        assertThat(runCommandsFromPages("config/environments.md"))
+        assertThat(runCommandsFromPages("config/environments.md", "config/git.md"))
                 .containsSubsequence(
                         "only-source DEFAULT_GROUP/mail.yml",
                         "-timeout: 2s\n+timeout: 5s",
@@ -36,7 +36,9 @@ class ManualsTest {
                         "Imported 2 documents.",
                         "test/DEFAULT_GROUP/mail.yml:1: host: smtp.internal",
                         "Deleted namespace staging with 2 documents.",
-                        "\"applied\":true");
+                        "\"applied\":true",
+                        "exit code 6",
+                        "Changed 1 document in namespace live");
     }
 
     @Test

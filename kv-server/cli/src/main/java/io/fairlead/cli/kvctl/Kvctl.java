@@ -3,13 +3,16 @@ package io.fairlead.cli.kvctl;
 import io.fairlead.cli.kvctl.client.NettyPreloader;
 import io.fairlead.cli.kvctl.command.AlarmCommands;
 import io.fairlead.cli.kvctl.command.AnonymousCommands;
+import io.fairlead.cli.kvctl.command.ApplyCommand;
 import io.fairlead.cli.kvctl.command.AuthCommands;
 import io.fairlead.cli.kvctl.command.BenchCommand;
 import io.fairlead.cli.kvctl.command.CanaryCommands;
+import io.fairlead.cli.kvctl.command.ChangeRequestCommands;
 import io.fairlead.cli.kvctl.command.CheckCommands;
 import io.fairlead.cli.kvctl.command.ClusterCommands;
 import io.fairlead.cli.kvctl.command.CommandContext;
 import io.fairlead.cli.kvctl.command.CompactionCommand;
+import io.fairlead.cli.kvctl.command.ConfigActivityCommands;
 import io.fairlead.cli.kvctl.command.ConfigCommands;
 import io.fairlead.cli.kvctl.command.DefragCommand;
 import io.fairlead.cli.kvctl.command.DelCommand;
@@ -159,7 +162,11 @@ public final class Kvctl {
             case "role" -> new RoleCommands(session);
             case "service" -> new ServiceCommands(session);
             case "config" ->
-                new CommandLine(new ConfigCommands(session)).addSubcommand("canary", new CanaryCommands(session));
+                new ConfigActivityCommands(session)
+                        .addTo(new CommandLine(new ConfigCommands(session)))
+                        .addSubcommand("apply", new ApplyCommand(session))
+                        .addSubcommand("request", new ChangeRequestCommands(session))
+                        .addSubcommand("canary", new CanaryCommands(session));
             case "namespace" -> new NamespaceCommands(session);
             case "zookeeper" -> new ZooKeeperCommands(session);
             case "token" -> new TokenCommands(session);

@@ -43,7 +43,7 @@ public final class ReleaseRoutes {
             List.of("namespace", "group", "service", "id", "status", "weight", "zone", "metadata");
     private static final List<String> DOCUMENT_FIELDS =
             List.of("namespace", "group", "name", "content", "type", "known", "description", "tags", "application");
-    private static final List<String> DELETION_FIELDS = List.of("namespace", "group", "name", "known");
+    private static final List<String> DELETION_FIELDS = List.of("namespace", "group", "name", "known", "knownCanary");
 
     private final ReleaseService releases;
     private final ConfigCenter center;
@@ -85,7 +85,8 @@ public final class ReleaseRoutes {
         Caller caller = request.caller();
         boolean validates = new ConfigRequest(request).validates();
         List<EditRequest> deletions = deletionNodes.stream()
-                .map(one -> new EditRequest(caller, ConfigJson.documentId(one), reason, knownVersion(one)))
+                .map(one -> new EditRequest(caller, ConfigJson.documentId(one), reason, version(one, "known"))
+                        .withOtherVersion(version(one, "knownCanary")))
                 .toList();
         return center.authorizeEdits(
                         caller,
@@ -174,7 +175,7 @@ public final class ReleaseRoutes {
                         ? ContentType.fromName(one.get("type").asText())
                         : ContentType.fromDocumentName(id.name());
         return new Release.DocumentUpdate(
-                new EditRequest(caller, id, reason, knownVersion(one), details),
+                new EditRequest(caller, id, reason, version(one, "known"), details),
                 validates ? center.validate(type, content) : DocumentDraft.unchecked(type, content));
     }
 
@@ -194,7 +195,7 @@ public final class ReleaseRoutes {
         return NacosTypes.isDeclaredOnly(type) ? NacosTypes.withDeclaredType(details, type) : details;
     }
 
-    private static OptionalLong knownVersion(ObjectNode one) {
-        return one.has("known") ? OptionalLong.of(one.get("known").asLong()) : OptionalLong.empty();
+    private static OptionalLong version(ObjectNode one, String field) {
+        return one.has(field) ? OptionalLong.of(one.get(field).asLong()) : OptionalLong.empty();
     }
 }

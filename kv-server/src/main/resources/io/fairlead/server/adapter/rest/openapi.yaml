@@ -4580,6 +4580,10 @@ components:
           type: integer
           format: int64
           description: Applies the release only if this is the current version of the document.
+        knownCanary:
+          type: integer
+          format: int64
+          description: Applies the release only if this is the version of the canary release; 0 for none.
       required: [name]
     Member:
       type: object

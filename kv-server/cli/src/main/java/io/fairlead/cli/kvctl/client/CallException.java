@@ -38,6 +38,11 @@ public final class CallException extends CommandException {
         return status == GrpcStatus.NOT_FOUND;
     }
 
+    /** Returns whether the request exceeds a size limit. */
+    public boolean isTooLarge() {
+        return status == GrpcStatus.RESOURCE_EXHAUSTED;
+    }
+
     /** Returns whether the endpoint does not implement the request. */
     public boolean isUnsupported() {
         return status == GrpcStatus.UNIMPLEMENTED;

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.common.Sleeps;
+import io.fairlead.server.api.http.StaleParameter;
 import io.fairlead.server.common.Json;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
@@ -47,6 +48,7 @@ public final class HttpApiClient {
     private final ClusterClient.Config config;
     private final Map<Endpoint, HttpClient> clients = new HashMap<>();
     private boolean hasUnknownOutcome;
+    private Optional<String> staleSeconds = Optional.empty();
 
     @SuppressWarnings("ArrayRecordComponent") // Requests are never compared or hashed.
     private record Request(
@@ -192,6 +194,7 @@ public final class HttpApiClient {
                 try {
                     HttpResponse<String> response = sendToEndpoint(endpoint, request);
                     if (response.statusCode() / 100 == 2) {
+                        staleSeconds = response.headers().firstValue(StaleParameter.HEADER);
                         return response;
                     }
                     if (!isUnavailable(response)) {
@@ -220,6 +223,11 @@ public final class HttpApiClient {
         }
     }
 
+    /** Returns the age of the last response if it was read without a quorum. */
+    public Optional<String> staleSeconds() {
+        return staleSeconds;
+    }
+
     /** Returns whether an attempt of the last {@link #send} failed in a way that leaves open whether it was applied. */
     public boolean hasUnknownOutcome() {
         return hasUnknownOutcome;
@@ -236,7 +244,8 @@ public final class HttpApiClient {
     private static CallException toCallException(Endpoint endpoint, HttpResponse<String> response) {
         int status = response.statusCode();
         String error = parseJsonBody(response).path("error").asText("");
-        if (status == 404 && (error.isEmpty() || error.startsWith("path not found"))) {
+        if (status == 404
+                && (error.isEmpty() || error.startsWith("path not found") || error.startsWith("no such endpoint"))) {
             return new CallException(
                     endpoint,
                     GrpcStatus.UNIMPLEMENTED,
@@ -247,7 +256,11 @@ public final class HttpApiClient {
                 endpoint,
                 isUnavailable(response)
                         ? GrpcStatus.UNAVAILABLE
-                        : status == 404 ? GrpcStatus.NOT_FOUND : GrpcStatus.UNKNOWN,
+                        : switch (status) {
+                            case 404 -> GrpcStatus.NOT_FOUND;
+                            case 413 -> GrpcStatus.RESOURCE_EXHAUSTED;
+                            default -> GrpcStatus.UNKNOWN;
+                        },
                 error.isEmpty() ? "HTTP status " + status : error,
                 true);
     }

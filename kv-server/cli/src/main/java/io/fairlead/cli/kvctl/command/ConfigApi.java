@@ -68,7 +68,11 @@ final class ConfigApi {
     }
 
     JsonNode get(String path) {
-        return http.sendWithLongTimeout("GET", ROOT + path, new byte[0], true);
+        JsonNode response = http.sendWithLongTimeout("GET", ROOT + path, new byte[0], true);
+        http.staleSeconds()
+                .ifPresent(age -> context.terminal()
+                        .warn("Note: no quorum is reachable; changes of the last " + age + " s may be missing"));
+        return response;
     }
 
     /** Sends a PUT request with retries, which are safe because publishing the same content again changes nothing. */

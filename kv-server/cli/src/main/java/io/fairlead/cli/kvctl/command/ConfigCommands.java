@@ -107,8 +107,12 @@ public final class ConfigCommands {
             @Mixin DocumentRef document,
             @Option(names = "--version", paramLabel = "N", description = "A version from the history.") @Nullable
                     Long version,
-            @Option(names = "--canary", description = "The content of the canary release.") boolean isCanary) {
-        document.printContent(context, version, isCanary);
+            @Option(names = "--canary", description = "The content of the canary release.") boolean isCanary,
+            @Option(
+                            names = "--stale",
+                            description = "Without a quorum, print the member's own data, which may be outdated.")
+                    boolean acceptsStale) {
+        document.printContent(context, version, isCanary, acceptsStale);
     }
 
     @Command(

@@ -49,14 +49,14 @@ final class DocumentRef {
     }
 
     /** Prints the content unchanged, so that it can be redirected to a file. A terminal gets no control characters. */
-    void printContent(CommandContext context, @Nullable Long version, boolean isCanary) {
+    void printContent(CommandContext context, @Nullable Long version, boolean isCanary, boolean acceptsStale) {
         if (isCanary && version != null) {
             throw new CommandException(CommandException.BAD_ARGUMENTS, "use either --version or --canary");
         }
         ConfigApi api = new ConfigApi(context);
-        JsonNode found = version != null
-                ? fetchVersion(api, version)
-                : isCanary ? requireCanary(fetchCurrent(api)) : fetchCurrent(api);
+        JsonNode read = api.get(requestPath(version == null ? "" : "/history/" + version) + "&format=json"
+                + (acceptsStale ? "&stale" : ""));
+        JsonNode found = isCanary ? requireCanary(read) : read;
         if (!context.options().outputFormat.equals("simple")) {
             api.printer()
                     .printRows(

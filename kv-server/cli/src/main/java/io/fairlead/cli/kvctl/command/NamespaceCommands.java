@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Implements the {@code kvctl namespace} command. */
-@Command(name = "namespace", description = "Lists, describes and deletes namespaces.")
+@Command(name = "namespace", description = "Lists, describes, protects and deletes namespaces.")
 public final class NamespaceCommands {
     private static final String[] COLUMNS = {"namespace", "displayName", "documents", "description"};
     private static final String[] LIST_COLUMNS = {
@@ -84,8 +84,10 @@ public final class NamespaceCommands {
             footer = "  kvctl namespace describe prod --display-name Production --description 'Changes need a ticket'")
     void describe(
             @Parameters(paramLabel = "NAMESPACE", description = "The name that clients use.") String id,
-            @Option(names = "--display-name", paramLabel = "TEXT", description = "The name to show in lists.") @Nullable String displayName,
-            @Option(names = "--description", paramLabel = "TEXT", description = "What the namespace is for.") @Nullable String description) {
+            @Option(names = "--display-name", paramLabel = "TEXT", description = "The name to show in lists.") @Nullable
+                    String displayName,
+            @Option(names = "--description", paramLabel = "TEXT", description = "What the namespace is for.") @Nullable
+                    String description) {
         ConfigApi api = new ConfigApi(context);
         String changes = queryParameter("displayName", displayName) + queryParameter("description", description);
         JsonNode found = changes.isEmpty()
@@ -119,5 +121,27 @@ public final class NamespaceCommands {
                                         "document"),
                         preview -> "Delete " + description.apply(preview) + "?")
                 .ifPresent(result -> api.printIfSimpleFormat("Deleted " + description.apply(result) + "."));
+    }
+
+    @Command(
+            description = "Requires an approved change request for changes of a namespace's documents. Only root may.",
+            footer = "  kvctl namespace protect prod")
+    void protect(@Parameters(paramLabel = "NAMESPACE", description = "The name that clients use.") String id) {
+        changeProtection("PUT", id, "is protected: changes need the approval of a second person.");
+    }
+
+    @Command(
+            description = "Allows changes without an approval again. Only root may.",
+            footer = "  kvctl namespace unprotect prod")
+    void unprotect(@Parameters(paramLabel = "NAMESPACE", description = "The name that clients use.") String id) {
+        changeProtection("DELETE", id, "is not protected.");
+    }
+
+    private void changeProtection(String method, String id, String result) {
+        AccessApi api = new AccessApi(context, ConfigApi.ROOT);
+        api.printSingleResult(
+                api.sendWriteRequest(
+                        method, "/protection?namespace=" + AccessApi.encodePathSegment("NAMESPACE", id), null),
+                "Namespace " + id + " " + result);
     }
 }

@@ -8,12 +8,14 @@ public class CommandException extends RuntimeException {
     public static final int FAILED = 1;
     /** The exit code for a failure to connect or authenticate. */
     public static final int NO_CONNECTION = 2;
-    /** The exit code for invalid data on standard input. */
+    /** The exit code for invalid data on standard input or in a directory to apply. */
     public static final int BAD_INPUT = 3;
     /** The exit code for an invalid option value. */
     public static final int BAD_OPTION = 4;
     /** The exit code for a command that was interrupted, or canceled by the server. */
     public static final int INTERRUPTED = 5;
+    /** The exit code for a dry run that found changes to apply. */
+    public static final int DRIFT = 6;
     /** The exit code for missing, malformed or conflicting arguments. */
     public static final int BAD_ARGUMENTS = 128;
 
