@@ -47,6 +47,7 @@ public final class ImportCommand implements Runnable {
     private static final int MAX_BATCH_BYTES = 512 << 10;
 
     private final CommandContext session;
+    private final ReviewRecordFilter reviewRecords = new ReviewRecordFilter();
 
     @Parameters(index = "0", paramLabel = "PREFIX", description = "The prefix to add to each imported key.")
     String prefix = "";
@@ -127,6 +128,9 @@ public final class ImportCommand implements Runnable {
     }
 
     private void addToBatch(ByteString key, ByteString value, PutBatchPipeline batches) {
+        if (reviewRecords.skips(key, session.terminal())) {
+            return;
+        }
         long bytes = (long) key.size() + value.size();
         if (batch.size() == MAX_BATCH_KEYS || (!batch.isEmpty() && batchBytes + bytes > MAX_BATCH_BYTES)) {
             submitBatch(batches);

@@ -42,6 +42,7 @@ public final class MakeMirrorCommand implements Runnable {
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final CommandContext session;
+    private final ReviewRecordFilter reviewRecords = new ReviewRecordFilter();
     private long copied;
     private long reportedNanos = System.nanoTime();
 
@@ -165,6 +166,9 @@ public final class MakeMirrorCommand implements Runnable {
                             RangeResponse.parser());
             asOf = asOf == 0 ? page.getHeader().getRevision() : asOf;
             for (KeyValue kv : page.getKvsList()) {
+                if (reviewRecords.skips(destinationKey(kv.getKey()), session.terminal())) {
+                    continue;
+                }
                 PutResponse unused =
                         other.callAtMostOnce("etcdserverpb.KV/Put", toPutRequest(kv), PutResponse.parser());
                 recordCopied(1);
@@ -223,6 +227,9 @@ public final class MakeMirrorCommand implements Runnable {
         List<RequestOp> batch = new ArrayList<>();
         long last = 0;
         for (Event event : events) {
+            if (reviewRecords.skips(destinationKey(event.getKv().getKey()), session.terminal())) {
+                continue;
+            }
             long changed = event.getKv().getModRevision();
             if (batch.size() == maxTxnOps || (changed > last && !batch.isEmpty())) {
                 writeBatchToDestination(other, batch);
