@@ -12,6 +12,7 @@ import io.fairlead.server.service.configcenter.GrayRule;
 import io.fairlead.server.service.configcenter.ProposedChange;
 import io.fairlead.server.service.configcenter.TextDiff;
 import io.fairlead.server.service.environment.NacosTypes;
+import io.fairlead.server.service.release.Release;
 import io.fairlead.server.service.review.ChangeRequest;
 import io.fairlead.server.service.review.ChangeRequests;
 import io.fairlead.server.service.review.ChangeResolver;
@@ -79,6 +80,20 @@ final class ChangeRequestJson {
                 details,
                 action == ProposedChange.Action.CANARY ? rule(json) : null,
                 validates);
+    }
+
+    /** Returns a publication in the form that {@link #inputs} reads. */
+    static ObjectNode of(Release.DocumentUpdate update) {
+        Map<String, String> details = update.edit().details();
+        String declared = details.getOrDefault(DocumentDetails.DECLARED_TYPE, "");
+        ObjectNode json = ConfigJson.object()
+                .put("group", update.edit().id().group())
+                .put("name", update.edit().id().name())
+                .put("base", update.edit().expectedVersion().orElseThrow())
+                .put("type", declared.isEmpty() ? update.draft().type().label() : declared)
+                .put("content", update.draft().content());
+        DETAILS.stream().filter(details::containsKey).forEach(field -> json.put(field, details.get(field)));
+        return json;
     }
 
     private static GrayRule rule(ObjectNode change) {

@@ -47,7 +47,7 @@ record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
     static final List<String> LISTS = List.of("label", "address", "tags", "document");
 
     private static final String ROOT = "/config/v1";
-    private static final String TRANSFER = " policy apply plan comment diff";
+    private static final String TRANSFER = " policy apply plan comment diff changes";
     private static final String TWO_SCOPES = "namespace group toNamespace toGroup";
 
     void addTo(WebRoutes routes) {
@@ -99,7 +99,8 @@ record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
                 query.isEnabled("apply"),
                 query.find("plan").orElse(""),
                 query.find("comment").orElse(defaultComment),
-                query.isEnabled("diff"));
+                query.isEnabled("diff"),
+                query.isEnabled("changes"));
     }
 
     private MemoryBudget memory() {
@@ -202,9 +203,15 @@ record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
         JsonStream lists = JsonStream.text(head)
                 .add("documents", report::steps, step -> toJson(step, report))
                 .add("ignored", report::ignored, TextNode::valueOf);
+        if (options.listsChanges()) {
+            lists.add("changes", report::changes, ChangeRequestJson::of);
+        }
         return CostlyWork.render(
                 memory(),
-                report.steps().stream().mapToLong(step -> step.id().heapBytes()).sum(),
+                report.steps().stream().mapToLong(step -> step.id().heapBytes()).sum()
+                        + report.changes().stream()
+                                .mapToLong(one -> one.draft().content().length())
+                                .sum(),
                 () -> WebResponse.of(isRefused ? 409 : 200, WebResponse.JSON, lists.render(memory())));
     }
 

@@ -142,6 +142,9 @@ public record DocumentTransfer(Replica replica, ConfigCenter center, ReleaseServ
                                 throw ConfigException.conflict("nothing was written: the source, the target or the"
                                         + " policy has changed since the preview; preview again");
                             }
+                            if (options.listsChanges() && !report.isAborted()) {
+                                return withChanges(caller, source, report, account);
+                            }
                             return options.applies() && !report.isAborted()
                                     ? write(caller, source, report, options).thenApply(any -> report)
                                     : completedFuture(report);
@@ -178,7 +181,7 @@ public record DocumentTransfer(Replica replica, ConfigCenter center, ReleaseServ
                     CompletionStage<Map<DocumentId, String>> diffs =
                             options.showsDiffs() ? diffs(caller, source, present, account) : completedFuture(Map.of());
                     return diffs.thenApply(
-                            found -> new TransferReport(steps, source.ignored(), digest.finish(), found));
+                            found -> new TransferReport(steps, source.ignored(), digest.finish(), found, List.of()));
                 });
     }
 
@@ -249,6 +252,26 @@ public record DocumentTransfer(Replica replica, ConfigCenter center, ReleaseServ
             notes.add("the canary release of the target stays, and its clients do not get the new version");
         }
         return new Step(document.id(), outcome, differences, present.version().number(), notes);
+    }
+
+    /** The content is encrypted for the target, so it is returned only to a caller who may write there. */
+    private CompletionStage<TransferReport> withChanges(
+            Caller caller, DocumentSource source, TransferReport report, MemoryBudget.Account account) {
+        Map<DocumentId, Long> versions =
+                report.steps().stream().filter(Step::writes).collect(Collectors.toMap(Step::id, Step::targetVersion));
+        List<IncomingDocument> written = source.documents().stream()
+                .filter(one -> versions.containsKey(one.id()))
+                .toList();
+        written.forEach(one -> account.reserve(2L * one.length()));
+        Function<IncomingDocument, EditRequest> edit = one -> new EditRequest(
+                caller, one.id(), "", OptionalLong.of(requireNonNull(versions.get(one.id()))), one.details());
+        List<Release.DocumentUpdate> changes = new ArrayList<>();
+        return center.authorizeEdits(caller, List.copyOf(versions.keySet()))
+                .thenCompose(allowed -> readBatches(written)
+                        .forEach(batch -> toRelease(source, batch, edit)
+                                .thenAccept(release -> changes.addAll(release.documents()))))
+                .thenApply(done ->
+                        new TransferReport(report.steps(), report.ignored(), report.plan(), report.diffs(), changes));
     }
 
     private CompletionStage<?> write(

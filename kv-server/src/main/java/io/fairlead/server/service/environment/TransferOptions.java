@@ -12,16 +12,21 @@ import java.util.Arrays;
  * @param expectedPlan the {@linkplain TransferReport#plan plan} of a preview, which must still hold; empty for any
  * @param comment the reason, stored in the history
  * @param showsDiffs whether the report has a diff for each document whose content differs
+ * @param listsChanges whether a preview has the documents that it would write, for a change request
  */
-public record TransferOptions(Policy policy, boolean applies, String expectedPlan, String comment, boolean showsDiffs) {
+public record TransferOptions(
+        Policy policy, boolean applies, String expectedPlan, String comment, boolean showsDiffs, boolean listsChanges) {
     /** Options for a report without diffs. */
     public TransferOptions(Policy policy, boolean applies, String expectedPlan, String comment) {
-        this(policy, applies, expectedPlan, comment, false);
+        this(policy, applies, expectedPlan, comment, false, false);
     }
 
-    /** Checks the length of the comment. */
+    /** Checks the length of the comment, and that only a preview lists changes. */
     public TransferOptions {
         ConfigLimits.COMMENT.check(comment.length());
+        if (applies && listsChanges) {
+            throw ConfigException.invalid("give either 'apply' or 'changes', not both");
+        }
     }
 
     /** The conflict policies of Nacos. */

@@ -1,6 +1,7 @@
 package io.fairlead.server.service.environment;
 
 import io.fairlead.server.service.configcenter.DocumentId;
+import io.fairlead.server.service.release.Release;
 import java.util.List;
 import java.util.Map;
 
@@ -11,8 +12,14 @@ import java.util.Map;
  * @param ignored the files of an archive that are not imported, each with the reason
  * @param plan a digest of the source and of what happens to the target
  * @param diffs the unified diffs, with secrets masked, if they were requested
+ * @param changes the documents that would be written, if they were requested
  */
-public record TransferReport(List<Step> steps, List<String> ignored, String plan, Map<DocumentId, String> diffs) {
+public record TransferReport(
+        List<Step> steps,
+        List<String> ignored,
+        String plan,
+        Map<DocumentId, String> diffs,
+        List<Release.DocumentUpdate> changes) {
     /** What happens to a document. */
     public enum Outcome {
         /** The target does not have it. */

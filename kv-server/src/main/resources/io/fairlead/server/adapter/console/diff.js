@@ -2,7 +2,7 @@
 import { diffArrays, diffWordsWithSpace } from 'diff';
 import { html, useMemo, useState } from 'htm/preact';
 import { Check } from './parts.js';
-import { masked } from './secrets.js';
+import { CONFLICT_MARKER, masked } from './secrets.js';
 import { number, t } from './text.js';
 
 const CONTEXT = 3;
@@ -41,6 +41,7 @@ function marked(own, other) {
 export function Diff({ before, after, beforeTitle, afterTitle }) {
   const [showsSecrets, setShowsSecrets] = useState(false);
   const [unfolded, setUnfolded] = useState([]);
+  const [mostRows, setMostRows] = useState(MOST_ROWS);
   const runs = useMemo(() => runsOf(linesOf(before), linesOf(after)), [before, after]);
   const hidden = useMemo(() => [before, after].map(masked), [before, after]);
   const [left, right] = useMemo(() => (showsSecrets ? [before, after] : hidden).map(linesOf), [hidden, showsSecrets]);
@@ -55,7 +56,7 @@ export function Diff({ before, after, beforeTitle, afterTitle }) {
   const shown = runs.flatMap(({ isChange, rows }, i) => {
     const [head, tail] = [i === 0 ? 0 : CONTEXT, i === runs.length - 1 ? 0 : CONTEXT];
     const folded = rows.length - head - tail;
-    return isChange || folded < 2 || unfolded.includes(i) ? rows.slice(0, MOST_ROWS + 1).map(line(isChange)) : [
+    return isChange || folded < 2 || unfolded.includes(i) ? rows.slice(0, mostRows + 1).map(line(isChange)) : [
       ...rows.slice(0, head).map(line(false)),
       html`<tr><td class="folded" colspan="4"><button type="button" class="fold" onClick=${() => setUnfolded([...unfolded, i])}>
         ${t('{0} unchanged lines', number(folded))}</button></td></tr>`,
@@ -68,6 +69,20 @@ export function Diff({ before, after, beforeTitle, afterTitle }) {
     <div class="diff" tabindex="0"><table>
       <colgroup><col class="number" /><col /><col class="number" /><col /></colgroup>
       <thead><tr><th colspan="2">${beforeTitle}</th><th colspan="2">${afterTitle}</th></tr></thead>
-      <tbody>${shown.slice(0, MOST_ROWS)}</tbody></table></div>
-    ${shown.length > MOST_ROWS && html`<p class="notice some">${t('Only the first {0} are shown.', number(MOST_ROWS))}</p>`}`;
+      <tbody>${shown.slice(0, mostRows)}</tbody></table></div>
+    ${shown.length > mostRows && html`<p class="notice some">${t('Only the first {0} are shown.', number(mostRows))}
+      <button type="button" onClick=${() => setMostRows(4 * mostRows)}>${t('Show more lines')}</button></p>`}`;
+}
+
+/** A text in which `kindOf` marks lines as added or removed. */
+const Lines = ({ lines, kindOf }) => html`<div class="diff" tabindex="0"><table><tbody>
+  ${lines.map((line) => html`<tr class="single"><td class=${kindOf(line)}>${line || ' '}</td></tr>`)}</tbody></table></div>`;
+
+/** A diff from the server, which has masked it. Its first two lines name the files. */
+export const UnifiedDiff = ({ text }) => html`<${Lines} lines=${linesOf(text.replace(/^--- .*\n.*\n/, ''))} kindOf=${(line) => ({ '+': 'added', '-': 'removed' })[line[0]]} />`;
+
+/** The blocks of a merged text in which two changes overlap. */
+export function Conflicts({ text }) {
+  const blocks = masked(text).match(/^<{7} [^]*?^>{7} .*/gm);
+  return blocks && html`<${Lines} lines=${blocks.flatMap(linesOf).slice(0, MOST_ROWS)} kindOf=${(line) => (CONFLICT_MARKER.test(line) ? 'removed' : '')} />`;
 }

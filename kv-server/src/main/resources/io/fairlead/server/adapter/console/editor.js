@@ -4,12 +4,14 @@ import { Decoration, EditorView, WidgetType, drawSelection, highlightActiveLine,
 import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
 import { HighlightStyle, StreamLanguage, bracketMatching, syntaxHighlighting } from '@codemirror/language';
 import { lintGutter, setDiagnostics } from '@codemirror/lint';
+import { openSearchPanel, search, searchKeymap } from '@codemirror/search';
 import { json } from '@codemirror/legacy-modes/mode/javascript';
 import { properties } from '@codemirror/legacy-modes/mode/properties';
 import { toml } from '@codemirror/legacy-modes/mode/toml';
 import { yaml } from '@codemirror/legacy-modes/mode/yaml';
 import { tags } from '@lezer/highlight';
-import { MASK, secretsIn } from './secrets.js';
+import { CIPHER, maskOf, secretsIn } from './secrets.js';
+import { t } from './text.js';
 
 const MODES = { yaml, json, properties, toml };
 
@@ -32,15 +34,50 @@ const THEME = EditorView.theme({
     backgroundColor: 'var(--selected)',
   },
   '.cm-tooltip': { color: 'var(--text)', backgroundColor: 'var(--page)', border: '1px solid var(--line)' },
+  '.cm-panels': { color: 'var(--text)', backgroundColor: 'var(--soft)', borderColor: 'var(--line)' },
+  '.cm-textfield, .cm-button': { color: 'var(--text)', background: 'var(--page)', border: '1px solid var(--line)', borderRadius: '6px', fontSize: '13px' },
+  '.cm-panel.cm-search label': { fontSize: '13px' },
+  '.cm-searchMatch': { backgroundColor: 'transparent', outline: '1px solid var(--some)' },
+  '[data-note]::after': { content: 'attr(data-note)', marginLeft: '16px', font: '12px system-ui, sans-serif', color: 'var(--good)' },
+  '.clear[data-note]::after': { color: 'var(--some)' },
+});
+
+const PHRASES = EditorState.phrases.of({
+  Find: t('Find'), Replace: t('Replace with'), next: t('Next match'), previous: t('Previous match'), all: t('Select all'), 'match case': t('Match case'),
+  regexp: t('Regular expression'), 'by word': t('Whole words'), replace: t('Replace match'), 'replace all': t('Replace all'), close: t('Close'),
+  'Go to line': t('Go to line'), go: t('Continue'),
 });
 
 class Mask extends WidgetType {
+  constructor(text) {
+    super();
+    this.text = text;
+  }
+
+  eq(other) {
+    return other.text === this.text;
+  }
+
   toDOM() {
-    return Object.assign(document.createElement('span'), { textContent: MASK });
+    return Object.assign(document.createElement('span'), { textContent: this.text });
   }
 }
 
-const MASKED = Decoration.replace({ widget: new Mask() });
+const ENCRYPTED = Decoration.line({ attributes: { 'data-note': t('encrypted') } });
+const CLEAR = Decoration.line({ class: 'clear', attributes: { 'data-note': t('not encrypted') } });
+const PLACEHOLDER = /^\$\{[^:}]+}\s*$/;
+
+/** Says after each line with secrets whether all of them are encrypted. A placeholder such as ${PASSWORD} is neither. */
+const ENCRYPTION_NOTES = EditorView.decorations.compute(['doc'], ({ doc }) => {
+  const notes = new Map();
+  for (const [from, to] of secretsIn(doc.toString())) {
+    const [secret, line] = [doc.sliceString(from, to), doc.lineAt(from).from];
+    if (!PLACEHOLDER.test(secret) && notes.get(line) !== CLEAR) {
+      notes.set(line, secret.startsWith(CIPHER) ? ENCRYPTED : CLEAR);
+    }
+  }
+  return Decoration.set([...notes].map(([line, note]) => note.range(line)));
+});
 
 /** Hides secrets, except the one that is being typed. */
 function masking() {
@@ -51,7 +88,8 @@ function masking() {
       return null;
     }),
     EditorView.decorations.compute(['doc', 'selection'], (state) => Decoration.set(secretsIn(state.doc.toString())
-      .filter(([from, to]) => typedAt < from || typedAt > to).map(([from, to]) => MASKED.range(from, to)))),
+      .filter(([from, to]) => typedAt < from || typedAt > to)
+      .map(([from, to]) => Decoration.replace({ widget: new Mask(maskOf(state.sliceDoc(from, to))) }).range(from, to)))),
   ];
 }
 
@@ -68,7 +106,8 @@ export function openEditor(parent, { text, type, label, isReadOnly, showsSecrets
       doc: text,
       extensions: [
         lineNumbers(), history(), drawSelection(), highlightActiveLine(), bracketMatching(), lintGutter(),
-        keymap.of([...defaultKeymap, ...historyKeymap]),
+        keymap.of([...defaultKeymap, ...historyKeymap, ...searchKeymap]), search({ top: true }), EditorState.allowMultipleSelections.of(true),
+        PHRASES, ENCRYPTION_NOTES,
         mode ? StreamLanguage.define(mode) : [],
         syntaxHighlighting(COLOURS), THEME, masks.of(showsSecrets ? [] : masking()), EditorState.readOnly.of(isReadOnly),
         EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
@@ -78,6 +117,16 @@ export function openEditor(parent, { text, type, label, isReadOnly, showsSecrets
   });
   return {
     close: () => view.destroy(),
+    find: () => openSearchPanel(view),
+    /** The line with the cursor, and a function that replaces a part of that line. */
+    cursor: () => {
+      const { head } = view.state.selection.main;
+      const line = view.state.doc.lineAt(head);
+      return {
+        line: line.text, number: line.number, column: head - line.from,
+        replace: (from, to, insert) => view.dispatch({ changes: { from: line.from + from, to: line.from + to, insert }, scrollIntoView: true }),
+      };
+    },
     showSecrets: (shows) => view.dispatch({ effects: masks.reconfigure(shows ? [] : masking()) }),
     /** Marks the place that a message such as "line 3, column 5: .." names; no message, no mark. */
     mark: (message) => {

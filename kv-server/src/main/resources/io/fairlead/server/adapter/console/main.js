@@ -15,6 +15,7 @@ const PAGES = {
   services: { title: () => t('Services'), load: () => import('./services.js') },
   config: { title: () => t('Configuration'), load: () => import('./config.js') },
   compare: { title: () => t('Compare namespaces'), load: () => import('./compare.js'), below: 'config' },
+  requests: { title: () => t('Change requests'), load: () => import('./requests.js') },
   history: { title: () => t('History'), load: () => import('./history.js') },
   keys: { title: () => t('Keys'), load: () => import('./keys.js'), isGlobal: true },
   cluster: { title: () => t('Cluster'), load: () => import('./cluster.js'), isGlobal: true },

@@ -33,7 +33,7 @@ export function link(parts, query = {}) {
 /** Goes to the same page in another namespace: to the service or document of the same name, if one is open. */
 export function chooseNamespace(namespace) {
   const { page, parts } = here();
-  const inside = !NAMESPACED.includes(page) ? parts : namespace && parts.length === 3 ? [namespace, ...parts.slice(1)] : [];
+  const inside = page === 'requests' ? [] : !NAMESPACED.includes(page) ? parts : namespace && parts.length === 3 ? [namespace, ...parts.slice(1)] : [];
   location.hash = link([page, ...inside], { namespace });
 }
 

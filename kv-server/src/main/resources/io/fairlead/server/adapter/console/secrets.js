@@ -1,17 +1,24 @@
 // Finds passwords and other secrets in a document, to keep them off a shared screen. This is no access control.
 
-export const MASK = '••••••••';
+export const CIPHER = '{cipher}';
+
+/** What is shown instead of a secret. An encrypted one keeps its prefix, so that a clear one never looks the same. */
+export const maskOf = (secret) => `${secret.startsWith(CIPHER) ? CIPHER : ''}••••••••`;
 
 const NAME = '(?:password|passwd|passphrase|pwd|secret|token|credential|(?:api|access|private|secret|signing|encrypt(?:ion)?)[-_.]?key)s?';
 
-/** A quoted value, the text of an XML element, a parameter of a URL, or the rest of the line. */
+/** A quoted value, the text of an XML element, a parameter of a URL, the rest of the line, or any encrypted value. */
 const SECRET = new RegExp([
-  `${NAME}["']?[ \\t]*[:=][ \\t]*(?:"((?:[^"\\\\]|\\\\.)*)"|'([^']*)')`,
+  `${NAME}["']?[ \\t]*[:=][ \\t]*(?:"((?:[^"\\\\]|\\\\.)*)"|'((?:[^']|'')*)')`,
   `<[\\w.-]{0,64}${NAME}>([^<]+)`,
   `[?&;][\\w.-]{0,64}${NAME}=([^&;\\s"']+)`,
   `${NAME}["']?[ \\t]*[:=][ \\t]*(\\S.*)`,
   '://[^\\s:/@]{0,128}:([^\\s/@]{1,256})@',
+  '(\\{cipher}[^\\s"\'<]+)',
 ].join('|'), 'dgi');
+
+/** A line that a merge has inserted. It does not end a secret of several lines. */
+export const CONFLICT_MARKER = /^(<{7} |={7}$|>{7} )/m;
 
 const STARTS_BLOCK = /^[|>][-+\d]*\s*$/;
 
@@ -24,7 +31,7 @@ export function secretsIn(text) {
     const indent = line.search(/\S/);
     if (indent > blockIndent) {
       ranges.push([offset + indent, offset + line.length]);
-    } else if (indent >= 0) {
+    } else if (indent >= 0 && !CONFLICT_MARKER.test(line)) {
       blockIndent = Infinity;
       for (const match of line.matchAll(SECRET)) {
         const [from, to] = match.indices.slice(1).find(Boolean);
@@ -42,5 +49,5 @@ export function secretsIn(text) {
 
 export function masked(text) {
   const ranges = secretsIn(text);
-  return ranges.map(([from], i) => text.slice(ranges[i - 1]?.[1] ?? 0, from) + MASK).join('') + text.slice(ranges.at(-1)?.[1] ?? 0);
+  return ranges.map(([from, to], i) => text.slice(ranges[i - 1]?.[1] ?? 0, from) + maskOf(text.slice(from, to))).join('') + text.slice(ranges.at(-1)?.[1] ?? 0);
 }

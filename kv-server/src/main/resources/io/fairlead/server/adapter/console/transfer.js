@@ -1,6 +1,8 @@
 // The dialogs that export, import and clone documents. An import or clone is previewed, and applies only what the preview showed.
 import { html, useState } from 'htm/preact';
 import { download, json, path, request } from './api.js';
+import { ChangeDialog } from './change-dialog.js';
+import { UnifiedDiff } from './diff.js';
 import { Badge, Choice, Dialog, Failure, Field, Table, useData, useNamespaceLabel, useSettled } from './parts.js';
 import { number, reason, t } from './text.js';
 
@@ -35,32 +37,43 @@ export function Export({ namespace, namespaces, onClose }) {
     <p>${t('The ZIP file has the published documents that you may read, including their secrets. Fairlead and Nacos can import it.')}</p><//>`;
 }
 
+function Previewed({ group, document, outcome, diff, differences = [], notes = [] }) {
+  const [isOpen, setOpen] = useState(outcome === 'changed' || outcome === 'conflict');
+  return html`
+    <tr><td class="first">${diff ? html`<button type="button" class="fold" aria-expanded=${isOpen} onClick=${() => setOpen(!isOpen)}>${document}</button>` : document}</td>
+      <td>${group}</td><td><${Badge} kind=${OUTCOMES[outcome][0]}>${OUTCOMES[outcome][1]()}<//> <small>${differences.join(', ')}</small></td></tr>
+    ${(notes.length > 0 || (isOpen && diff)) && html`<tr class="details"><td colspan="3">
+      ${notes.map((note) => html`<p class="notice some">${reason(note)}</p>`)}
+      ${isOpen && diff && html`<${UnifiedDiff} text=${diff} />`}</td></tr>`}`;
+}
+
 /** `query` is undefined until the form is complete. */
 function Transfer({ title, route, query, target, body, actionOf, onChanged, onClose, children }) {
   const [policy, setPolicy] = useState('abort');
-  const address = query && path(['config', 'v1', route], { ...query, policy });
+  const address = query && path(['config', 'v1', route], { ...query, policy, diff: true });
   const settled = useSettled(address, 200);
   const { data, problem, reload } = useData(async () => settled && { address: settled, body, ...await json('POST', settled, { body }) }, [settled, body]);
   const preview = !problem && address && data?.address === address && data.body === body ? data : undefined;
   const written = preview ? preview.counts.new + preview.counts.changed : 0;
   const apply = async ({ comment }) => {
     const applying = path(['config', 'v1', route], { ...query, policy, comment, apply: true, plan: preview.plan });
-    await request('POST', applying, { body }).catch((failure) => reload().then(() => Promise.reject(failure))).finally(onChanged);
+    await request('POST', applying, { body }).finally(onChanged);
   };
-  return html`<${Dialog} title=${title} place=${target && { namespace: target }} action=${actionOf(number(written), target || '…')}
-    isDisabled=${written === 0 || preview.counts.conflict > 0} onDone=${apply} onClose=${onClose}>
+  const loadChanges = async () => (await json('POST', path(['config', 'v1', route], { ...query, policy, plan: preview.plan, changes: true }), { body })).changes;
+  const names = preview?.documents.filter(({ outcome }) => outcome === 'new' || outcome === 'changed').map(({ group, document }) => ({ group, name: document }));
+  return html`<${ChangeDialog} title=${title} isWide place=${target && { namespace: target }} action=${actionOf(number(written), target || '…')}
+    isDisabled=${written === 0 || preview.counts.conflict > 0} changes=${names ?? []} loadChanges=${loadChanges} validate=${false}
+    onApply=${apply} onConflict=${async () => { await reload(); }} onClose=${onClose}>
     <div class="fields">${children}</div>
     <${Choice} label=${t('If a document exists and differs')} value=${policy} onChange=${setPolicy}
       options=${[['abort', t('Change nothing')], ['skip', t('Keep the existing document')], ['overwrite', t('Overwrite it, and keep its history')]]} />
     ${address && html`<${Failure} problem=${problem} />`}
     ${preview && html`
       ${preview.counts.conflict > 0 && html`<p class="notice some">${t('Documents that exist and differ: {0}. Choose above whether to keep or overwrite them.', number(preview.counts.conflict))}</p>`}
-      <${Table} headings=${[t('Document'), t('Group'), t('Result')]} rows=${ROWS} items=${preview.documents.filter(({ outcome }) => outcome !== 'unchanged')}
+      <${Table} headings=${[t('Document'), t('Group'), t('Result')]} rows=${ROWS} items=${preview.documents.filter(({ outcome, notes }) => outcome !== 'unchanged' || notes?.length)}
         empty=${t('All documents are the same already.')}
-        row=${({ group, document, outcome, notes = [] }) => html`<tr key=${`${group}/${document}`}><td class="first">${document}</td><td>${group}</td>
-          <td><${Badge} kind=${OUTCOMES[outcome][0]}>${OUTCOMES[outcome][1]()}<//> <small>${notes.map(reason).join('; ')}</small></td></tr>`} />
+        row=${(one) => html`<${Previewed} key=${`${one.group}/${one.document}`} ...${one} />`} />
       ${preview.ignored.length > 0 && html`<p class="summary">${t('Ignored files: {0}', preview.ignored.join(', '))}</p>`}`}
-    <${Field} label=${t('Comment')} name="comment" />
   <//>`;
 }
 

@@ -88,6 +88,25 @@ class ConsoleTest {
     }
 
     @Test
+    void concurrent_changes_are_merged_and_a_second_user_reviews_a_change_request() throws Exception {
+        Map<String, String> environment = browserEnvironmentOrSkip();
+        Path keys = Files.writeString(directory.resolve("encrypt.keys"), "a-key-for-the-console-test\n");
+        try (TestMember member = new TestMember("--encrypt-key-file=" + keys)) {
+            String token = AuthFixture.enableAuth(new HttpTester(member.port()))
+                    .addUser("alice", "write document * prod", "read document * test")
+                    .addUser("bob", "write document * prod")
+                    .createToken("script", "root");
+            List<String> command = new ArrayList<>(List.of(
+                    "node", SCRIPTS.resolve("review.js").toString(), "http://127.0.0.1:" + member.port(), token));
+            Stream.ofNullable(System.getProperty("pictures")).forEach(command::add);
+            try (ClientProgram browser = new ClientProgram(environment, command)) {
+                awaitStepsReportedByBrowser(
+                        browser, "mergeEdits mergeCanaries findAndEncrypt propose review overrideAndClose done");
+            }
+        }
+    }
+
+    @Test
     void administrator_and_team_complete_console_tasks_while_members_fail() throws Exception {
         Map<String, String> environment = browserEnvironmentOrSkip();
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {

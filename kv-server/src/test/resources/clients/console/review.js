@@ -1,0 +1,179 @@
+// Concurrent edits, secrets, and a review by two users. Arguments: the member's address, root's token, and a folder for screenshots, if any.
+const assert = require('node:assert/strict');
+const { User, run } = require('./user.js');
+
+const [base, token, pictures] = process.argv.slice(2);
+const MARKUP = '<img src=x onerror=alert(1)>';
+
+async function send(method, path, body) {
+  const response = await fetch(base + path, { method, body, headers: { authorization: `Bearer ${token}` } });
+  const text = await response.text();
+  assert.ok(response.ok, `${method} ${path}: ${text}`);
+  return text;
+}
+
+const address = (name, query = '') => `/config/v1/documents/${name}?namespace=prod${query}`;
+const read = (name = 'orders.yml') => send('GET', address(name));
+const orders = (db, pool, mode = 'a') => `db: ${db}\nport: 1\npool: ${pool}\nzone: x\nmode: ${mode}\n`;
+const publish = (...values) => send('PUT', address('orders.yml'), orders(...values));
+const publishCanary = (...values) => send('PUT', address('orders.yml/gray', '&label=blue'), orders(...values));
+
+/** Replaces the editor's text, once that contains `expected`. */
+async function type(user, expected, text, name = 'orders.yml') {
+  await user.page.getByRole('textbox', { name }).filter({ hasText: expected }).click();
+  await user.page.keyboard.press('ControlOrMeta+a');
+  await user.page.keyboard.insertText(text);
+}
+
+/** Opens a dialog with the keyboard, and waits until it shows a text. */
+async function ask(user, button, text) {
+  await user.button(button).and(user.page.locator(':enabled')).press('Enter');
+  await user.sees(text, user.dialog);
+}
+
+async function isRefused(user, action, text = 'changed meanwhile') {
+  await user.button(action, user.dialog).click();
+  await user.sees(text, user.dialog);
+}
+
+async function mergeEdits({ alice }) {
+  await alice.open('Configuration', 'orders.yml');
+  await type(alice, 'pool: 10', orders('old', 20));
+  await ask(alice, 'Review and publish', 'pool: 20');
+  await publish('new', 10);
+  await isRefused(alice, 'Publish to all clients in prod');
+  assert.equal(await read(), orders('new', 10));
+  await alice.confirm('Publish to all clients in prod');
+  assert.equal(await read(), orders('new', 20));
+
+  await ask(alice, 'version 2', 'pool: 10');
+  await publish('newer', 20);
+  await isRefused(alice, 'Roll back for all clients in prod', 'Later changes');
+  await alice.confirm('Publish to all clients in prod');
+  assert.equal(await read(), orders('newer', 10));
+
+  await ask(alice, 'Delete', 'db: newer');
+  await publish('old', 10);
+  await isRefused(alice, 'Delete from prod');
+  await alice.confirm('Delete from prod');
+  await ask(alice, 'Restore', 'db: old');
+  await alice.confirm('Roll back for all clients in prod');
+}
+
+async function mergeCanaries({ alice }) {
+  await publishCanary('old', 20);
+  await alice.button('Edit canary').click();
+  await type(alice, 'pool: 20', orders('old', 30));
+  await publishCanary('old', 20, 'b');
+  await publish('old', 15);
+  await ask(alice, 'Review and publish', 'could not be merged');
+  await alice.look('conflict');
+  await alice.confirm('Resolve in the editor');
+  await type(alice, /pool: 30.*pool: 15.*mode: b/s, orders('old', 35, 'b'));
+  await ask(alice, 'Review and publish', 'pool: 35');
+  await alice.confirm('Publish to clients with label blue in prod');
+
+  await ask(alice, 'Review and promote', 'pool: 35');
+  await publish('hotfix', 15);
+  await isRefused(alice, 'Promote to all clients in prod');
+  await alice.confirm('Promote to all clients in prod');
+  assert.equal(await read(), orders('hotfix', 35, 'b'));
+}
+
+async function findAndEncrypt({ alice }) {
+  await alice.open('Configuration', 'long.yml');
+  await ask(alice, 'Edit description and tags', 'Tags');
+  await alice.confirm('Save', { Description: MARKUP, Tags: 'db, eu' });
+  await alice.sees(MARKUP);
+  await alice.button('Find').click();
+  await alice.page.keyboard.type('password\n');
+  await alice.page.locator('[data-note="not encrypted"]').waitFor();
+  await ask(alice, 'Encrypt a value', 'line 401');
+  await alice.confirm('Encrypt');
+  await alice.page.locator('[data-note="encrypted"]').waitFor();
+  await alice.look('encrypted');
+  await ask(alice, 'Review and publish', '{cipher}••••');
+  assert.doesNotMatch(await alice.dialog.innerText(), /s3cret/);
+  await alice.confirm('Publish to all clients in prod');
+  const [, encrypted] = /password: '\{cipher}(\w+)' # rotate\n/.exec(await read('long.yml'));
+  assert.equal(await send('POST', '/spring/decrypt', encrypted), "{a:b}it's #s3cret");
+}
+
+async function propose({ alice, root }) {
+  await ask(root, 'Require approval', 'will be refused');
+  await root.confirm('Require approval');
+  await alice.open('Configuration', 'orders.yml');
+  await type(alice, 'pool: 35', orders('hotfix', 40));
+  await ask(alice, 'Review and publish', 'is protected');
+  await alice.confirm('Create change request', { Comment: 'A larger pool for the sale' });
+  await alice.sees('awaiting review');
+  await alice.go('Configuration');
+  await alice.button('Clone').click();
+  await alice.fill({ 'From namespace': 'test', 'To namespace': 'prod', 'If a document exists and differs': 'overwrite' });
+  await alice.sees('+limit: 2', alice.dialog);
+  await alice.fill({ 'When to publish': '1' });
+  await alice.look('clone');
+  await alice.confirm('Add to change request 1');
+  await alice.sees('Send the address of this page');
+  assert.equal(await alice.button('Approve').or(alice.button('Publish in prod')).count(), 0);
+}
+
+async function review({ alice, bob }) {
+  await bob.link('#1 A larger pool for the sale').click();
+  await ask(bob, 'Approve', 'pool: 40');
+  await alice.button('Edit').click();
+  await type(alice, 'pool: 40', orders('hotfix', 50));
+  await alice.look('request-editor');
+  await alice.button('Save').click();
+  await alice.row('pool: 50').waitFor();
+  await isRefused(bob, 'Approve', 'edited');
+  await bob.confirm('Cancel');
+  await ask(bob, 'Approve', 'pool: 50');
+  await bob.confirm('Approve', { Comment: 'The database has enough connections' });
+  await bob.look('change-request');
+  assert.equal(await read(), orders('hotfix', 35, 'b'));
+  await ask(alice, 'Publish in prod', 'limit: 2');
+  await alice.confirm('Publish in prod');
+  assert.deepEqual([await read(), await read('limits.yml')], [orders('hotfix', 50), 'limit: 2\n']);
+}
+
+async function overrideAndClose({ alice, root }) {
+  for (const change of [{ name: 'limits.yml', content: 'limit: 3\n' }, { name: 'long.yml', action: 'delete' }]) {
+    await send('POST', '/config/v1/change-requests', JSON.stringify({ namespace: 'prod', comment: MARKUP, changes: [change] }));
+  }
+  await alice.link('limits.yml').click();
+  await ask(alice, 'version 1', 'limit: 1');
+  await alice.confirm('Roll back for all clients in prod');
+  await alice.go('Change requests');
+  await alice.sees(MARKUP);
+  await alice.look('change-requests');
+  await alice.link(`#3 ${MARKUP}`).click();
+  await ask(alice, 'Close request', 'Nothing is published');
+  await alice.confirm('Close request');
+  await alice.sees('Closed by');
+
+  await root.link(`#2 ${MARKUP}`).click();
+  await root.button('Merge and edit').click();
+  await type(root, /limit: 3.*limit: 1/s, 'limit: 4\n', 'limits.yml');
+  await root.button('Save').click();
+  await ask(root, 'Publish without approval', 'limit: 4');
+  await root.confirm('Publish without approval', { Reason: 'outage' });
+  await root.sees('published without approval');
+  assert.equal(await read('limits.yml'), 'limit: 4\n');
+}
+
+run(async (browser) => {
+  await publish('old', 10);
+  await send('PUT', address('limits.yml'), 'limit: 1\n');
+  await send('PUT', '/config/v1/documents/limits.yml?namespace=test', 'limit: 2\n');
+  await send('PUT', address('long.yml'), `${Array.from({ length: 400 }, (_, i) => `key${i}: ${i}\n`).join('')}password: '{a:b}it''s #s3cret' # rotate\n`);
+  const users = {};
+  for (const name of ['root', 'bob', 'alice']) {
+    users[name] = await User.open(browser, `${base}/ui/#/requests?namespace=prod`, pictures);
+    await users[name].signIn(name, name);
+  }
+  for (const task of [mergeEdits, mergeCanaries, findAndEncrypt, propose, review, overrideAndClose]) {
+    await task(users);
+    console.log(task.name);
+  }
+});
