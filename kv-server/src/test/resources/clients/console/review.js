@@ -124,6 +124,8 @@ async function review({ alice, bob }) {
   await alice.button('Edit').click();
   await type(alice, 'pool: 40', orders('hotfix', 50));
   await alice.look('request-editor');
+  await send('PUT', '/config/v1/change-requests/1', JSON.stringify({ revision: 2, comment: 'A concurrent edit' }));
+  await alice.button('Keep my edits').click();
   await alice.button('Save').click();
   await alice.row('pool: 50').waitFor();
   await isRefused(bob, 'Approve', 'edited');
@@ -156,10 +158,23 @@ async function overrideAndClose({ alice, root }) {
   await root.button('Merge and edit').click();
   await type(root, /limit: 3.*limit: 1/s, 'limit: 4\n', 'limits.yml');
   await root.button('Save').click();
-  await ask(root, 'Publish without approval', 'limit: 4');
-  await root.confirm('Publish without approval', { Reason: 'outage' });
-  await root.sees('published without approval');
+  const override = async (text) => {
+    await ask(root, 'Publish without approval', text);
+    await root.confirm('Publish without approval', { Reason: 'outage' });
+    await root.sees('published without approval');
+    await root.link('limits.yml').click();
+  };
+  await override('limit: 4');
+  await type(root, 'limit: 4', 'limit: 5\n', 'limits.yml');
+  await ask(root, 'Review and publish', 'is protected');
+  await root.page.getByLabel('Selected clients only').check();
+  await root.confirm('Create change request', { 'Client labels': 'blue', Comment: 'try' });
+  await override('canary: label blue');
   assert.equal(await read('limits.yml'), 'limit: 4\n');
+  await ask(root, 'Review and promote', 'is protected');
+  await root.confirm('Create change request', { Comment: 'promote' });
+  await override('promotes canary');
+  assert.equal(await read('limits.yml'), 'limit: 5\n');
 }
 
 run(async (browser) => {

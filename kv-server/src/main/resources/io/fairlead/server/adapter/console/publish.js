@@ -111,13 +111,15 @@ export function Publish({ place, published, draft, onSaved, onResolve, onPropose
 }
 
 export function Canary({ place, published, mayChange, onSaved, onResolve, onProposed, onClose }) {
-  const { shown: { gray }, merged, problem, refresh } = useMerge(place, published, () => json('GET', addressOf(place, ['gray', 'promote'])));
-  const { content, version: base, canaryVersion: canary, clean } = merged ?? {};
+  const { shown, merged, problem, refresh } = useMerge(place, published, () => json('GET', addressOf(place, ['gray', 'promote'])));
+  const { gray } = shown;
+  const { content, type, version: base, canaryVersion: canary, clean } = merged ?? {};
   return html`<${ChangeDialog} title=${t('Canary release of {0}', place.name)} place=${place} isWide isDisabled=${!clean || !gray}
-    action=${mayChange && t('Promote to all clients in {0}', place.namespace)} changes=${changesOf(place, { action: 'promote', base, canary, content })}
+    action=${mayChange && t('Promote to all clients in {0}', place.namespace)} changes=${changesOf(place, { action: 'promote', base, canary, content, type: ifOther(type, shown) })}
     onApply=${({ comment }) => write(place, 'POST', ['gray', 'promote'], { comment, known: canary, base }).then(() => onSaved())}
     onConflict=${refresh} onProposed=${onProposed} onClose=${onClose}>
     <${Failure} problem=${problem} />
+    ${problem && !merged && gray && html`<${Diff} before=${shown.content} after=${gray.content} beforeTitle=${titleOf(shown)} afterTitle=${t('canary: {0}', ruleOf(gray))} />`}
     ${merged && gray && html`<${Merged} merged=${merged} text=${gray.content} title=${t('canary: {0}', ruleOf(gray))}
       onResolve=${onResolve && (() => onResolve(merged, true))} />`}<//>`;
 }

@@ -1,6 +1,6 @@
 // Edits all documents of a change request together, because the server accepts only changes with a current base.
 import { html, useEffect, useState } from 'htm/preact';
-import { callRequests, editableOf, loadDocument, merge } from './drafts.js';
+import { callRequests, concerns, editableOf, loadDocument, merge } from './drafts.js';
 import { Card, Check, Failure, Field } from './parts.js';
 import { useUnsavedWarning } from './route.js';
 import { CONFLICT_MARKER } from './secrets.js';
@@ -18,7 +18,7 @@ async function rebased(namespace, change) {
   if (change.action === 'delete' || (version === change.base && !canary)) {
     return { ...change, base: version, ...canary && { canary: gray?.version ?? 0 }, conflict: undefined };
   }
-  const merged = await merge(place, (canary && change.canary) || change.base, change.content, { canary, type: change.type });
+  const merged = await merge(place, (canary && change.canary) || change.base, change.content, { canary });
   // After a conflict with the canary release, `from` is its version, and the next call merges the publications.
   return { ...change, base: merged.from, ...canary && { canary: merged.canaryVersion }, content: merged.content, conflict: merged.problem };
 }
@@ -52,14 +52,21 @@ export function RequestEditor({ request, onEnd }) {
     action().then(() => setProgress({}), (failure) => setProgress({ problem: failure }));
   };
   useEffect(() => attempt(rebaseAll), []);
-  const update = (index) => (fields) => setChanges((all) => all.with(index, { ...all[index], ...fields }));
+  const update = (index) => (fields) => setChanges((all) => all.with(index, { ...all[index], ...fields, isEdited: true }));
+  /** Takes the request's current state for all documents that the user has not edited. */
+  const keepEdits = () => {
+    const edited = changes.filter(({ isEdited }) => isEdited);
+    setChanges([...edited, ...request.changes.filter((one) => !concerns({ changes: edited }, one))]);
+    setRevision(request.revision);
+  };
   return html`<${Card} title=${t('Your changes')}>
     <div class="request-editor" inert=${Boolean(isBusy)}>
       <${Field} label=${t('Comment')} value=${comment} onInput=${(event) => setComment(event.target.value)} />
-      ${changes.map((change, i) => html`<${Change} namespace=${namespace} change=${change} isOnly=${changes.length === 1} onChange=${update(i)} />`)}</div>
+      ${changes.map((change, i) => html`<${Change} key=${`${revision}/${i}`} namespace=${namespace}
+        change=${change} isOnly=${changes.length === 1} onChange=${update(i)} />`)}</div>
     ${request.revision !== revision && !isBusy && html`<p class="notice bad" role="alert">
       ${t('This request was edited meanwhile. Its current differences are below: copy what you want to keep into your text.')}
-      <button onClick=${() => setRevision(request.revision)}>${t('Keep my edits')}</button></p>`}
+      <button onClick=${keepEdits}>${t('Keep my edits')}</button></p>`}
     <${Failure} problem=${problem} />
     <p class="summary">${t('An edit voids the approval, and you cannot approve a request that you have edited.')}</p>
     <div class="buttons">

@@ -59,6 +59,10 @@ export function ChangeRequest({ id }) {
     setEditing(false);
     editButton.current?.focus();
   };
+  const decided = () => {
+    seenRevision.current = decision.request.revision;
+    return reload();
+  };
   const button = (text, kind, more) => html`<button class=${kind} disabled=${isEditing || (stale && more.step !== 'close')}
     onClick=${() => setDecision({ action: text, request, ...more })}>${text}</button>`;
   const comment = { label: t('Comment'), name: 'comment' };
@@ -86,7 +90,7 @@ export function ChangeRequest({ id }) {
       ${closing && html`<${Step} label=${state === 'published' ? t('Published by') : t('Closed by')} ...${closing} />`}</dl><//>
     ${isEditing && html`<${RequestEditor} request=${request} onEnd=${endEditing} />`}
     <${Changes} request=${request} />
-    ${decision && html`<${Decision} ...${decision} onChanged=${reload} onClose=${() => setDecision()}>${edited(decision.request)}<//>`}`;
+    ${decision && html`<${Decision} ...${decision} onChanged=${decided} onClose=${() => setDecision()}>${edited(decision.request)}<//>`}`;
 }
 
 /** Shows the request as it was when the dialog opened, and sends that revision. */

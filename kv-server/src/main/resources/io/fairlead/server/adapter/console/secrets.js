@@ -5,15 +5,19 @@ export const CIPHER = '{cipher}';
 /** What is shown instead of a secret. An encrypted one keeps its prefix, so that a clear one never looks the same. */
 export const maskOf = (secret) => `${secret.startsWith(CIPHER) ? CIPHER : ''}••••••••`;
 
-const NAME = '(?:password|passwd|passphrase|pwd|secret|token|credential|(?:api|access|private|secret|signing|encrypt(?:ion)?)[-_.]?key)s?';
+/** The same names as in the server's SecretMask. */
+const NAME = '(?:password|passwd|passphrase|(?<![a-z])pass|pwd|secret|token|credential|authorization'
+  + '|(?:api|app|access|account|private|secret|signing|master|encrypt(?:ion)?)[-_.]?key)s?(?:[-_.]?(?:\\d{1,3}|value|hash|base)|\\[\\d{1,3}])?';
 
 /** A quoted value, the text of an XML element, a parameter of a URL, the rest of the line, or any encrypted value. */
 const SECRET = new RegExp([
   `${NAME}["']?[ \\t]*[:=][ \\t]*(?:"((?:[^"\\\\]|\\\\.)*)"|'((?:[^']|'')*)')`,
   `<[\\w.-]{0,64}${NAME}>([^<]+)`,
+  `${NAME}"[ ,]+"?value"?[ :=]+"((?:[^"\\\\]|\\\\.)*)`,
   `[?&;][\\w.-]{0,64}${NAME}=([^&;\\s"']+)`,
   `${NAME}["']?[ \\t]*[:=][ \\t]*(\\S.*)`,
   '://[^\\s:/@]{0,128}:([^\\s/@]{1,256})@',
+  '\\w:([^\\s:]{1,256})@tcp\\(',
   '(\\{cipher}[^\\s"\'<]+)',
 ].join('|'), 'dgi');
 
