@@ -418,7 +418,6 @@ export const sentences = {
   'The audit log records your name and this reason.': '审计日志会记录你的用户名和此原因。',
   'The canary release stays active: clients with {0} keep version {1}.': '灰度发布仍然生效：符合{0} 的客户端继续使用版本 {1}。',
   'The changes could not be merged: {0}': '无法合并变更：{0}',
-  'The document was changed meanwhile. Close this dialog and review the differences.': '文档已被他人修改。请关闭此对话框并检查差异。',
   'The document was changed meanwhile. This dialog now shows the new state: review it and confirm again.': '配置在此期间已被修改。对话框现在显示最新状态，请检查后再次确认。',
   'The document was changed while you were editing. Review the differences before you publish.': '编辑期间文档已被修改。请在发布前检查差异。',
   'The file extension determines the format: .yml, .json, .properties or .toml.': '文件扩展名决定格式：.yml、.json、.properties 或 .toml。',

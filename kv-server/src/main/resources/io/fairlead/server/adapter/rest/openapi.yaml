@@ -1687,6 +1687,7 @@ paths:
         - $ref: '#/components/parameters/plan'
         - $ref: '#/components/parameters/comment'
         - $ref: '#/components/parameters/showDiff'
+        - $ref: '#/components/parameters/listChanges'
       requestBody:
         required: true
         description: A ZIP file that Fairlead or Nacos exported.
@@ -1726,6 +1727,7 @@ paths:
         - $ref: '#/components/parameters/plan'
         - $ref: '#/components/parameters/comment'
         - $ref: '#/components/parameters/showDiff'
+        - $ref: '#/components/parameters/listChanges'
       responses:
         '200':
           description: >-
@@ -2451,6 +2453,12 @@ components:
       in: query
       description: The request fails unless this is the published version. A new canary release must include its changes.
       schema: {type: integer, format: int64}
+    listChanges:
+      name: changes
+      in: query
+      description: Adds `changes` to a preview. Needs write permission on the documents in the target.
+      schema:
+        type: boolean
     showDiff:
       name: diff
       in: query
@@ -3589,6 +3597,7 @@ components:
           items:
             type: string
           description: 'The files of the archive that are not imported, each with the reason.'
+        changes: {type: array, items: {$ref: '#/components/schemas/ProposedChange'}, description: 'If requested: what would be written, for a change request.'}
     Documents:
       type: object
       description: A list of documents, without their content.
