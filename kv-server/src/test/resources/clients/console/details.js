@@ -60,7 +60,8 @@ async function findDeleted(admin) {
   await admin.row('old.json').waitFor();
   await admin.look('deleted');
   await admin.link('Review and restore').click();
-  await send('POST', `${DOCUMENT}/rollback?to=1`);
+  await admin.button('Restore').click();
+  await admin.confirm('Roll back for all clients in public');
   await admin.button('Delete').waitFor();
   await Promise.all(Array.from({ length: 30 }, (_, i) => send('GET', `${DOCUMENT}?client=pod-${i}`)));
   await admin.sees('1–25 of 31');
@@ -71,8 +72,11 @@ async function findDeleted(admin) {
 /** Requests that the browser holds back look like those to a member that hangs. */
 async function cancelWithoutResponse(admin) {
   const isDeletion = (request) => request.method() === 'DELETE';
-  await admin.page.route('**/v1/**', () => {});
+  await admin.page.route('**/v1/**', (route) => (isDeletion(route.request()) ? route.abort() : undefined));
   await admin.button('Delete').click();
+  await admin.button('Delete from public').click();
+  await admin.sees('The outcome is unknown', admin.dialog);
+  await admin.page.route('**/v1/**', () => {});
   await Promise.all([admin.page.waitForRequest(isDeletion), admin.button('Delete from public').click()]);
   await Promise.all([admin.page.waitForEvent('requestfailed', isDeletion), admin.confirm('Cancel')]);
   await admin.sees('The outcome is unknown');
@@ -83,9 +87,10 @@ async function cancelWithoutResponse(admin) {
   await send('GET', DOCUMENT);
 }
 
-async function openTwentyTabs(admin) {
+/** A browser has six HTTP/1.1 connections for all tabs. */
+async function openManyTabs(admin) {
   const tabs = [];
-  while (tabs.length < 20) {
+  while (tabs.length < 8) {
     tabs.push(await admin.page.context().newPage());
     await tabs.at(-1).goto(`${base}/ui/#/${tabs.length % 3 ? 'services/public/batch/job-1' : 'config/public/DEFAULT_GROUP/old.json'}`);
     await admin.sees(/registered|stuck/, tabs.at(-1));
@@ -106,7 +111,7 @@ run(async (browser) => {
     await send('PUT', '/v1/agent/service/register', { Name: 'redis', ID: `redis-${i}`, Address: `127.0.0.${i}`, Port: 6379, Tags });
   }
   const admin = await User.open(browser, `${base}/`, pictures);
-  for (const task of [seeDisplayName, seeTags, pageHistory, findDeleted, cancelWithoutResponse, openTwentyTabs]) {
+  for (const task of [seeDisplayName, seeTags, pageHistory, findDeleted, cancelWithoutResponse, openManyTabs]) {
     await task(admin);
     console.log(task.name);
   }

@@ -33,6 +33,8 @@ export const currentOperation = () => operation;
 export class Operation extends AbortController {
   hasChanged = false;
   isOutcomeUnknown = false;
+  /** After a change without a response, the user should not have to wait for the deadlines of further requests. */
+  isDisconnected = false;
 
   async run(action) {
     operation = this;
@@ -114,9 +116,13 @@ export async function request(method, path, { headers = {}, ...options } = {}) {
   const token = credentials();
   const owner = operation ?? new Operation();
   owner.signal.throwIfAborted();
+  if (owner.isDisconnected) {
+    throw new Problem(0, '');
+  }
   const isChange = method !== 'GET' && !(method === 'POST' && READS.some((pattern) => pattern.test(path)));
   const unknown = (failure) => {
     owner.isOutcomeUnknown ||= isChange;
+    owner.isDisconnected ||= isChange && failure.status === 0;
     throw Object.assign(failure, { isOutcomeUnknown: isChange });
   };
   const response = await exchange(path, {

@@ -109,7 +109,7 @@ export function Document({ place, identity, namespaces }) {
       </section>`}
       <aside>
         ${history && html`<${History} versions=${history.versions} published=${published} onOpen=${(version) => askVersion(version)()} />`}
-        ${published && html`<${Clients} address=${address} published=${published} />`}
+        ${published && html`<${Clients} address=${address} />`}
       </aside>
     </div>
     ${dialog && html`<${dialog.view} ...${dialog} place=${place} mayChange=${mayChange} onSaved=${onSaved} onProposed=${setProposed}

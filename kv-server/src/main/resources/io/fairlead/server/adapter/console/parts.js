@@ -35,8 +35,8 @@ export function useData(load, inputs) {
     const startedIn = currentOperation();
     const next = await (async () => load())().then((data) => (before) => ({ data: isEqual(before.data, data) ? before.data : data }),
       (problem) => (before) => ({ ...before, problem }));
-    if ((startedIn ?? currentOperation())?.signal.aborted) {
-      // Cancel in a dialog has also ended this request.
+    if (startedIn?.isDisconnected || (startedIn ?? currentOperation())?.signal.aborted) {
+      // This request has ended together with the action of a dialog.
       setTimeout(() => turn > turns.shown && reload(), 100);
     } else if (turn > turns.shown) {
       turns.shown = turn;
@@ -49,8 +49,6 @@ export function useData(load, inputs) {
   }, [reload]);
   return { ...state, reload };
 }
-
-export const useEvents = (address, action) => useEvery(2000, action);
 
 /**
  * Calls `action` periodically while the page is visible, and when it becomes visible. The console polls, because all tabs share

@@ -4,6 +4,7 @@ import { json, path } from './api.js';
 import { Availability, Counts, Health, protocolName } from './health.js';
 import { mayChangeService } from './identity.js';
 import { Instances, countsOf, groupOf, unwellChecks } from './instances.js';
+import { Pager } from './list.js';
 import { Card, Dialog, Failure, Place, Table, sortedBy, useData, useEvery } from './parts.js';
 import { link } from './route.js';
 import { number, t } from './text.js';
@@ -19,7 +20,7 @@ export function Service({ place, query, identity }) {
   const own = ['registry', 'v1', 'services', name];
   const { data: all, problem, reload } = useData(async () =>
     sortedBy((await json('GET', path(own, { namespace, group }))).instances, ({ id }) => id), []);
-  const { data: timeline, reload: reloadTimeline } = useChanges({ namespace, group, service: name }, TIMELINE_MINUTES);
+  const timeline = useChanges({ namespace, group, service: name }, TIMELINE_MINUTES, TIMELINE_ROWS);
   useEvery(PERIOD_MILLIS, reload);
   const counts = all && countsOf(all, groupOf);
   const health = all && { instances: all.length, available: counts.available ?? 0, outOfService: counts.out ?? 0,
@@ -28,15 +29,16 @@ export function Service({ place, query, identity }) {
     <p class="crumbs"><a href=${link(['services'])}>${t('Services')}</a></p>
     <div class="top"><h1>${name}</h1>${health && html`<${Health} service=${health} />`}<${Place} ...${place} />
       ${all?.length === 0 && mayChangeService(identity, place) && html`<${Dismiss} place=${place} />`}</div>
-    <${Failure} problem=${problem} />
+    <${Failure} problem=${problem ?? timeline.problem} />
     ${all?.length > 0 && html`<dl class="counts">
       <div><dt>${t('Available')}</dt><dd><${Availability} service=${health} /></dd></div>
       ${[[t('Versions'), (one) => one.metadata?.version], [t('Zones'), (one) => one.zone], [t('Protocol'), (one) => protocolName(one.protocol)]]
         .map(([title, valueOf]) => all.some(valueOf) && html`<div><dt>${title}</dt><dd><${Counts} counts=${countsOf(all, valueOf)} /></dd></div>`)}
     </dl>`}
     ${all && html`<${Instances} all=${all} services=${[{ namespace, group, service: name, available: health.available }]} place=${place}
-      search=${query.q} identity=${identity} onChanged=${() => Promise.all([reload(), reloadTimeline()])} />`}
-    ${timeline && html`<${Card} title=${t('Timeline of the last 24 hours')}><${Timeline} changes=${timeline.changes} isOfOneService rows=${TIMELINE_ROWS} /><//>`}
+      search=${query.q} identity=${identity} onChanged=${() => Promise.all([reload(), timeline.reload()])} />`}
+    ${timeline.data && html`<${Card} title=${t('Timeline of the last 24 hours')}>
+      <${Timeline} changes=${timeline.data.changes} isOfOneService /><${Pager} list=${timeline} /><//>`}
     <${Watchers} address=${path([...own, 'watchers'], { namespace, group })} />`;
 }
 

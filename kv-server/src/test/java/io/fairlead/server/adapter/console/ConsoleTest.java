@@ -146,10 +146,9 @@ class ConsoleTest {
     }
 
     @Test
-    void pages_show_details_page_lists_report_lost_requests_and_work_in_twenty_tabs() throws Exception {
+    void pages_show_details_page_lists_report_lost_requests_and_work_in_many_tabs() throws Exception {
         runBrowserScriptOnOneMember(
-                "details.js",
-                "seeDisplayName seeTags pageHistory findDeleted cancelWithoutResponse openTwentyTabs done");
+                "details.js", "seeDisplayName seeTags pageHistory findDeleted cancelWithoutResponse openManyTabs done");
     }
 
     @Test

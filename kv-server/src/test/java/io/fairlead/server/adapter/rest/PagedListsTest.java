@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the lists that are filtered, counted and paged on the server. */
@@ -53,6 +54,7 @@ class PagedListsTest {
     }
 
     @Test
+    @Tag("extended")
     void history_finds_a_publication_among_100_000_instance_events() {
         http.send("PUT", DOCUMENTS + "cause.yml?comment=Smaller+pool", "a: 1");
         for (int i = 100; i < 200; i++) {
