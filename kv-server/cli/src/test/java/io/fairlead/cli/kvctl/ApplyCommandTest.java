@@ -269,6 +269,6 @@ class ApplyCommandTest {
         assertThat(config(0, "request show " + id)).contains("Published by override: root", "incident");
         config(0, apply + " --dry-run");
         run("root", 0, "namespace unprotect team-prod");
-        config(0, "delete a.yml -n team-prod --yes");
+        config(0, "del a.yml -n team-prod --yes");
     }
 }

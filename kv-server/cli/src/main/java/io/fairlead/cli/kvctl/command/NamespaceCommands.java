@@ -84,10 +84,8 @@ public final class NamespaceCommands {
             footer = "  kvctl namespace describe prod --display-name Production --description 'Changes need a ticket'")
     void describe(
             @Parameters(paramLabel = "NAMESPACE", description = "The name that clients use.") String id,
-            @Option(names = "--display-name", paramLabel = "TEXT", description = "The name to show in lists.") @Nullable
-                    String displayName,
-            @Option(names = "--description", paramLabel = "TEXT", description = "What the namespace is for.") @Nullable
-                    String description) {
+            @Option(names = "--display-name", paramLabel = "TEXT", description = "The name to show in lists.") @Nullable String displayName,
+            @Option(names = "--description", paramLabel = "TEXT", description = "What the namespace is for.") @Nullable String description) {
         ConfigApi api = new ConfigApi(context);
         String changes = queryParameter("displayName", displayName) + queryParameter("description", description);
         JsonNode found = changes.isEmpty()

@@ -207,8 +207,7 @@ public final class ServiceCommands {
             })
     void weight(
             @Mixin InstanceSelection instances,
-            @Option(names = "--to", paramLabel = "WEIGHT", description = "The new weight, from 0 to 1000000.") @Nullable
-                    Double weight,
+            @Option(names = "--to", paramLabel = "WEIGHT", description = "The new weight, from 0 to 1000000.") @Nullable Double weight,
             @Option(names = "--reset", description = "Use the weight that the instance reports again.")
                     boolean resets) {
         if (resets == (weight != null)) {
