@@ -51,8 +51,10 @@ class NoLostChangeTest {
     @Test
     void acknowledged_changes_survive_and_unapproved_ones_stay_out() throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
-        try (EmbeddedKv kv =
-                EmbeddedKv.builder().members(3).options("--bcrypt-cost=4").start()) {
+        try (EmbeddedKv kv = EmbeddedKv.builder()
+                .members(3)
+                .options("--bcrypt-cost=4", "--election-timeout=1000")
+                .start()) {
             EmbeddedMember leader = kv.leader().orElseThrow();
             AuthFixture auth =
                     AuthFixture.enableAuth(new HttpTester(leader.endpoint().getPort()));
