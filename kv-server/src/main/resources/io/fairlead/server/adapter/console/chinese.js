@@ -506,7 +506,7 @@ export const sentences = {
   'Zones': '可用区',
   'ZooKeeper znode': 'ZooKeeper 节点',
   '{0} of {1}': '{0} / {1}',
-  '{0} of {1} instances were not changed. {2}': '{1} 个实例中有 {0} 个未能修改。{2}',
+  'The request failed for {0} of {1} instances. {2}': '{1} 个实例中有 {0} 个请求失败。{2}',
   '{0} out of service': '{0} 个已下线',
   '{0} selected': '已选 {0} 个',
   '{0} store, {1} free': '存储 {0}，剩余 {1}',

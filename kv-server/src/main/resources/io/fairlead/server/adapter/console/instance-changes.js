@@ -117,7 +117,7 @@ export function ChangeDialog({ change, instances, all, services, place, host, on
     }));
     await onChanged();
     if (failures.length > 0) {
-      throw new Error(t('{0} of {1} instances were not changed. {2}', number(failures.length), number(ids.size), failures[0]));
+      throw new Error(t('The request failed for {0} of {1} instances. {2}', number(failures.length), number(ids.size), failures[0]));
     }
     onDone();
   };
