@@ -18,13 +18,15 @@ import java.util.stream.Collectors;
  * @param savedAt empty if there was no file
  * @param usedMillis for each key of the snapshot, when an application last needed it
  * @param secrets see {@link Secrets}
+ * @param tokenDigest see {@link Credentials}
  */
 record CacheContent(
         Optional<Instant> savedAt,
         Snapshot snapshot,
         Map<Key, Long> usedMillis,
-        Map<String, Optional<String>> secrets) {
-    static final CacheContent EMPTY = new CacheContent(Optional.empty(), Snapshot.EMPTY, Map.of(), Map.of());
+        Map<String, Optional<String>> secrets,
+        String tokenDigest) {
+    static final CacheContent EMPTY = new CacheContent(Optional.empty(), Snapshot.EMPTY, Map.of(), Map.of(), "");
 
     private static final int FORMAT = 1;
 
@@ -60,6 +62,7 @@ record CacheContent(
                 .value("format", FORMAT)
                 .value("savedMillis", savedAt.orElseThrow().toEpochMilli())
                 .value("revision", snapshot.revision())
+                .value("tokenDigest", tokenDigest)
                 .array("entries", entries)
                 .object("secrets", clearTexts)
                 .done());
@@ -116,6 +119,7 @@ record CacheContent(
                 Optional.of(Instant.ofEpochMilli(json.getLong("savedMillis"))),
                 new Snapshot(json.getLong("revision"), services, documents, refusals, retained, published),
                 used,
-                secrets);
+                secrets,
+                json.getString("tokenDigest", ""));
     }
 }

@@ -28,16 +28,18 @@ final class DiskCache implements AutoCloseable {
     private final Map<Key, Long> usedMillis;
     private final View view;
     private final Secrets secrets;
+    private final Credentials credentials;
     private final Worker worker = new Worker("cache");
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private volatile boolean isDirty;
     private boolean hasWarned;
 
-    DiskCache(PrivateFile file, CacheContent loaded, View view, Secrets secrets) {
+    DiskCache(PrivateFile file, CacheContent loaded, View view, Secrets secrets, Credentials credentials) {
         this.file = file;
         this.usedMillis = loaded.usedMillis();
         this.view = view;
         this.secrets = secrets;
+        this.credentials = credentials;
     }
 
     static CacheContent load(PrivateFile file) {
@@ -78,7 +80,13 @@ final class DiskCache implements AutoCloseable {
             }
         }
         try {
-            file.write(new CacheContent(Optional.of(now), snapshot, kept, secrets.retainThoseOf(snapshot)).toJson());
+            file.write(new CacheContent(
+                            Optional.of(now),
+                            snapshot,
+                            kept,
+                            secrets.retainThoseOf(snapshot),
+                            credentials.acceptedDigest())
+                    .toJson());
             hasWarned = false;
         } catch (IOException e) {
             isDirty = true;

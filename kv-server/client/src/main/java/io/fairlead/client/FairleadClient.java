@@ -42,11 +42,17 @@ public final class FairleadClient implements AutoCloseable {
         List<String> urls = settings.urls();
         Optional<PrivateFile> file = settings.cacheFile();
         CacheContent cached = file.map(DiskCache::load).orElse(CacheContent.EMPTY);
-        members = new Members(urls, new Http(settings.tls), settings.authorization, metrics);
-        view = new View(settings.timeout, cached.snapshot(), cached.usedMillis().keySet(), cached.savedAt());
+        Credentials credentials = new Credentials(settings.authorization, cached.tokenDigest());
+        members = new Members(urls, new Http(settings.tls), credentials, metrics);
+        view = new View(
+                settings.timeout,
+                credentials,
+                cached.snapshot(),
+                cached.usedMillis().keySet(),
+                cached.savedAt());
         serviceNames = new ServiceNames(members, view, namespace, group);
         secrets = new Secrets(members, cached.secrets());
-        cache = file.map(one -> new DiskCache(one, cached, view, secrets));
+        cache = file.map(one -> new DiskCache(one, cached, view, secrets, credentials));
         listeners = new Listeners(view::snapshot);
         registrations = new Registrations(members, urls, settings.deregistersOnExit);
         subscription = new Subscription(members, view, settings.identity(), this::onCommit, registrations::refresh);

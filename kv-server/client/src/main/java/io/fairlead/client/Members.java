@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
 
@@ -31,7 +30,7 @@ final class Members implements AutoCloseable {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
     private final Addresses addresses;
-    private final Supplier<String> authorization;
+    private final Credentials authorization;
     private final ClientMetrics metrics;
     private final Http http;
 
@@ -47,8 +46,7 @@ final class Members implements AutoCloseable {
         T read(Response response, Address member) throws IOException;
     }
 
-    /** @param authorization supplies the value of the HTTP header; empty for none */
-    Members(List<String> endpoints, Http http, Supplier<String> authorization, ClientMetrics metrics) {
+    Members(List<String> endpoints, Http http, Credentials authorization, ClientMetrics metrics) {
         this.addresses = new Addresses(endpoints);
         this.http = http;
         this.authorization = authorization;
@@ -62,6 +60,10 @@ final class Members implements AutoCloseable {
     /** The query that selects the namespace and group of a name. */
     static String scope(Name name) {
         return "?namespace=" + encode(name.namespace()) + "&group=" + encode(name.group());
+    }
+
+    boolean isOutage(FairleadException failure) {
+        return authorization.isOutage(failure);
     }
 
     /** Makes the next request start with another member. */
@@ -113,7 +115,7 @@ final class Members implements AutoCloseable {
                 .timeout(RESPONSE_TIMEOUT)
                 .header("content-type", request.contentType)
                 .method(request.method, HttpRequest.BodyPublishers.ofString(request.body));
-        String credentials = authorization.get();
+        String credentials = authorization.header();
         if (!credentials.isEmpty()) {
             builder.header("authorization", credentials);
         }
@@ -126,6 +128,9 @@ final class Members implements AutoCloseable {
                     throw new IOException(error.getMessage());
                 }
                 throw error;
+            }
+            if (response.status() == 200) {
+                authorization.onAccepted(credentials);
             }
             return reader.read(response, member);
         } catch (IOException | RuntimeException e) {
@@ -152,7 +157,7 @@ final class Members implements AutoCloseable {
     }
 
     private String describeCredentials() {
-        String credentials = authorization.get();
+        String credentials = authorization.header();
         if (credentials.isEmpty()) {
             return "Fairlead requires a token, or a user name and password";
         }

@@ -173,7 +173,7 @@ public final class Registration implements AutoCloseable {
                 send();
                 onSuccess();
             } catch (FairleadException e) {
-                if (e.reason() != FairleadException.Reason.UNAVAILABLE) {
+                if (!members.isOutage(e)) {
                     throw e.withContext("cannot register " + this);
                 }
                 onFailure(e);

@@ -39,7 +39,7 @@ final class Secrets {
             onLearned.run();
             return clearText;
         } catch (FairleadException e) {
-            if (e.reason() == FairleadException.Reason.UNAVAILABLE && known.containsKey(cipherText)) {
+            if (members.isOutage(e) && known.containsKey(cipherText)) {
                 return Optional.empty();
             }
             throw e;

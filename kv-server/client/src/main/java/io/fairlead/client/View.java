@@ -26,6 +26,7 @@ final class View {
     private static final int MAX_KEYS = 1_000;
 
     private final Duration timeout;
+    private final Credentials credentials;
     private final Set<Key> inUse = ConcurrentHashMap.newKeySet();
     private final Map<Key, Entry> entries = new HashMap<>();
     private volatile Snapshot snapshot;
@@ -46,8 +47,9 @@ final class View {
         @Nullable FairleadException rejection;
     }
 
-    View(Duration timeout, Snapshot cached, Set<Key> cachedKeys, Optional<Instant> cachedAt) {
+    View(Duration timeout, Credentials credentials, Snapshot cached, Set<Key> cachedKeys, Optional<Instant> cachedAt) {
         this.timeout = timeout;
+        this.credentials = credentials;
         this.snapshot = cached;
         this.status = new ClientStatus(cachedAt, cachedAt.isPresent() ? "not connected yet" : "", "");
         // What an earlier run needed is kept current, so that it is there if this run needs it during an outage.
@@ -124,10 +126,12 @@ final class View {
                     throw entry.rejection.withContext("cannot read " + describe(keys));
                 }
             });
-            if (failure != null && failure.reason() != Reason.UNAVAILABLE) {
+            boolean isCached = keys.stream().allMatch(snapshot::knows);
+            if (failure != null
+                    && failure.reason() != Reason.UNAVAILABLE
+                    && !(isCached && credentials.isOutage(failure))) {
                 throw failure.withContext("cannot read " + describe(keys));
             }
-            boolean isCached = keys.stream().allMatch(snapshot::knows);
             // An election is worth waiting for. In a longer outage, each further caller fails at once.
             long waitingSince = failure != null && failingSinceNanos - start < 0 ? failingSinceNanos : start;
             long leftNanos = isClosed ? 0 : timeout.toNanos() - (System.nanoTime() - waitingSince);

@@ -4,6 +4,7 @@ import static io.fairlead.client.Cluster.eventually;
 import static io.fairlead.client.Cluster.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fairlead.server.AuthFixture;
 import io.fairlead.server.FreePort;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +65,33 @@ class LostDataTest {
                 eventually(() -> assertThat(running.status().isStale()).isFalse());
                 assertThat(running.document("a.yml").content()).isEqualTo("v: 2");
             }
+        }
+    }
+
+    @Test
+    void client_starts_from_its_cache_if_the_cluster_has_lost_its_token() {
+        AtomicReference<String> token = new AtomicReference<>("");
+        try (Cluster old = newCluster()) {
+            old.publish("a.yml", "v: 1");
+            token.set(AuthFixture.enableAuth(old.http())
+                    .addUser("shop", "read document a.yml")
+                    .createToken("t", "shop"));
+            assertThat(old.client(old.builder().cacheDirectory(cache).token(token::get))
+                            .findDocument("a.yml"))
+                    .isPresent();
+        }
+        try (Cluster empty = newCluster()) {
+            AuthFixture teams = AuthFixture.enableAuth(empty.http()).addUser("shop", "write service shop");
+            FairleadClient client =
+                    empty.client(empty.builder().cacheDirectory(cache).token(token::get));
+
+            assertThat(client.document("a.yml").content()).isEqualTo("v: 1");
+            assertThat(client.status().problem()).contains("rejected the token");
+            Registration registration =
+                    client.instance("shop", 80).drainTime(Duration.ZERO).register();
+
+            token.set(teams.createToken("t", "shop"));
+            eventually(() -> assertThat(registration.isRegistered()).isTrue());
         }
     }
 
