@@ -1,9 +1,10 @@
 package io.fairlead.spring.cloud;
 
+import io.fairlead.client.FairleadClient;
+import io.fairlead.client.Snapshot;
 import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.ApplicationContextInitializer;
@@ -15,7 +16,6 @@ import org.springframework.core.env.PropertySource;
  * that is read later, such as an imported document or {@code @PropertySource}.
  */
 final class ImportCheck implements ApplicationContextInitializer<ConfigurableApplicationContext> {
-    private static final Logger LOG = LoggerFactory.getLogger(ImportCheck.class);
     private static final String REMEDY =
             "Set it in application.yml, the file of a profile, or an environment variable.";
 
@@ -24,13 +24,14 @@ final class ImportCheck implements ApplicationContextInitializer<ConfigurableApp
         context.addBeanFactoryPostProcessor(beans -> {
             for (PropertySource<?> source : context.getEnvironment().getPropertySources()) {
                 if (source.getSource() instanceof ImportedVersions imported) {
-                    compare(imported, FairleadCloudProperties.bind(Binder.get(context.getEnvironment())));
+                    compare(imported, Binder.get(context.getEnvironment()));
                 }
             }
         });
     }
 
-    private static void compare(ImportedVersions imported, FairleadCloudProperties running) {
+    private static void compare(ImportedVersions imported, Binder binder) {
+        FairleadCloudProperties running = FairleadCloudProperties.bind(binder);
         ImportLocation location = imported.location();
         FairleadCloudProperties used = location.properties();
         if (!running.enabled() && !imported.isLoaded()) {
@@ -43,14 +44,28 @@ final class ImportCheck implements ApplicationContextInitializer<ConfigurableApp
         if (imported.isLoaded() && Collections.disjoint(used.endpoints(), running.endpoints())) {
             requireSame(location, "endpoints", used.endpoints(), running.endpoints());
         }
-        if (!Objects.equals(used.token(), running.token())
-                || !Objects.equals(used.tokenFile(), running.tokenFile())
-                || !Objects.equals(used.username(), running.username())) {
-            LOG.warn(
-                    "the import '{}' used another spring.cloud.fairlead.token, .token-file or .username than the application. {}",
-                    location,
-                    REMEDY);
+        if (imported.isLoaded()
+                && !(Objects.equals(used.token(), running.token())
+                        && Objects.equals(used.tokenFile(), running.tokenFile())
+                        && Objects.equals(used.username(), running.username()))) {
+            try (FairleadClient client = ClientFactory.builder(running, binder).build()) {
+                requireSameDocuments(
+                        imported, client.follow(List.of(), imported.versions().keySet()));
+            }
         }
+    }
+
+    /** An import skips what it may not read, so other credentials are harmless only if they read the same documents. */
+    private static void requireSameDocuments(ImportedVersions imported, Snapshot readable) {
+        imported.versions().forEach((name, version) -> {
+            if (version.isEmpty() != ImportedVersions.versionOf(name, readable).isEmpty()) {
+                // Spring's exception for an invalid value would print the token.
+                throw new IllegalStateException(
+                        "spring.cloud.fairlead.token, .token-file or .username is set too late for the import '"
+                                + imported.location() + "': only the " + (version.isEmpty() ? "application" : "import")
+                                + " may read the document " + name + ". " + REMEDY);
+            }
+        });
     }
 
     private static void requireSame(ImportLocation location, String property, Object used, Object running) {

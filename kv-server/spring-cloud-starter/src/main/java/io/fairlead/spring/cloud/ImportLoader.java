@@ -103,7 +103,9 @@ final class ImportLoader implements ConfigDataLoader<ImportLocation> {
                     location.sets("namespace") ? "spring.config.import" : FairleadCloudProperties.PREFIX + ".namespace",
                     namespace,
                     "The cluster has no namespace '" + namespace
-                            + "'. Correct the name, publish a document in it, or import 'optional:" + location + "'.");
+                            + "'. Correct the name. If the namespace is new, publish a document in it, create it with"
+                            + " 'kvctl namespace describe NAMESPACE --description TEXT',"
+                            + " or write 'optional:" + location + "' in spring.config.import.");
         }
     }
 

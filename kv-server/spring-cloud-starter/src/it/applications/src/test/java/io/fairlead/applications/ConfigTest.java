@@ -210,7 +210,6 @@ class ConfigTest extends ApplicationTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             spring.config.import=fairlead:ordres.yml     | the document 'ordres.yml' in namespace
             ~.endpoints=127.0.0.1:1                      | http://127.0.0.1:1 (connection refused)
-            ~.namespace=prdo                             | The cluster has no namespace 'prdo'
             ~.endpoint=n1:2379                           | spring.cloud.fairlead.endpoint
             spring.config.import=fairlead:a.yml?grp=b    | 'grp=b' must be
             spring.config.import=fairlead:http://n1:2379 | put the addresses into
@@ -220,6 +219,19 @@ class ConfigTest extends ApplicationTest {
                 .isInstanceOf(RuntimeException.class);
 
         assertThat(output).contains(message.strip());
+    }
+
+    @Test
+    void the_first_application_of_a_namespace_is_told_how_to_create_it() {
+        assertThatThrownBy(() -> start(Application.class, IMPORT))
+                .hasMessageContainingAll("spring.cloud.fairlead.namespace", namespace, "kvctl namespace describe");
+
+        HttpResponse<String> created = send(HttpRequest.newBuilder(
+                        URI.create(kv.endpoints().get(0) + "/config/v1/namespaces/" + namespace + "?description=new"))
+                .PUT(HttpRequest.BodyPublishers.noBody()));
+
+        assertThat(created.statusCode()).as(created.body()).isLessThan(300);
+        assertThat(greetingOf(start(Application.class, IMPORT)).get()).isEqualTo("none");
     }
 
     private String files(String ofProfile) throws IOException {
@@ -265,6 +277,7 @@ class ConfigTest extends ApplicationTest {
             kv = secured;
             publish("orders.yml", "shop.greeting: '{cipher}" + request("POST", "/spring/encrypt", "s3cret") + "'");
             publish("application.yml", "shared: not for this team");
+            publish("orders-late.yml", "spring.cloud.fairlead: {token-file: '', username: root, password: root}");
             Path token = Files.writeString(cache.resolve("token"), enableAuthentication() + "\n");
 
             ConfigurableApplicationContext application = start(Application.class, IMPORT, "~.token-file=" + token);
@@ -277,6 +290,9 @@ class ConfigTest extends ApplicationTest {
             assertThatThrownBy(() ->
                             start(Application.class, IMPORT, "~.token-file=" + token, "spring.application.name=bank"))
                     .hasMessageContainingAll("'bank.yml'", "permission denied");
+            assertThatThrownBy(() -> start(
+                            Application.class, files("~.token-file=" + token), "spring.profiles.active=prod,late"))
+                    .hasMessageContainingAll("spring.cloud.fairlead.token", "too late", "'application.yml'");
             assertThat(output)
                     .contains("APPLICATION FAILED TO START", "Check spring.cloud.fairlead.token")
                     .doesNotContain("s3cret");
