@@ -109,7 +109,7 @@ final class CommandDispatcher {
             if (rejection.isPresent()) {
                 return KvResult.failed(rejection.get());
             }
-            String refusal = protection.check(decoded.kind(), request);
+            String refusal = protection.check(decoded.kind() == KvCommand.Kind.REVIEWED_WRITE, request);
             if (refusal != null) {
                 return KvResult.failed(KvError.PERMISSION_DENIED, refusal);
             }

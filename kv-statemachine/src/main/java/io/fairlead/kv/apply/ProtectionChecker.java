@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.Feature;
 import io.fairlead.kv.KeyRange;
-import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.limit.DefaultLimit;
 import io.fairlead.kv.proto.AddRequest;
 import io.fairlead.kv.proto.AtomicWriteRequest;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses every write to a protected configuration namespace, and to the records of protection and review, unless it is a
- * {@link KvCommand.Kind#REVIEWED_WRITE}. No protocol lets a client send that command. The user does not matter, so the
+ * {@code REVIEWED_WRITE}. No protocol lets a client send that command. The user does not matter, so the
  * rule also holds for root, for the server and without authentication.
  *
  * <p>The end of a lease needs no check, because a namespace is protected only if none of its keys has a lease.
@@ -55,8 +54,8 @@ public final class ProtectionChecker {
     }
 
     /** Returns why the command that is about to be executed is refused; null if it is not. */
-    public @Nullable String check(KvCommand.Kind kind, MessageLite request) {
-        if (kind == KvCommand.Kind.REVIEWED_WRITE) {
+    public @Nullable String check(boolean isReviewed, MessageLite request) {
+        if (isReviewed) {
             isLoaded = false;
             return null;
         }
