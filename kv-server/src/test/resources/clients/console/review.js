@@ -177,6 +177,18 @@ async function overrideAndClose({ alice, root }) {
   assert.equal(await read('limits.yml'), 'limit: 5\n');
 }
 
+async function maskSecrets({ bob }) {
+  const visible = '\nmax-tokens: 5\n';
+  const texts = [
+    'db.password XX', 'password=a\\\r\nXX\\\r\nXX', 'password:\n  XX', 'tokens:\n- XX', 'secrets:\n  db: XX\n  token: XX',
+    'secret = """\nXX\n"""', 'url: redis://:X/XX@XX@host/0', 'url=jdbc:oracle:thin:u/XX@h', '- name: DB_PASSWORD\n  value: XX',
+    '-----BEGIN PRIVATE KEY-----\nXX\n-----END PRIVATE KEY-----', 'token: |\n<<<<<<< yours\n  XX\na: 1\n=======\n  XX\n>>>>>>> version 2',
+  ].map((text) => text + visible);
+  for (const shown of await bob.page.evaluate(async (all) => all.map((await import('/ui/secrets.js')).masked), texts)) {
+    assert.ok(!shown.includes('XX') && shown.endsWith(visible), shown);
+  }
+}
+
 run(async (browser) => {
   await publish('old', 10);
   await send('PUT', address('limits.yml'), 'limit: 1\n');
@@ -187,7 +199,7 @@ run(async (browser) => {
     users[name] = await User.open(browser, `${base}/ui/#/requests?namespace=prod`, pictures);
     await users[name].signIn(name, name);
   }
-  for (const task of [mergeEdits, mergeCanaries, findAndEncrypt, propose, review, overrideAndClose]) {
+  for (const task of [maskSecrets, mergeEdits, mergeCanaries, findAndEncrypt, propose, review, overrideAndClose]) {
     await task(users);
     console.log(task.name);
   }

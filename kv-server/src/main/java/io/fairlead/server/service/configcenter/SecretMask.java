@@ -16,7 +16,7 @@ public final class SecretMask {
     public static final String ENCRYPTED = "{cipher}...";
 
     private static final String NAME =
-            "(?:password|passwd|passphrase|(?<![a-z])pass|pwd|secret|token|credential|authorization"
+            "(?:password|passwd|passphrase|(?<![a-z])pass|pwd|secret|token(?!s(?<=max[-_.]?tokens))|credential|authorization"
                     + "|(?:api|app|access|account|private|secret|signing|master|encrypt(?:ion)?)[-_.]?key)"
                     + "s?(?:[-_.]?(?:\\d{1,3}|value|hash|base)|\\[\\d{1,3}])?";
     private static final String KEY = NAME + "\\\\?[\"']?[ \\t]*+[:=][ \\t]*+";

@@ -101,7 +101,8 @@ class ConsoleTest {
             Stream.ofNullable(System.getProperty("pictures")).forEach(command::add);
             try (ClientProgram browser = new ClientProgram(environment, command)) {
                 awaitStepsReportedByBrowser(
-                        browser, "mergeEdits mergeCanaries findAndEncrypt propose review overrideAndClose done");
+                        browser,
+                        "maskSecrets mergeEdits mergeCanaries findAndEncrypt propose review overrideAndClose done");
             }
         }
     }

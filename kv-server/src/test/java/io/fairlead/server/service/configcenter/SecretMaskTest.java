@@ -13,6 +13,7 @@ class SecretMaskTest {
                 "db:\r\n  password: a XX # b",
                 "password: 'a''XX'",
                 "DB_PASS=XX",
+                "minimax.token=XX",
                 "db.password XX",
                 "token: |\n<<<<<<< yours\n  XX\na: 1\n=======\n  XX\n>>>>>>> version 2",
                 "# password: XX",
@@ -43,7 +44,7 @@ class SecretMaskTest {
 
     @Test
     void references_and_ordinary_settings_stay_visible() {
-        String text = "password: ${DB}\ntoken-ttl: 5\nbypass: true\nurl: http://host:80/a@b\n";
+        String text = "password: ${DB}\nmax-tokens: 5\ntoken-ttl: 5\nbypass: true\nurl: http://host:80/a@b\n";
         assertThat(SecretMask.apply(text)).isEqualTo(text);
     }
 
