@@ -246,11 +246,13 @@ class ApplyCommandTest {
         assertThat(config(0, apply + " --comment later-commit")).contains("request approve " + id);
         assertThat(config(0, "request list")).hasLineCount(1);
         assertThat(config(0, "request show -w json " + id)).contains("+pool: 1").doesNotContain("hunter2");
-        config(1, "request approve --yes " + id);
+        assertThat(config(0, "request show " + id)).contains("--show-secrets").doesNotContain("hunter2");
+        assertThat(config(0, "request show --show-secrets " + id)).contains("+password: hunter2", "-a: 1");
+        assertThat(config(1, "request approve --yes " + id)).contains("ask a second person");
         run("bob", 0, "config request approve --yes " + id);
         write("a.yml", "pool: 2\n");
         assertThat(config(0, "request update " + id + " DIR/a.yml")).contains("+pool: 2", "old.yml", "is open");
-        config(1, "request publish --yes " + id);
+        assertThat(config(1, "request publish --yes " + id)).contains("ask a second person");
         run("bob", 128, "config request approve --yes " + id);
         run("bob", 1, "config request approve --yes --revision 1 " + id);
         run("bob", 0, "config request approve --yes --revision 2 " + id);

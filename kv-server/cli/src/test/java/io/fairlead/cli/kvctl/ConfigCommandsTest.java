@@ -72,6 +72,10 @@ class ConfigCommandsTest {
             runKvctl(member, "config delete a.yml -n prod --yes");
             runKvctl(member, "config rollback a.yml --to 1 -n prod --dry-run");
             assertThat(runKvctl(member, "config get a.yml -n prod").exitCode()).isOne();
+            runKvctl(member, "config rollback a.yml -n prod --yes");
+            assertThat(runKvctl(member, "config rollback a.yml -n prod --yes").err())
+                    .contains("missing --to");
+            assertThat(runKvctl(member, "config get a.yml -n prod").out()).isEqualTo("pool: 90\n");
             runKvctl(member, "config rollback a.yml --to 1 -n prod --yes");
             assertThat(runKvctl(member, "config get a.yml -n prod").out()).isEqualTo("pool: 10\n");
             assertThat(runKvctl(member, "config history a.yml -n prod").out())

@@ -16,6 +16,9 @@ final class ErrorHints {
         if (reason.contains("user name is empty")) {
             return "authentication is enabled: add --user NAME or --token TOKEN";
         }
+        if (reason.contains("another user must approve")) {
+            return "ask a second person to run 'kvctl config request approve'";
+        }
         if (reason.contains("requires an approved change request")) {
             return "open one with 'kvctl config request create' or 'kvctl config apply'";
         }

@@ -58,7 +58,8 @@ public final class ChangeRequestCommands {
             description = "Proposes changes of documents, which are later published together.",
             footer = "  kvctl config request create orders.yml --delete old.yml -n prod --comment 'larger pool'")
     void create(
-            @Parameters(paramLabel = "FILE", arity = "0..*", description = "The files to publish.") @Nullable List<Path> files,
+            @Parameters(paramLabel = "FILE", arity = "0..*", description = "The files to publish.") @Nullable
+                    List<Path> files,
             @Mixin LocationOptions location,
             @Mixin RequestedChanges options) {
         List<ObjectNode> changes = options.read(context, files, location.group);
@@ -94,9 +95,16 @@ public final class ChangeRequestCommands {
     }
 
     @Command(description = "Shows a change request with its diff.", footer = "  kvctl config request show 12")
-    void show(@Mixin RequestRef reference) {
+    void show(
+            @Mixin RequestRef reference,
+            @Option(names = "--show-secrets", description = "Do not mask passwords in the diff.")
+                    boolean showsSecrets) {
+        RequestedChanges.require(
+                !showsSecrets || context.options().outputFormat.equals("simple"), "--show-secrets needs -w simple");
         ConfigApi api = new ConfigApi(context);
-        printDetails(api, reference.fetch(api));
+        JsonNode request = reference.fetch(api);
+        api.printIfSimpleFormat(ChangeRequestText.details(request, showsSecrets));
+        printStatus(api, request);
     }
 
     @Command(
@@ -135,7 +143,8 @@ public final class ChangeRequestCommands {
             footer = {"  kvctl config request approve 12", "  kvctl config request approve 12 --revision 1 --yes"})
     void approve(
             @Mixin RequestRef reference,
-            @Option(names = "--comment", paramLabel = "TEXT", description = "A remark for the author.") @Nullable String comment,
+            @Option(names = "--comment", paramLabel = "TEXT", description = "A remark for the author.") @Nullable
+                    String comment,
             @Option(
                             names = "--yes",
                             description = "Skip the confirmation prompt. An edited request also needs --revision.")
@@ -184,9 +193,9 @@ public final class ChangeRequestCommands {
 
     private void confirm(ConfigApi api, JsonNode request, boolean isConfirmed, String question) {
         if (isConfirmed || context.options().outputFormat.equals("simple")) {
-            api.printIfSimpleFormat(ChangeRequestText.details(request));
+            api.printIfSimpleFormat(ChangeRequestText.details(request, false));
         } else {
-            context.terminal().warn(ChangeRequestText.details(request));
+            context.terminal().warn(ChangeRequestText.details(request, false));
         }
         ConfirmationPrompt.confirm(
                 context.terminal(),
@@ -214,7 +223,7 @@ public final class ChangeRequestCommands {
     }
 
     private static void printDetails(ConfigApi api, JsonNode request) {
-        api.printIfSimpleFormat(ChangeRequestText.details(request));
+        api.printIfSimpleFormat(ChangeRequestText.details(request, false));
         printStatus(api, request);
     }
 

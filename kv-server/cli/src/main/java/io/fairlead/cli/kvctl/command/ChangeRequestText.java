@@ -3,6 +3,8 @@ package io.fairlead.cli.kvctl.command;
 import static io.fairlead.cli.kvctl.command.ConfigApi.replaceControlCharacters;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.server.service.configcenter.SecretMask;
+import io.fairlead.server.service.configcenter.TextDiff;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -32,7 +34,7 @@ final class ChangeRequestText {
     }
 
     /** Returns everything that a reviewer approves. */
-    static String details(JsonNode request) {
+    static String details(JsonNode request, boolean showsSecrets) {
         List<String> lines = new ArrayList<>();
         lines.add("Author: " + request.path("author").asText() + " "
                 + request.path("created").asText());
@@ -67,7 +69,24 @@ final class ChangeRequestText {
                     .filter(change::hasNonNull)
                     .forEach(field ->
                             lines.add("  " + field + ": " + change.path(field).asText()));
-            change.path("diff").asText().lines().forEach(lines::add);
+            String name =
+                    change.path("group").asText() + "/" + change.path("name").asText();
+            String diff = showsSecrets
+                    ? TextDiff.of(
+                            name + " (version " + base + ")",
+                            change.path("baseContent").asText(),
+                            name + " (requested)",
+                            change.path("content").asText())
+                    : change.path("diff").asText();
+            diff.lines().forEach(lines::add);
+        }
+        // A mask can cover the rest of a line, including settings that are not secret.
+        if (!showsSecrets
+                && lines.stream()
+                        .anyMatch(line -> line.startsWith("+")
+                                && (line.contains(SecretMask.CLEAR) || line.contains(SecretMask.ENCRYPTED)))) {
+            lines.add("Some changes are masked. To see them: kvctl config request show --show-secrets "
+                    + request.path("id").asLong());
         }
         return lines.stream().map(ConfigApi::replaceControlCharacters).collect(Collectors.joining("\n"));
     }

@@ -105,7 +105,8 @@ public final class ConfigCommands {
             footer = "  kvctl config get orders.yml -n prod > orders.yml")
     void get(
             @Mixin DocumentRef document,
-            @Option(names = "--version", paramLabel = "N", description = "A version from the history.") @Nullable Long version,
+            @Option(names = "--version", paramLabel = "N", description = "A version from the history.") @Nullable
+                    Long version,
             @Option(names = "--canary", description = "The content of the canary release.") boolean isCanary,
             @Option(
                             names = "--stale",
@@ -173,8 +174,11 @@ public final class ConfigCommands {
             footer = "  kvctl config rollback orders.yml --to 3 -n prod")
     void rollback(
             @Mixin DocumentChange change,
-            @Option(names = "--to", required = true, paramLabel = "N", description = "The version to restore.")
-                    long version) {
+            @Option(
+                            names = "--to",
+                            paramLabel = "N",
+                            description = "The version to restore. Default for a deleted document: its last one.")
+                    @Nullable Long version) {
         change.rollBack(context, version);
     }
 
@@ -388,7 +392,8 @@ public final class ConfigCommands {
                 "  kvctl config search --tag payments -n prod"
             })
     void search(
-            @Parameters(paramLabel = "TEXT", arity = "0..1", description = "The text to look for.") @Nullable String text,
+            @Parameters(paramLabel = "TEXT", arity = "0..1", description = "The text to look for.") @Nullable
+                    String text,
             @Mixin ScopeOptions scope,
             @Option(names = "--tag", paramLabel = "TAG", description = "Only documents with this tag. May be repeated.")
                     @Nullable List<String> tags,

@@ -94,9 +94,15 @@ final class DocumentChange {
         }
     }
 
-    void rollBack(CommandContext context, long version) {
+    void rollBack(CommandContext context, @Nullable Long to) {
         ConfigApi api = new ConfigApi(context);
         JsonNode current = readIfPublished(api);
+        if (to == null && current.path("version").asLong() > 0) {
+            // With a default, repeating the command would undo the rollback.
+            throw new CommandException(
+                    CommandException.BAD_ARGUMENTS, "missing --to: choose a version from 'kvctl config history'");
+        }
+        long version = to == null ? document.publicationBefore(api, Long.MAX_VALUE) : to;
         JsonNode old = document.fetchVersion(api, version);
         String content = old.path("content").asText();
         if (showDiffAndConfirm(

@@ -139,7 +139,7 @@ final class DocumentRef {
                         : unifiedDiff(before, label, text));
     }
 
-    private long publicationBefore(ConfigApi api, long number) {
+    long publicationBefore(ConfigApi api, long number) {
         return api.get(requestPath("/history"))
                 .path("versions")
                 .valueStream()
