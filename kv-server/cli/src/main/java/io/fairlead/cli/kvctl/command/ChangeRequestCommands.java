@@ -58,8 +58,7 @@ public final class ChangeRequestCommands {
             description = "Proposes changes of documents, which are later published together.",
             footer = "  kvctl config request create orders.yml --delete old.yml -n prod --comment 'larger pool'")
     void create(
-            @Parameters(paramLabel = "FILE", arity = "0..*", description = "The files to publish.") @Nullable
-                    List<Path> files,
+            @Parameters(paramLabel = "FILE", arity = "0..*", description = "The files to publish.") @Nullable List<Path> files,
             @Mixin LocationOptions location,
             @Mixin RequestedChanges options) {
         List<ObjectNode> changes = options.read(context, files, location.group);
@@ -143,8 +142,7 @@ public final class ChangeRequestCommands {
             footer = {"  kvctl config request approve 12", "  kvctl config request approve 12 --revision 1 --yes"})
     void approve(
             @Mixin RequestRef reference,
-            @Option(names = "--comment", paramLabel = "TEXT", description = "A remark for the author.") @Nullable
-                    String comment,
+            @Option(names = "--comment", paramLabel = "TEXT", description = "A remark for the author.") @Nullable String comment,
             @Option(
                             names = "--yes",
                             description = "Skip the confirmation prompt. An edited request also needs --revision.")

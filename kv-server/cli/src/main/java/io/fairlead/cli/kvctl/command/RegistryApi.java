@@ -347,7 +347,8 @@ final class RegistryApi {
         if (results.size() < targets.size()) {
             throw new CommandException(
                     CommandException.FAILED,
-                    (targets.size() - results.size()) + " of " + targets.size() + " instances were not changed");
+                    "the request failed for " + (targets.size() - results.size()) + " of " + targets.size()
+                            + " instances");
         }
     }
 
