@@ -2,9 +2,16 @@ package io.fairlead.cli.kvctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,6 +123,63 @@ class ConfigCommandsTest {
                     .isEmpty();
             runKvctl(member, "config canary promote a.yml --yes");
             assertThat(http.send("GET", path).body()).isEqualTo("pool: 9\npassword: hidden2\n");
+        }
+    }
+
+    /** Runs a transfer through a proxy that publishes a hotfix between the preview and its confirmation. */
+    private static CommandRun runWithHotfix(TestMember member, String command, String path, String hotfix)
+            throws IOException {
+        HttpClient client =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        proxy.createContext("/", exchange -> {
+            String uri = "http://127.0.0.1:" + member.port() + exchange.getRequestURI();
+            if (uri.contains("&apply") && !uri.contains("targetBase")) {
+                new HttpTester(member.port()).send("PUT", path, hotfix);
+            }
+            HttpRequest request = HttpRequest.newBuilder(URI.create(uri))
+                    .method(
+                            exchange.getRequestMethod(),
+                            HttpRequest.BodyPublishers.ofByteArray(
+                                    exchange.getRequestBody().readAllBytes()))
+                    .build();
+            HttpResponse<byte[]> response = client.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray())
+                    .join();
+            exchange.getResponseHeaders().set("Content-Type", "application/json");
+            exchange.sendResponseHeaders(response.statusCode(), 0);
+            exchange.getResponseBody().write(response.body());
+            exchange.close();
+        });
+        proxy.start();
+        try {
+            return CommandRun.runKvctl(
+                    Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + proxy.getAddress().getPort()),
+                    "",
+                    ("config " + command + " --policy overwrite --yes").split(" ", -1));
+        } finally {
+            proxy.stop(0);
+        }
+    }
+
+    @Test
+    void import_and_clone_merge_a_change_after_the_preview(@TempDir Path directory) throws IOException {
+        try (TestMember member = new TestMember()) {
+            HttpTester http = new HttpTester(member.port());
+            String path = "/config/v1/documents/a.yml?namespace=prod";
+            http.send("PUT", "/config/v1/documents/a.yml?namespace=dev", "a: 2\nb: 1\n");
+            Path file = directory.resolve("dev.zip");
+            runKvctl(member, "config export " + file + " -n dev");
+            for (String command : List.of("clone -n dev --to-namespace prod", "import " + file + " -n prod")) {
+                http.send("PUT", path, "a: 1\nb: 1\n");
+                CommandRun merged = runWithHotfix(member, command, path + "&tags=hotfix", "a: 1\nb: 99\n");
+                assertThat(merged.out()).as(merged.err()).contains("merged with version", "+a: 2\n b: 99");
+                assertThat(http.send("GET", path).body()).isEqualTo("a: 2\nb: 99\n");
+                assertThat(runKvctl(member, "config list -n prod").out()).contains("hotfix");
+
+                assertThat(runWithHotfix(member, command, path, "a: 2\nb: 7\n").err())
+                        .contains("a.yml has a conflict");
+                assertThat(http.send("GET", path).body()).isEqualTo("a: 2\nb: 7\n");
+            }
         }
     }
 

@@ -32,6 +32,7 @@ import io.fairlead.server.service.environment.TransferOptions.Policy;
 import io.fairlead.server.service.environment.TransferReport;
 import io.fairlead.server.service.environment.TransferReport.Outcome;
 import io.fairlead.server.service.environment.TransferReport.Step;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -44,10 +45,10 @@ import java.util.stream.Collectors;
 /** REST routes to export, import, clone, compare and search the documents of a namespace or group. */
 record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
     /** The query parameters that may be repeated. */
-    static final List<String> LISTS = List.of("label", "address", "tags", "document");
+    static final List<String> LISTS = List.of("label", "address", "tags", "document", "targetBase");
 
     private static final String ROOT = "/config/v1";
-    private static final String TRANSFER = " policy apply plan comment diff changes";
+    private static final String TRANSFER = " policy apply plan comment diff changes targetBase";
     private static final String TWO_SCOPES = "namespace group toNamespace toGroup";
 
     void addTo(WebRoutes routes) {
@@ -100,7 +101,21 @@ record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
                 query.find("plan").orElse(""),
                 query.find("comment").orElse(defaultComment),
                 query.isEnabled("diff"),
-                query.isEnabled("changes"));
+                query.isEnabled("changes"),
+                bases(query));
+    }
+
+    private static Map<String, Long> bases(RequestFields query) {
+        Map<String, Long> bases = new HashMap<>();
+        for (Map.Entry<String, String> field : query.all()) {
+            if (field.getKey().equals("targetBase")) {
+                String[] parts = field.getValue().split("@(?=[0-9]{1,18}\\z)", -1);
+                if (parts.length != 2 || bases.put(parts[0], Long.valueOf(parts[1])) != null) {
+                    throw ConfigException.invalid("targetBase must be GROUP/DOCUMENT@VERSION, once for a document");
+                }
+            }
+        }
+        return bases;
     }
 
     private MemoryBudget memory() {
@@ -220,7 +235,9 @@ record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
     }
 
     private static ObjectNode toJson(Step step, TransferReport report) {
-        ObjectNode json = ConfigJson.of(step.id()).put("outcome", label(step.outcome()));
+        ObjectNode json = ConfigJson.of(step.id())
+                .put("outcome", label(step.outcome()))
+                .put("targetVersion", step.targetVersion());
         if (report.diffs().containsKey(step.id())) {
             json.put("diff", report.diffs().get(step.id()));
         }

@@ -135,10 +135,12 @@ public record DocumentTransfer(Replica replica, ConfigCenter center, ReleaseServ
                     return opener.apply(account);
                 })
                 .thenComposeAsync(source -> withTargetKeys(caller, source), WorkerPools.RENDER)
+                .thenCompose(source -> MergedSource.open(source, center, caller, options, account))
                 .thenCompose(source -> plan(caller, namespace, source, options, account)
                         .thenCompose(report -> {
-                            if (!options.expectedPlan().isEmpty()
-                                    && !options.expectedPlan().equals(report.plan())) {
+                            if (report.steps().stream().anyMatch(source::isOutdated)
+                                    || (!options.expectedPlan().isEmpty()
+                                            && !options.expectedPlan().equals(report.plan()))) {
                                 throw ConfigException.conflict("nothing was written: the source, the target or the"
                                         + " policy has changed since the preview; preview again");
                             }
@@ -282,8 +284,9 @@ public record DocumentTransfer(Replica replica, ConfigCenter center, ReleaseServ
                 .filter(document -> versions.containsKey(document.id()))
                 .toList();
         // Only an overwrite without a preview may replace a version that was published since the plan was made.
-        boolean replacesAny =
-                options.policy() == Policy.OVERWRITE && options.expectedPlan().isEmpty();
+        boolean replacesAny = options.policy() == Policy.OVERWRITE
+                && options.expectedPlan().isEmpty()
+                && options.bases().isEmpty();
         WritePlan plan = new WritePlan(replica, caller);
         Function<IncomingDocument, EditRequest> edit = document -> new EditRequest(
                 plan.caller(),

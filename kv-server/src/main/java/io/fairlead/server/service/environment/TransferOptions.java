@@ -3,6 +3,7 @@ package io.fairlead.server.service.environment;
 import io.fairlead.server.service.configcenter.ConfigException;
 import io.fairlead.server.service.configcenter.ConfigLimits;
 import java.util.Arrays;
+import java.util.Map;
 
 /**
  * How an import or a clone is carried out.
@@ -13,12 +14,19 @@ import java.util.Arrays;
  * @param comment the reason, stored in the history
  * @param showsDiffs whether the report has a diff for each document whose content differs
  * @param listsChanges whether a preview has the documents that it would write, for a change request
+ * @param bases the target versions after which changes are merged, by {@code GROUP/DOCUMENT}
  */
 public record TransferOptions(
-        Policy policy, boolean applies, String expectedPlan, String comment, boolean showsDiffs, boolean listsChanges) {
+        Policy policy,
+        boolean applies,
+        String expectedPlan,
+        String comment,
+        boolean showsDiffs,
+        boolean listsChanges,
+        Map<String, Long> bases) {
     /** Options for a report without diffs. */
     public TransferOptions(Policy policy, boolean applies, String expectedPlan, String comment) {
-        this(policy, applies, expectedPlan, comment, false, false);
+        this(policy, applies, expectedPlan, comment, false, false, Map.of());
     }
 
     /** Checks the length of the comment, and that only a preview lists changes. */

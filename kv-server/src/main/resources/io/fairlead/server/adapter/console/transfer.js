@@ -47,19 +47,32 @@ function Previewed({ group, document, outcome, diff, differences = [], notes = [
       ${isOpen && diff && html`<${UnifiedDiff} text=${diff} />`}</td></tr>`}`;
 }
 
+/** Merges the target documents that have changed since their first preview, whose versions are kept in `firstVersions`. */
+async function loadPreview(address, body, firstVersions, sent = '') {
+  const report = await json('POST', address + sent, { body });
+  const bases = report.documents.map(({ namespace, group, document, targetVersion }) => {
+    const key = JSON.stringify([namespace, group, document]);
+    const first = firstVersions.get(key) ?? targetVersion;
+    firstVersions.set(key, first);
+    return first === targetVersion ? '' : `&targetBase=${encodeURIComponent(`${group}/${document}@${first}`)}`;
+  }).join('');
+  return bases === sent ? { address, body, bases, ...report } : loadPreview(address, body, firstVersions, bases);
+}
+
 /** `query` is undefined until the form is complete. */
 function Transfer({ title, route, query, target, body, actionOf, onChanged, onClose, children }) {
   const [policy, setPolicy] = useState('abort');
+  const [firstVersions] = useState(() => new Map());
   const address = query && path(['config', 'v1', route], { ...query, policy, diff: true });
   const settled = useSettled(address, 200);
-  const { data, problem, reload } = useData(async () => settled && { address: settled, body, ...await json('POST', settled, { body }) }, [settled, body]);
+  const { data, problem, reload } = useData(async () => settled && loadPreview(settled, body, firstVersions), [settled, body]);
   const preview = !problem && address && data?.address === address && data.body === body ? data : undefined;
   const written = preview ? preview.counts.new + preview.counts.changed : 0;
   const apply = async ({ comment }) => {
     const applying = path(['config', 'v1', route], { ...query, policy, comment, apply: true, plan: preview.plan });
-    await request('POST', applying, { body }).finally(onChanged);
+    await request('POST', applying + preview.bases, { body }).finally(onChanged);
   };
-  const loadChanges = async () => (await json('POST', path(['config', 'v1', route], { ...query, policy, plan: preview.plan, changes: true }), { body })).changes;
+  const loadChanges = async () => (await json('POST', path(['config', 'v1', route], { ...query, policy, plan: preview.plan, changes: true }) + preview.bases, { body })).changes;
   const names = preview?.documents.filter(({ outcome }) => outcome === 'new' || outcome === 'changed').map(({ group, document }) => ({ group, name: document }));
   return html`<${ChangeDialog} title=${title} isWide place=${target && { namespace: target }} action=${actionOf(number(written), target || '…')}
     isDisabled=${written === 0 || preview.counts.conflict > 0} changes=${names ?? []} loadChanges=${loadChanges} validate=${false}

@@ -1688,6 +1688,7 @@ paths:
         - $ref: '#/components/parameters/comment'
         - $ref: '#/components/parameters/showDiff'
         - $ref: '#/components/parameters/listChanges'
+        - $ref: '#/components/parameters/targetBase'
       requestBody:
         required: true
         description: A ZIP file that Fairlead or Nacos exported.
@@ -1728,6 +1729,7 @@ paths:
         - $ref: '#/components/parameters/comment'
         - $ref: '#/components/parameters/showDiff'
         - $ref: '#/components/parameters/listChanges'
+        - $ref: '#/components/parameters/targetBase'
       responses:
         '200':
           description: >-
@@ -2453,6 +2455,11 @@ components:
       in: query
       description: The request fails unless this is the published version. A new canary release must include its changes.
       schema: {type: integer, format: int64}
+    targetBase:
+      name: targetBase
+      in: query
+      description: '`GROUP/DOCUMENT@VERSION`, with the `targetVersion` of the first preview. Merges later changes of that document. May be repeated.'
+      schema: {type: array, items: {type: string}}
     listChanges:
       name: changes
       in: query
@@ -4268,6 +4275,7 @@ components:
         document:
           type: string
           description: The document name.
+        targetVersion: {type: integer, format: int64, description: 'The version that the target had; 0 if none.'}
         outcome:
           type: string
           enum: [new, changed, unchanged, skipped, conflict]

@@ -8,6 +8,8 @@ import io.fairlead.cli.kvctl.output.ConfirmationPrompt;
 import io.fairlead.server.common.Json;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -94,8 +96,8 @@ final class ConfigApi {
     }
 
     /**
-     * Previews a change, asks for confirmation, and applies it if the preview is still valid. Machine-readable formats
-     * print only the last response.
+     * Previews a change, asks for confirmation, and applies it if the preview is still valid. If target documents
+     * have changed, it previews a merge and asks again. Machine-readable formats print only the last response.
      *
      * @param path the request path, which must already have a query string
      * @param print prints a response
@@ -114,24 +116,70 @@ final class ConfigApi {
         boolean isSimpleFormat = context.options().outputFormat.equals("simple");
         boolean isShown = isSimpleFormat || !options.isConfirmed || options.isDryRun;
         JsonNode last = preview;
-        if (isShown) {
-            print.accept(preview);
-        }
+        Map<String, Long> firstVersions = targetVersions(preview);
+        String bases = "";
         try {
-            String prompt = promptFor.apply(preview);
-            if (options.isDryRun || prompt.isEmpty()) {
-                printIfSimpleFormat("Nothing was changed" + (options.isDryRun ? " (dry run)." : "."));
-                return Optional.empty();
+            while (true) {
+                if (isShown) {
+                    print.accept(last);
+                }
+                String prompt = promptFor.apply(last);
+                if (options.isDryRun || prompt.isEmpty()) {
+                    printIfSimpleFormat("Nothing was changed" + (options.isDryRun ? " (dry run)." : "."));
+                    return Optional.empty();
+                }
+                ConfirmationPrompt.confirm(context.terminal(), options.isConfirmed, prompt);
+                try {
+                    last = sendChangeWithoutRetry(
+                            method,
+                            request + bases + "&apply&plan=" + last.path("plan").asText(),
+                            body);
+                    return Optional.of(last);
+                } catch (CommandException e) {
+                    // After other conflicts, some batches may have been written.
+                    if (firstVersions.isEmpty()
+                            || !String.valueOf(e.getMessage()).contains("since the preview")) {
+                        throw e;
+                    }
+                    Map<String, Long> now = targetVersions(http.sendWithLongTimeout(method, request, body, true));
+                    if (now.equals(targetVersions(last)) || !now.keySet().equals(firstVersions.keySet())) {
+                        throw e;
+                    }
+                    context.terminal().warn("Note: the target has changed since the preview; merging");
+                    Map<String, Long> seen;
+                    do { // Another document may change between the two previews.
+                        seen = now;
+                        bases = baseParameters(firstVersions, seen);
+                        last = http.sendWithLongTimeout(method, request + bases, body, true);
+                        now = targetVersions(last);
+                    } while (!now.equals(seen));
+                }
             }
-            ConfirmationPrompt.confirm(context.terminal(), options.isConfirmed, prompt);
-            last = sendChangeWithoutRetry(
-                    method, request + "&apply&plan=" + preview.path("plan").asText(), body);
-            return Optional.of(last);
         } finally {
             if (!isShown) {
                 print.accept(last);
             }
         }
+    }
+
+    private static Map<String, Long> targetVersions(JsonNode preview) {
+        Map<String, Long> versions = new HashMap<>();
+        for (JsonNode one : preview.path("documents")) {
+            if (one.has("targetVersion")) {
+                versions.put(
+                        one.path("group").asText() + "/" + one.path("document").asText(),
+                        one.path("targetVersion").asLong());
+            }
+        }
+        return versions;
+    }
+
+    /** Names only the changed documents, because the length of a URL is limited. */
+    private static String baseParameters(Map<String, Long> first, Map<String, Long> now) {
+        return first.entrySet().stream()
+                .filter(one -> !one.getValue().equals(now.get(one.getKey())))
+                .map(one -> queryParameter("targetBase", one.getKey() + "@" + one.getValue()))
+                .collect(Collectors.joining());
     }
 
     /** Sends a conditional change without retrying, because a retry of an applied change would fail its condition. */
