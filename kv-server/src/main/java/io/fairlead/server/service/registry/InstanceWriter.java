@@ -48,7 +48,7 @@ final class InstanceWriter {
         HEARTBEAT,
         /** Any other update; the instance's time to live is not renewed. */
         CHANGE,
-        /** The status is removed from the retained overrides of an absent instance. */
+        /** A kept status is removed from the retained overrides of an absent instance. */
         RETURN_TO_SERVICE,
         /** The instance is removed together with its overrides, apart from a kept status. */
         DEREGISTRATION,
@@ -59,7 +59,7 @@ final class InstanceWriter {
         Overrides retain(Overrides overrides) {
             return switch (this) {
                 case DEREGISTRATION -> overrides.afterDeregistration();
-                case RETURN_TO_SERVICE -> overrides.withStatus(null);
+                case RETURN_TO_SERVICE -> overrides.isKept() ? overrides.withStatus(null) : overrides;
                 default -> overrides;
             };
         }
