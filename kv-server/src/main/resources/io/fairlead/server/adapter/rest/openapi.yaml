@@ -783,7 +783,7 @@ paths:
       requestBody:
         required: true
         description: The changes to store.
-        content: {application/json: {schema: {$ref: '#/components/schemas/NewChangeRequest'}}}
+        content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequestDraft'}}}
       responses:
         '200':
           description: The author's open request with the same changes.
@@ -3310,7 +3310,7 @@ components:
       properties:
         namespace: {type: string, description: 'The namespace.'}
         protected: {type: boolean, description: 'Whether changes need an approved change request.'}
-    NewChangeRequest:
+    ChangeRequestDraft:
       type: object
       description: The changes to store.
       required: [changes]
