@@ -173,10 +173,12 @@ class ManualPagesTest {
     @Test
     void every_page_with_shell_commands_is_tested_or_exempt() throws IOException {
         for (Path page : listMarkdownPages()) {
-            if (!extractCodeBlocks(page, "sh").isEmpty()) {
+            Path script = PageScriptsTest.scriptOf(
+                    ROOT.resolve("docs").relativize(page).toString());
+            if (!extractCodeBlocks(page, "sh").isEmpty() && !Files.exists(script)) {
                 assertThat(TESTED_PAGES.contains(ROOT.relativize(page).toString())
                                 || EXEMPT_PAGES.contains(ROOT.relativize(page).toString()))
-                        .as("%s: run its commands in ManualsTest", page)
+                        .as("%s: add %s to run its commands", page, script)
                         .isTrue();
             }
         }
