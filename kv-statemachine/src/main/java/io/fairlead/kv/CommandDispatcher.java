@@ -11,6 +11,7 @@ import io.fairlead.kv.apply.ComparisonExecutor;
 import io.fairlead.kv.apply.KeyExecutor;
 import io.fairlead.kv.apply.LeaseExecutor;
 import io.fairlead.kv.apply.ProtectionChecker;
+import io.fairlead.kv.apply.SessionExecutor;
 import io.fairlead.kv.apply.StoreWriter;
 import io.fairlead.kv.apply.TreeExecutor;
 import io.fairlead.kv.auth.Need;
@@ -30,6 +31,7 @@ import io.fairlead.kv.proto.PublishMemberRequest;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.QuotaAlarmRequest;
 import io.fairlead.kv.proto.RaiseFeatureLevelRequest;
+import io.fairlead.kv.proto.SessionRequest;
 import io.fairlead.kv.proto.SetTokenKeyRequest;
 import io.fairlead.kv.proto.StoreHashRequest;
 import io.fairlead.kv.proto.TreeRequest;
@@ -138,6 +140,7 @@ final class CommandDispatcher {
                     AUTH,
                     ACCESS,
                     SET_TOKEN_KEY,
+                    SESSION,
                     RAISE_FEATURE_LEVEL,
                     SKIP_REVISIONS -> Effect.METADATA_ONLY;
         };
@@ -165,6 +168,7 @@ final class CommandDispatcher {
                     AUTH,
                     ACCESS,
                     SET_TOKEN_KEY,
+                    SESSION,
                     RAISE_FEATURE_LEVEL,
                     SKIP_REVISIONS -> Need.ROOT;
         };
@@ -210,6 +214,7 @@ final class CommandDispatcher {
             }
             case ATOMIC_WRITE, REVIEWED_WRITE ->
                 atomicWrites.execute((AtomicWriteRequest) request, user, command.term(), maxResponseBytes);
+            case SESSION -> new SessionExecutor(store).execute((SessionRequest) request);
             case RAISE_FEATURE_LEVEL -> raiseFeatureLevel(((RaiseFeatureLevelRequest) request).getLevel());
             case SKIP_REVISIONS -> skipRevisions(decoded.origin().clockMillis());
         };

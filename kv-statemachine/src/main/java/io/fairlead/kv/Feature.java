@@ -93,6 +93,8 @@ public enum Feature {
     CANARY_BASES(3),
     /** Enables {@link KvCommand.Kind#ADD}. */
     COUNTERS(3),
+    /** Enables {@link KvCommand.Kind#SESSION}. At lower levels, each tab of the console keeps a login token. */
+    SESSIONS(3),
     /** An API token can have a namespace and group, and ZooKeeper clients get a chroot for each. */
     REGISTRY_SCOPES(3),
     /** No stored limit rejects a change of health. At lower levels, only the default limits make that exception. */

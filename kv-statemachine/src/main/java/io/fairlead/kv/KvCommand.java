@@ -22,6 +22,7 @@ import io.fairlead.kv.proto.PublishMemberRequest;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.QuotaAlarmRequest;
 import io.fairlead.kv.proto.RaiseFeatureLevelRequest;
+import io.fairlead.kv.proto.SessionRequest;
 import io.fairlead.kv.proto.SetTokenKeyRequest;
 import io.fairlead.kv.proto.SkipRevisionsRequest;
 import io.fairlead.kv.proto.StoreHashRequest;
@@ -97,7 +98,9 @@ public final class KvCommand {
         /** An {@code AddRequest}: adds a number to a counter. */
         ADD(43, AddRequest.parser()),
         /** An {@code AtomicWriteRequest} that the server has checked against the rules of protected namespaces. */
-        REVIEWED_WRITE(44, AtomicWriteRequest.parser());
+        REVIEWED_WRITE(44, AtomicWriteRequest.parser()),
+        /** A {@code SessionRequest}: starts, changes or ends sign-in sessions. */
+        SESSION(45, SessionRequest.parser());
 
         private static final Kind[] ALL = values();
 
@@ -128,6 +131,7 @@ public final class KvCommand {
                 case SKIP_REVISIONS -> Feature.REVISION_SKIPS.level();
                 case ACCESS -> Feature.RESOURCE_GRANTS.level();
                 case SET_TOKEN_KEY -> Feature.SHARED_TOKEN_KEY.level();
+                case SESSION -> Feature.SESSIONS.level();
                 case ADD -> Feature.COUNTERS.level();
                 case REVIEWED_WRITE -> Feature.CHANGE_REQUESTS.level();
             };

@@ -25,6 +25,8 @@ import io.fairlead.kv.proto.PublishMemberRequest;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.QuotaAlarmRequest;
 import io.fairlead.kv.proto.RaiseFeatureLevelRequest;
+import io.fairlead.kv.proto.Session;
+import io.fairlead.kv.proto.SessionRequest;
 import io.fairlead.kv.proto.SetGrant;
 import io.fairlead.kv.proto.SetTokenKeyRequest;
 import io.fairlead.kv.proto.SkipRevisionsRequest;
@@ -147,6 +149,11 @@ final class RandomCommands {
                                 .setRole(pick(USERS))
                                 .setGrant("grant")
                                 .addPermissions(randomPermission()))
+                        .build();
+            case SESSION ->
+                SessionRequest.newBuilder()
+                        .setUser("root")
+                        .setEnd(Session.EndReason.SIGNED_OUT)
                         .build();
             case SET_TOKEN_KEY ->
                 SetTokenKeyRequest.newBuilder()

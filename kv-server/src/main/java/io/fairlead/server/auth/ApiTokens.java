@@ -65,6 +65,14 @@ public final class ApiTokens {
                 : null;
     }
 
+    /** Like {@link #find}, but for a session it returns the API token that was used to sign in, or else null. */
+    public static @Nullable User findLongLived(String text, Accounts accounts) {
+        User record = find(text, accounts);
+        return record != null && record.getApiToken().hasSession()
+                ? accounts.apiToken(record.getApiToken().getSession().getParentHash())
+                : record;
+    }
+
     /** Returns whether a token has expired at a time of the wall clock. */
     public static boolean hasExpired(ApiToken token, long nowMillis) {
         return token.getExpiresMillis() != 0 && nowMillis >= token.getExpiresMillis();

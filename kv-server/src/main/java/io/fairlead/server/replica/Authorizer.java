@@ -165,6 +165,12 @@ final class Authorizer {
         return ApiTokens.hasExpired(apiToken.getApiToken(), clock.millis());
     }
 
+    /** Reads the record again, because a session ends without a new auth revision. */
+    private boolean hasEnded(User apiToken) {
+        User current = accounts().apiToken(apiToken.getApiToken().getHash());
+        return current == null || hasExpired(current);
+    }
+
     /** Returns a caller's owner, and verifies a login token while it is still valid. */
     Caller ownerOf(Caller caller) {
         if (caller == Caller.SERVER || caller instanceof Owner) {
@@ -292,7 +298,7 @@ final class Authorizer {
         public long revision() {
             AuthState state = accounts().state();
             return state.getRevision() << 2
-                    | (apiToken != null && hasExpired(apiToken) ? 2 : 0)
+                    | (apiToken != null && hasEnded(apiToken) ? 2 : 0)
                     | (state.getEnabled() ? 1 : 0);
         }
 

@@ -16,6 +16,7 @@ import io.fairlead.kv.proto.Permission;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RequestOp;
+import io.fairlead.kv.proto.SessionRequest;
 import io.fairlead.kv.proto.SetGrant;
 import io.fairlead.kv.proto.TreeRequest;
 import io.fairlead.kv.proto.TxnRequest;
@@ -89,6 +90,13 @@ final class RequestSummary {
             add("alarm " + alarm.getAlarm() + " of member " + Long.toHexString(alarm.getMemberID()));
         } else if (request instanceof AuthenticateRequest authenticate) {
             add("user " + authenticate.getName());
+        } else if (request instanceof SessionRequest session) {
+            add("user " + session.getUser());
+            add("session "
+                    + (session.hasEnd()
+                                    ? session.getEnd().name()
+                                    : session.getChangeCase().name())
+                            .toLowerCase(Locale.ROOT));
         } else if (request instanceof ChangeAuthRequest change) {
             addAccount(change);
         } else if (request instanceof ChangeAccessRequest change) {

@@ -35,6 +35,8 @@ public final class Accounts {
     private final Map<String, Role> roles = new ConcurrentSkipListMap<>();
     /** The users that stand for API tokens, by the hash of the token. */
     private final Map<ByteString, User> apiTokens = new ConcurrentHashMap<>();
+    /** Sign-in sessions by name. They are found like API tokens, but do not count as users. */
+    private final Map<String, User> sessions = new ConcurrentSkipListMap<>();
     /** Cached permissions by user. An entry from an older auth revision is recomputed on demand. */
     private final Map<String, Rights> rights = new ConcurrentHashMap<>();
 
@@ -186,6 +188,23 @@ public final class Accounts {
         if (removed != null && removed.hasApiToken()) {
             apiTokens.remove(removed.getApiToken().getHash());
         }
+    }
+
+    /** Returns the records of all sign-in sessions, including ended ones, ordered by name. */
+    public Collection<User> sessions() {
+        return Collections.unmodifiableCollection(sessions.values());
+    }
+
+    /** Adds or replaces the record of a session. */
+    public void putSession(User session) {
+        sessions.put(session.getName().toStringUtf8(), session);
+        apiTokens.put(session.getApiToken().getHash(), session);
+    }
+
+    /** Removes the record of a session. */
+    public void removeSession(User session) {
+        sessions.remove(session.getName().toStringUtf8());
+        apiTokens.remove(session.getApiToken().getHash());
     }
 
     /** Adds a role, or replaces the role with the same name. */

@@ -18,13 +18,14 @@ import org.rocksdb.RocksIterator;
 
 /**
  * Reads users and roles from disk, either from a view or from the latest state. The records are {@code auth/user/NAME},
- * {@code auth/role/NAME} and {@code auth/state}.
+ * {@code auth/role/NAME}, {@code auth/session/NAME} and {@code auth/state}.
  *
  * <p><b>Threads:</b> any.
  */
 public final class AuthReader {
     static final String STATE = "auth/state";
     static final String USER = "auth/user/";
+    static final String SESSION = "auth/session/";
     static final String ROLE = "auth/role/";
     private static final KeyRange ALL = KeyRange.ofPrefix(recordKey("auth/", ""));
 
@@ -47,6 +48,11 @@ public final class AuthReader {
 
     /** Visits all roles, then the authentication state if one is stored, then all users. */
     public void visitAuthRecords(Consumer<Role> roles, Consumer<AuthState> state, Consumer<User> users) {
+        visitAuthRecords(roles, state, users, session -> {});
+    }
+
+    void visitAuthRecords(
+            Consumer<Role> roles, Consumer<AuthState> state, Consumer<User> users, Consumer<User> sessions) {
         scanRawRecords((key, record) -> {
             String name = new String(key, StandardCharsets.UTF_8);
             try {
@@ -54,6 +60,8 @@ public final class AuthReader {
                     roles.accept(Role.parseFrom(record));
                 } else if (name.startsWith(USER)) {
                     users.accept(User.parseFrom(record));
+                } else if (name.startsWith(SESSION)) {
+                    sessions.accept(User.parseFrom(record));
                 } else if (name.equals(STATE)) {
                     state.accept(AuthState.parseFrom(record));
                 }

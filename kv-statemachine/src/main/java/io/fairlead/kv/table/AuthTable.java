@@ -1,12 +1,15 @@
 package io.fairlead.kv.table;
 
 import io.fairlead.kv.auth.Accounts;
+import io.fairlead.kv.proto.ApiToken;
 import io.fairlead.kv.proto.AuthState;
 import io.fairlead.kv.proto.Role;
+import io.fairlead.kv.proto.Session;
 import io.fairlead.kv.proto.User;
 import io.fairlead.kv.rocks.BatchBuffer;
 import io.fairlead.kv.rocks.Family;
 import io.fairlead.kv.rocks.KvDatabase;
+import java.util.function.Predicate;
 
 /**
  * Stores users, roles and the authentication status, one record each. They are also kept in memory, because every
@@ -21,7 +24,7 @@ public final class AuthTable {
     /** Loads users and roles from the database. Changes are written to {@code batch}. */
     public AuthTable(KvDatabase db, BatchBuffer batch) {
         this.batch = batch;
-        new AuthReader(db, null).visitAuthRecords(accounts::put, accounts::set, accounts::put);
+        new AuthReader(db, null).visitAuthRecords(accounts::put, accounts::set, accounts::put, accounts::putSession);
     }
 
     /** Returns the current users and roles, which any thread may read. */
@@ -31,14 +34,29 @@ public final class AuthTable {
 
     /** Adds a user, or replaces the one of that name. */
     public void put(User user) {
+        String name = user.getName().toStringUtf8();
+        User before = accounts.user(name);
+        if (before != null && !before.getPassword().equals(user.getPassword())) {
+            endSessions(
+                    token -> token.getUser().equals(name)
+                            && token.getSession().getParentHash().isEmpty(),
+                    Session.EndReason.PASSWORD_CHANGED);
+        }
         accounts.put(user);
-        batch.put(
-                Family.META,
-                AuthReader.recordKey(AuthReader.USER, user.getName().toStringUtf8()),
-                user.toByteArray());
+        batch.put(Family.META, AuthReader.recordKey(AuthReader.USER, name), user.toByteArray());
     }
 
     public void removeUser(String name) {
+        User user = accounts.user(name);
+        if (user != null && user.hasApiToken()) {
+            endSessions(
+                    token -> token.getSession()
+                            .getParentHash()
+                            .equals(user.getApiToken().getHash()),
+                    Session.EndReason.TOKEN_REVOKED);
+        } else {
+            endSessions(token -> token.getUser().equals(name), Session.EndReason.USER_DELETED);
+        }
         accounts.removeUser(name);
         delete(AuthReader.recordKey(AuthReader.USER, name));
     }
@@ -59,8 +77,42 @@ public final class AuthTable {
 
     /** Stores the authentication state. A new auth revision makes earlier changes of users and roles take effect. */
     public void setAuthState(AuthState state) {
+        if (!state.getEnabled()) {
+            endSessions(token -> true, Session.EndReason.AUTHENTICATION_DISABLED);
+        }
         accounts.set(state);
         batch.put(Family.META, AuthReader.recordKey(AuthReader.STATE, ""), state.toByteArray());
+    }
+
+    /** Adds or replaces the record of a sign-in session. */
+    public void putSession(User session) {
+        accounts.putSession(session);
+        batch.put(Family.META, sessionKey(session), session.toByteArray());
+    }
+
+    public void removeSession(User session) {
+        accounts.removeSession(session);
+        delete(sessionKey(session));
+    }
+
+    /** Ends sessions. Each remains as a token that has expired on every clock, with the first reason that ended it. */
+    public void endSessions(Predicate<ApiToken> condition, Session.EndReason reason) {
+        for (User session : accounts.sessions()) {
+            ApiToken token = session.getApiToken();
+            if (token.getSession().getEndReason() == Session.EndReason.NOT_ENDED && condition.test(token)) {
+                User.Builder ended = session.toBuilder();
+                ended.getApiTokenBuilder()
+                        .setExpiresMillis(1)
+                        .getSessionBuilder()
+                        .setEndReason(reason)
+                        .clearProviderData();
+                putSession(ended.build());
+            }
+        }
+    }
+
+    private static byte[] sessionKey(User session) {
+        return AuthReader.recordKey(AuthReader.SESSION, session.getName().toStringUtf8());
     }
 
     private void delete(byte[] key) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 record Login(String account, String fingerprint) {
     /** Returns the login of a caller; null if it is anonymous or has no valid credentials. */
     static @Nullable Login of(Caller caller, Replica replica, Accounts accounts) {
-        User apiToken = ApiTokens.find(caller.token(), accounts);
+        User apiToken = ApiTokens.findLongLived(caller.token(), accounts);
         User user = accounts.user(replica.user(caller));
         if (user == null || user.getAnonymous()) {
             return null;
