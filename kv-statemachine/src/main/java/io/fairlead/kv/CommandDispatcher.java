@@ -11,6 +11,7 @@ import io.fairlead.kv.apply.ComparisonExecutor;
 import io.fairlead.kv.apply.KeyExecutor;
 import io.fairlead.kv.apply.LeaseExecutor;
 import io.fairlead.kv.apply.ProtectionChecker;
+import io.fairlead.kv.apply.SelfServiceRules;
 import io.fairlead.kv.apply.SessionExecutor;
 import io.fairlead.kv.apply.StoreWriter;
 import io.fairlead.kv.apply.TreeExecutor;
@@ -58,6 +59,7 @@ final class CommandDispatcher {
     private final AlarmExecutor alarms;
     private final ComparisonExecutor comparisons;
     private final AuthExecutor auth;
+    private final SelfServiceRules access;
     private final TreeExecutor tree;
     private final AtomicWriteExecutor atomicWrites;
     private final LongConsumer captureForComparison;
@@ -80,6 +82,7 @@ final class CommandDispatcher {
         alarms = new AlarmExecutor(store);
         comparisons = new ComparisonExecutor(store);
         auth = new AuthExecutor(store);
+        access = new SelfServiceRules(store, auth);
         tree = new TreeExecutor(store);
         atomicWrites = new AtomicWriteExecutor(store, keys, writeBatch);
     }
@@ -155,6 +158,7 @@ final class CommandDispatcher {
             case TREE -> TreeWrites.requiredPermissions(((TreeRequest) request).getWritesList());
             case ATOMIC_WRITE, REVIEWED_WRITE -> Need.of((AtomicWriteRequest) request);
             case LEASE_GRANT -> Need.SESSION;
+            case AUTH, ACCESS -> Need.CREDENTIALS; // SelfServiceRules checks the rest.
             case LEASE_REVOKE -> Need.ofLease(((LeaseRevokeRequest) request).getID());
             case ALARM -> ((AlarmRequest) request).getAction() == AlarmRequest.AlarmAction.GET ? Need.USER : Need.ROOT;
             case COMPACTION,
@@ -165,8 +169,6 @@ final class CommandDispatcher {
                     MEMBER_PUBLISH,
                     STORE_COMPARE,
                     STORE_HASH,
-                    AUTH,
-                    ACCESS,
                     SET_TOKEN_KEY,
                     SESSION,
                     RAISE_FEATURE_LEVEL,
@@ -204,8 +206,8 @@ final class CommandDispatcher {
                         ? tree.execute(writes, user, command.awaited())
                         : KvResult.failed(KvError.LEADER_CHANGED);
             }
-            case AUTH -> auth.execute((ChangeAuthRequest) request);
-            case ACCESS -> auth.execute((ChangeAccessRequest) request);
+            case AUTH -> access.execute((ChangeAuthRequest) request, user);
+            case ACCESS -> access.execute((ChangeAccessRequest) request, user);
             case SET_TOKEN_KEY -> {
                 if (auth.setTokenKey(((SetTokenKeyRequest) request).getTokenKey())) {
                     comparisons.onStoresRepaired();

@@ -99,6 +99,8 @@ public enum Feature {
     REGISTRY_SCOPES(3),
     /** No stored limit rejects a change of health. At lower levels, only the default limits make that exception. */
     HEALTH_EXEMPTION(3),
+    /** Users change their own password and tokens, and namespaces have administrators. */
+    SELF_SERVICE(3),
     /** An atomic write can end the lease of an expiring key that it replaces. At lower levels, the lease expires. */
     ENTRY_LEASES(3),
     /** Enables {@link KvCommand.Kind#REVIEWED_WRITE}, and with it change requests and protected namespaces. */

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * JSON Web Tokens with etcd's claims (user name, auth revision and expiry), so that each server accepts the other's
  * tokens. As in etcd, a token that was issued before the last change to users or roles is rejected.
+ * Self-service is the exception, or any user could invalidate the tokens of all others.
  */
 final class JwtTokens implements Tokens {
     private static final Set<String> OPTIONS = Set.of("sign-method", "pub-key", "priv-key", "ttl");
@@ -180,7 +181,10 @@ final class JwtTokens implements Tokens {
             verifiedCache.remove(token);
             throw new AuthException(KvError.INVALID_AUTH_TOKEN);
         }
-        if (claims.revision < accounts.state().getRevision()) {
+        AuthState current = accounts.state();
+        User holder = accounts.user(claims.user);
+        if (claims.revision < current.getRevision() - current.getSelfServiceRevisions()
+                || (holder != null && claims.revision < holder.getPasswordRevision())) {
             throw new AuthException(KvError.AUTH_OLD_REVISION);
         }
         return claims.user;

@@ -122,7 +122,10 @@ final class RequestSummary {
             add("role " + grant.getRole());
             add((grant.getPermissionsCount() == 0
                             ? "revoke"
-                            : grant.getPermissions(0).getPermType()) + " " + grant.getGrant());
+                            : grant.getPermissions(0).getAdmin()
+                                    ? "ADMIN"
+                                    : grant.getPermissions(0).getPermType())
+                    + " " + grant.getGrant() + (grant.getDelegate() ? " (delegated)" : ""));
         } else {
             User user = change.getPutUser();
             add("user " + user.getName().toStringUtf8());

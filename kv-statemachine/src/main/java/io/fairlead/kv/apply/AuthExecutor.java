@@ -60,10 +60,10 @@ public final class AuthExecutor {
     }
 
     /** Aborts an auth change, and carries the error for the client. */
-    private static final class RejectedChangeException extends RuntimeException {
+    static final class RejectedChangeException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        private final transient KvResult result;
+        final transient KvResult result;
 
         RejectedChangeException(KvError error) {
             this(KvResult.failed(error));
@@ -76,25 +76,27 @@ public final class AuthExecutor {
     }
 
     /** Executes a change of users, roles, permissions or the authentication status. */
-    public KvResult execute(ChangeAuthRequest request) {
-        return execute(() -> applyChange(request));
+    KvResult execute(ChangeAuthRequest request, boolean isSelfService) {
+        return execute(isSelfService, () -> applyChange(request));
     }
 
     /** Executes a change of a grant, an API token or an anonymous user. */
-    public KvResult execute(ChangeAccessRequest request) {
-        return execute(() -> switch (request.getChangeCase()) {
+    KvResult execute(ChangeAccessRequest request, boolean isSelfService) {
+        return execute(isSelfService, () -> switch (request.getChangeCase()) {
             case SET_GRANT -> setGrant(request.getSetGrant());
             case PUT_USER -> putTokenOrAnonymousUser(request.getPutUser());
             case CHANGE_NOT_SET -> throw new RejectedChangeException(KvError.MALFORMED_COMMAND);
         });
     }
 
-    private KvResult execute(BooleanSupplier change) {
+    private KvResult execute(boolean isSelfService, BooleanSupplier change) {
         try {
             if (change.getAsBoolean()) {
                 AuthState state = accounts.state();
-                table.setAuthState(
-                        state.toBuilder().setRevision(state.getRevision() + 1).build());
+                table.setAuthState(state.toBuilder()
+                        .setRevision(state.getRevision() + 1)
+                        .setSelfServiceRevisions(isSelfService ? state.getSelfServiceRevisions() + 1 : 0)
+                        .build());
             }
             return KvResult.of(store.mvccWriter().revision());
         } catch (RejectedChangeException e) {
@@ -109,7 +111,11 @@ public final class AuthExecutor {
             case DISABLE -> disableAuth();
             case ADD_USER -> addUser(request.getAddUser(), request.getSaslSecret());
             case DELETE_USER -> deleteUser(request.getDeleteUser().getName());
-            case CHANGE_PASSWORD -> changePassword(request.getChangePassword(), request.getSaslSecret());
+            case CHANGE_PASSWORD ->
+                changePassword(
+                        request.getChangePassword(),
+                        request.getSaslSecret(),
+                        !request.getReplacedPassword().isEmpty());
             case GRANT_ROLE ->
                 grantRole(
                         request.getGrantRole().getUser(), request.getGrantRole().getRole());
@@ -285,11 +291,22 @@ public final class AuthExecutor {
         if (accounts.isEnabled() && name.equals(Accounts.ROOT)) {
             throw new RejectedChangeException(KvError.INVALID_AUTH_MANAGEMENT);
         }
-        requireUser(name);
-        table.removeUser(name);
+        removeWithIssuedTokens(requireUser(name));
         // Delete the user's API tokens too, or a later user of the same name would inherit them.
         removeUsers(user -> user.getApiToken().getUser().equals(name));
         return true;
+    }
+
+    private void removeWithIssuedTokens(User user) {
+        table.removeUser(user.getName().toStringUtf8());
+        if (!user.getApiToken().getHash().isEmpty()) {
+            accounts.users().stream()
+                    .filter(other -> other.getApiToken()
+                            .getIssuedWith()
+                            .equals(user.getApiToken().getHash()))
+                    .toList()
+                    .forEach(this::removeWithIssuedTokens);
+        }
     }
 
     private void removeUsers(Predicate<User> condition) {
@@ -307,7 +324,7 @@ public final class AuthExecutor {
         return user;
     }
 
-    private boolean changePassword(AuthUserChangePasswordRequest request, ByteString saslSecret) {
+    private boolean changePassword(AuthUserChangePasswordRequest request, ByteString saslSecret, boolean isOwn) {
         User user = requireUser(request.getName());
         if (Accounts.isSpecial(user)) {
             throw invalidChangeException(
@@ -316,6 +333,7 @@ public final class AuthExecutor {
         if (!user.getOptions().getNoPassword()) {
             putWithinLimits(user.toBuilder()
                     .setPassword(decodePasswordHash(request.getHashedPassword()))
+                    .setPasswordRevision(isOwn ? accounts.state().getRevision() + 1 : 0)
                     .setSaslSecret(saslSecret)
                     .build());
         }

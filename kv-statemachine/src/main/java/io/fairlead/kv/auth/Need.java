@@ -34,17 +34,23 @@ public interface Need {
     /** Requires the root role. */
     Need ROOT = (rights, attached) -> rights.isRoot();
 
+    /** Requires the root role, or an admin grant on any namespace. */
+    Need ADMINISTRATOR = (rights, attached) -> rights.isAdministrator();
+
+    /** Allows any authenticated user, but no anonymous caller. */
+    Need CREDENTIALS = (rights, attached) -> !rights.isAnonymous();
+
     /** Returns whether the given permissions meet this requirement. */
     boolean isMetBy(Rights rights, AttachedKeys attached);
 
-    /** Returns the requirement for reading a user: the root role, or being that user. */
+    /** Returns the requirement for reading a user: being that user, or an administrator, who sees a part. */
     static Need aboutUser(String name) {
-        return (rights, attached) -> rights.isRoot() || rights.user().equals(name);
+        return (rights, attached) -> rights.isAdministrator() || rights.user().equals(name);
     }
 
-    /** Returns the requirement for reading a role: the root role, or having that role. */
+    /** Returns the requirement for reading a role: having it, or being an administrator, who sees a part. */
     static Need aboutRole(String name) {
-        return (rights, attached) -> rights.isRoot() || rights.roles().contains(name);
+        return (rights, attached) -> rights.isAdministrator() || rights.roles().contains(name);
     }
 
     /** Returns the requirement for reading a key range. */

@@ -8,6 +8,8 @@ import io.fairlead.kv.proto.User;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** The effective permissions of a user, combined from all of the user's roles. Immutable. */
 public final class Rights {
@@ -23,10 +25,12 @@ public final class Rights {
     private final List<String> roles;
     private final boolean isRoot;
     private final boolean isAnonymous;
+    private final List<String> administered;
     private final KeyRanges readable;
     private final KeyRanges writable;
 
-    private Rights(long revision, User user, KeyRanges readable, KeyRanges writable) {
+    private Rights(long revision, User user, KeyRanges readable, KeyRanges writable, List<String> administered) {
+        this.administered = administered;
         this.revision = revision;
         this.user = user.getName().toStringUtf8();
         this.roles = user.getRolesList();
@@ -40,6 +44,7 @@ public final class Rights {
     static Rights of(long revision, User user, Map<String, Role> roles) {
         List<KeyRange> readable = new ArrayList<>();
         List<KeyRange> writable = new ArrayList<>();
+        Set<String> administered = new TreeSet<>();
         for (String name : user.getRolesList()) {
             Role role = roles.get(name);
             for (Permission permission : role == null ? List.<Permission>of() : role.getKeyPermissionList()) {
@@ -52,9 +57,15 @@ public final class Rights {
                 if (permission.getPermType() != Permission.Type.READ) {
                     writable.add(range);
                 }
+                if (permission.getAdmin()
+                        && !user.getAnonymous()
+                        && !permission.getGrant().isEmpty()) {
+                    administered.add(Delegation.namespaceOf(permission.getGrant()));
+                }
             }
         }
-        return new Rights(revision, user, KeyRanges.union(readable), KeyRanges.union(writable));
+        return new Rights(
+                revision, user, KeyRanges.union(readable), KeyRanges.union(writable), List.copyOf(administered));
     }
 
     /** Estimates the memory that this object retains. */
@@ -80,6 +91,16 @@ public final class Rights {
     /** Returns whether the user has the root role, which has all permissions. */
     public boolean isRoot() {
         return isRoot;
+    }
+
+    /** Returns the namespaces on which the user has an admin grant, in order. */
+    public List<String> administered() {
+        return administered;
+    }
+
+    /** Returns whether the user has the root role or administers a namespace. */
+    public boolean isAdministrator() {
+        return isRoot || !administered.isEmpty();
     }
 
     /** Returns whether the user may read every possible key in the range. */

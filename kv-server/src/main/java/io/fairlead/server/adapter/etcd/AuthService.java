@@ -4,8 +4,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvError;
+import io.fairlead.kv.KvResult;
 import io.fairlead.kv.auth.Accounts;
+import io.fairlead.kv.auth.Delegation;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.comparison.TokenKeys;
 import io.fairlead.kv.proto.AuthDisableRequest;
 import io.fairlead.kv.proto.AuthDisableResponse;
@@ -48,6 +51,7 @@ import io.fairlead.kv.proto.Role;
 import io.fairlead.kv.proto.User;
 import io.fairlead.server.replica.Authenticator;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
@@ -56,16 +60,22 @@ import io.fairlead.server.rpc.Code;
 import io.fairlead.server.rpc.Reply;
 import io.fairlead.server.rpc.RpcError;
 import io.fairlead.server.rpc.Rpcs;
+import io.fairlead.server.service.access.Passwords;
+import io.fairlead.server.service.access.RootCredentials;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * etcd's Auth service: users, roles and authentication. Passwords are hashed before a change is proposed, so plaintext
  * passwords never reach the Raft log.
  */
 final class AuthService {
+    private static final Logger LOG = LoggerFactory.getLogger(AuthService.class);
     private static final String SERVICE = "etcdserverpb.Auth/";
 
     private static final RpcError LONG_PASSWORD =
@@ -101,13 +111,11 @@ final class AuthService {
                 AuthStatusRequest.getDefaultInstance(),
                 AuthStatusResponse.getDefaultInstance(),
                 (caller, request, reply) -> read(caller, Need.NOTHING, this::status, reply));
-        addChangeMethod(
-                rpcs,
-                "AuthEnable",
+        rpcs.unary(
+                SERVICE + "AuthEnable",
                 AuthEnableRequest.getDefaultInstance(),
                 AuthEnableResponse.getDefaultInstance(),
-                request -> ChangeAuthRequest.newBuilder()
-                        .setEnable(EnableAuth.newBuilder().setTokenKey(TokenKeys.generate())));
+                (caller, request, reply) -> responder.sendResult(enable(caller), reply));
         addChangeMethod(
                 rpcs,
                 "AuthDisable",
@@ -116,6 +124,19 @@ final class AuthService {
                 request -> ChangeAuthRequest.newBuilder().setDisable(request));
         addUsersTo(rpcs);
         addRolesTo(rpcs);
+    }
+
+    private CompletionStage<KvResult> enable(Caller caller) {
+        ChangeAuthRequest request = ChangeAuthRequest.newBuilder()
+                .setEnable(EnableAuth.newBuilder().setTokenKey(TokenKeys.generate()))
+                .build();
+        return replica.write(caller, KvCommand.Kind.AUTH, request).thenApply(result -> {
+            if (!result.isError() && !RootCredentials.exist(replica.accounts(), System.currentTimeMillis())) {
+                LOG.warn("authentication is enabled, but root has no password and no API token: it can sign in only"
+                        + " with a client certificate that has the common name root");
+            }
+            return result;
+        });
     }
 
     private void addUsersTo(Rpcs rpcs) {
@@ -136,13 +157,14 @@ final class AuthService {
                 (caller, request, reply) -> read(
                         caller,
                         Need.aboutUser(request.getName()),
-                        accounts -> user(accounts, request.getName()),
+                        accounts -> user(replica.rights(caller), accounts, request.getName()),
                         reply));
         rpcs.unary(
                 SERVICE + "UserList",
                 AuthUserListRequest.getDefaultInstance(),
                 AuthUserListResponse.getDefaultInstance(),
-                (caller, request, reply) -> read(caller, Need.ROOT, this::users, reply));
+                (caller, request, reply) ->
+                        read(caller, Need.ADMINISTRATOR, accounts -> users(replica.rights(caller), accounts), reply));
         addChangeMethod(
                 rpcs,
                 "UserDelete",
@@ -171,13 +193,14 @@ final class AuthService {
                 (caller, request, reply) -> read(
                         caller,
                         Need.aboutRole(request.getRole()),
-                        accounts -> role(accounts, request.getRole()),
+                        accounts -> role(replica.rights(caller), accounts, request.getRole()),
                         reply));
         rpcs.unary(
                 SERVICE + "RoleList",
                 AuthRoleListRequest.getDefaultInstance(),
                 AuthRoleListResponse.getDefaultInstance(),
-                (caller, request, reply) -> read(caller, Need.ROOT, this::roles, reply));
+                (caller, request, reply) ->
+                        read(caller, Need.ADMINISTRATOR, accounts -> roles(replica.rights(caller), accounts), reply));
         addChangeMethod(
                 rpcs,
                 "RoleAdd",
@@ -241,8 +264,18 @@ final class AuthService {
                 .build();
     }
 
-    private AuthUserGetResponse user(Accounts accounts, String name) {
+    private AuthUserGetResponse user(Rights viewer, Accounts accounts, String name) {
         User user = accounts.user(name);
+        if (!viewer.isRoot() && !viewer.user().equals(name)) {
+            List<String> managed = user == null ? List.of() : Delegation.managedRoles(viewer, user, accounts);
+            if (managed.isEmpty()) {
+                throw RefusedException.of(KvError.PERMISSION_DENIED);
+            }
+            return AuthUserGetResponse.newBuilder()
+                    .setHeader(responder.header())
+                    .addAllRoles(managed)
+                    .build();
+        }
         if (user == null) {
             throw new RequestException(EtcdErrors.of(KvError.USER_NOT_FOUND));
         }
@@ -252,17 +285,22 @@ final class AuthService {
                 .build();
     }
 
-    private AuthUserListResponse users(Accounts accounts) {
+    private AuthUserListResponse users(Rights viewer, Accounts accounts) {
         AuthUserListResponse.Builder response =
                 AuthUserListResponse.newBuilder().setHeader(responder.header());
-        accounts.users().forEach(user -> response.addUsersBytes(user.getName()));
+        accounts.users().stream()
+                .filter(user -> viewer.isRoot()
+                        || !Delegation.managedRoles(viewer, user, accounts).isEmpty())
+                .forEach(user -> response.addUsersBytes(user.getName()));
         return response.build();
     }
 
-    private AuthRoleGetResponse role(Accounts accounts, String name) {
-        Role role = name.equals(Accounts.ROOT) ? ROOT : accounts.role(name);
+    private AuthRoleGetResponse role(Rights viewer, Accounts accounts, String name) {
+        Role stored = name.equals(Accounts.ROOT) ? ROOT : accounts.role(name);
+        Role role = stored == null ? null : Delegation.visiblePart(viewer, stored);
         if (role == null) {
-            throw new RequestException(EtcdErrors.of(KvError.ROLE_NOT_FOUND));
+            throw new RequestException(
+                    EtcdErrors.of(viewer.isRoot() ? KvError.ROLE_NOT_FOUND : KvError.PERMISSION_DENIED));
         }
         return AuthRoleGetResponse.newBuilder()
                 .setHeader(responder.header())
@@ -274,13 +312,15 @@ final class AuthService {
 
     /** The name of a grant is not a part of etcd's API. */
     private static Permission withoutGrant(Permission permission) {
-        return permission.toBuilder().clearGrant().build();
+        return permission.toBuilder().clearGrant().clearAdmin().build();
     }
 
-    private AuthRoleListResponse roles(Accounts accounts) {
+    private AuthRoleListResponse roles(Rights viewer, Accounts accounts) {
         AuthRoleListResponse.Builder response =
                 AuthRoleListResponse.newBuilder().setHeader(responder.header());
-        accounts.roles().forEach(role -> response.addRolesBytes(role.getName()));
+        accounts.roles().stream()
+                .filter(role -> Delegation.visiblePart(viewer, role) != null)
+                .forEach(role -> response.addRolesBytes(role.getName()));
         return response.build();
     }
 
@@ -301,6 +341,21 @@ final class AuthService {
     }
 
     private void changePassword(Caller caller, AuthUserChangePasswordRequest request, Reply reply) {
+        // Authenticating first lets a lagging member catch up with the caller's login.
+        var unused = replica.authenticate(caller).whenComplete((any, failure) -> {
+            Rights rights = replica.rights(caller);
+            if (!rights.isRoot()
+                    && rights.user().equals(request.getName())
+                    && request.getHashedPassword().isEmpty()) {
+                responder.sendResult(
+                        new Passwords(replica, authenticator).changeOwn(caller, null, request.getPassword()), reply);
+            } else {
+                setPasswordAsRoot(caller, request, reply);
+            }
+        });
+    }
+
+    private void setPasswordAsRoot(Caller caller, AuthUserChangePasswordRequest request, Reply reply) {
         AuthUserChangePasswordRequest.Builder user = request.toBuilder().clearPassword();
         if (!request.getHashedPassword().isEmpty()) {
             propose(caller, ChangeAuthRequest.newBuilder().setChangePassword(user), reply);

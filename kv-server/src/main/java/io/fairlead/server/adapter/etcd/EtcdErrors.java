@@ -9,6 +9,7 @@ import io.fairlead.server.auth.NoTokenException;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.members.MemberException;
+import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.ReplicaException;
 import io.fairlead.server.replica.StoreLimits;
 import io.fairlead.server.rpc.Code;
@@ -46,6 +47,9 @@ final class EtcdErrors {
     /** Converts a failure to the error that etcd returns in the same situation. */
     static RpcError of(Throwable failure) {
         Throwable cause = Failures.unwrap(failure);
+        if (cause instanceof RefusedException rejected) {
+            return new RpcError(of(rejected.reason()).code(), String.valueOf(rejected.getMessage()));
+        }
         if (cause instanceof RequestException refused) {
             return refused.error();
         }

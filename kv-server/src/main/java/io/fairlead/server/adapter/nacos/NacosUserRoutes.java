@@ -10,6 +10,7 @@ import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.AuthRoleAddRequest;
 import io.fairlead.kv.proto.AuthRoleDeleteRequest;
 import io.fairlead.kv.proto.AuthUserAddRequest;
@@ -23,6 +24,7 @@ import io.fairlead.server.replica.Authenticator;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.StoreLimits;
+import io.fairlead.server.service.access.Passwords;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +33,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Nacos HTTP routes for users and their roles, on the users of the cluster. Only root may call them. */
+/** Nacos HTTP routes for users and their roles, on the users of the cluster. Only root may manage others. */
 record NacosUserRoutes(Replica replica, Authenticator authenticator) {
     /** Nacos' name for the role root. */
     private static final String ADMIN_ROLE = "ROLE_ADMIN";
@@ -41,9 +43,9 @@ record NacosUserRoutes(Replica replica, Authenticator authenticator) {
     void addTo(NacosHttpApi api) {
         String[] users = {"/v1/auth/users", "/v3/auth/user"};
         String[] roles = {"/v1/auth/roles", "/v3/auth/role"};
+        api.addRestResultRoutes("PUT", this::changePassword, users);
         api.forRoot()
                 .addRestResultRoutes("POST", this::create, users)
-                .addRestResultRoutes("PUT", this::changePassword, users)
                 .addRestResultRoutes("DELETE", this::delete, users)
                 .addResultRoutes("GET", this::listUsers, users[0], users[1] + "/list")
                 .addResultRoutes(
@@ -131,7 +133,18 @@ record NacosUserRoutes(Replica replica, Authenticator authenticator) {
     }
 
     private CompletionStage<String> changePassword(NacosHttpRequest request) {
-        return requireUser(request)
+        Rights rights = replica.rights(request.caller());
+        if (!rights.isRoot() && rights.user().equals(request.param("username"))) {
+            request.requiredParam("newPassword");
+            return new Passwords(replica, authenticator)
+                    .changeOwn(
+                            request.caller(),
+                            null,
+                            requireNonNull(request.form().get("newPassword")))
+                    .thenApply(result -> "update user ok!");
+        }
+        return replica.require(request.caller(), Need.ROOT)
+                .thenCompose(allowed -> requireUser(request))
                 .thenCompose(user -> hash(request, "newPassword")
                         .thenCompose(hash -> change(
                                 request,

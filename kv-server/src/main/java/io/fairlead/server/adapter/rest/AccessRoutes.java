@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.Permission;
 import io.fairlead.server.adapter.shared.JsonStream;
@@ -15,6 +16,7 @@ import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.auth.ApiTokens;
 import io.fairlead.server.common.Durations;
 import io.fairlead.server.common.Failures;
+import io.fairlead.server.replica.Authenticator;
 import io.fairlead.server.replica.Protocol;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
@@ -24,8 +26,10 @@ import io.fairlead.server.service.access.ApiTokenStore.Token;
 import io.fairlead.server.service.access.Grants;
 import io.fairlead.server.service.access.Grants.Grant;
 import io.fairlead.server.service.access.Identity;
+import io.fairlead.server.service.access.Passwords;
 import io.fairlead.server.service.access.Resource;
 import io.fairlead.server.service.access.ResourceType;
+import io.fairlead.server.service.access.RootCredentials;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegistryScope;
 import java.time.Clock;
@@ -47,7 +51,8 @@ import org.jspecify.annotations.Nullable;
 final class AccessRoutes {
     private static final String ROOT = "/auth/v1";
     private static final List<String> RESOURCE_FIELDS = List.of("type", "namespace", "group", "name");
-    private static final List<String> GRANT_FIELDS = List.of("type", "namespace", "group", "name", "access");
+    private static final List<String> GRANT_FIELDS =
+            List.of("type", "namespace", "group", "name", "access", "delegate");
     private static final List<String> TOKEN_FIELDS =
             List.of("name", "user", "role", "namespace", "group", "ttl", "token");
     private static final Duration MAX_TTL = Duration.ofDays(100 * 365);
@@ -56,12 +61,14 @@ final class AccessRoutes {
     private final Clock clock;
     private final RequestBodies bodies;
     private final Grants grants;
+    private final Passwords passwords;
     private final ApiTokenStore tokens;
     private final AnonymousRoles anonymous;
 
-    AccessRoutes(Replica replica, Clock clock, String consulKeyPrefix) {
+    AccessRoutes(Replica replica, Authenticator authenticator, Clock clock, String consulKeyPrefix) {
         this.replica = replica;
         this.clock = clock;
+        this.passwords = new Passwords(replica, authenticator);
         this.bodies = new RequestBodies(replica);
         this.grants = new Grants(replica, consulKeyPrefix);
         this.tokens = new ApiTokenStore(replica);
@@ -71,19 +78,37 @@ final class AccessRoutes {
     void addTo(WebRoutes routes) {
         routes.withStaleReads(Duration.ZERO).add("GET", ROOT + "/self", this::self);
         routes.add("GET", ROOT + "/roles/{role}/grants", request -> explained(listGrants(request), ""))
-                .add("POST", ROOT + "/roles/{role}/grants", forRoot(this::grant))
-                .add("DELETE", ROOT + "/roles/{role}/grants", forRoot(this::revokeGrant))
+                .add("POST", ROOT + "/roles/{role}/grants", requiring(Need.ADMINISTRATOR, this::grant))
+                .add("DELETE", ROOT + "/roles/{role}/grants", requiring(Need.ADMINISTRATOR, this::revokeGrant))
+                .add("PUT", ROOT + "/self/password", requiring(Need.CREDENTIALS, this::changePassword))
+                .add("DELETE", ROOT + "/self/token", this::revokePresentedToken)
                 .add("GET", ROOT + "/tokens", this::listTokens)
-                .add("POST", ROOT + "/tokens", forRoot(this::createToken))
-                .add("DELETE", ROOT + "/tokens/{name}", forRoot(this::revokeToken))
+                .add("POST", ROOT + "/tokens", requiring(Need.CREDENTIALS, this::createToken))
+                .add("DELETE", ROOT + "/tokens/{name}", this::revokeToken)
                 .add("GET", ROOT + "/anonymous", this::listAnonymous)
-                .add("PUT", ROOT + "/anonymous/{protocol}", forRoot(this::setAnonymous))
-                .add("DELETE", ROOT + "/anonymous/{protocol}", forRoot(this::removeAnonymous));
+                .add("PUT", ROOT + "/anonymous/{protocol}", requiring(Need.ROOT, this::setAnonymous))
+                .add("DELETE", ROOT + "/anonymous/{protocol}", requiring(Need.ROOT, this::removeAnonymous));
     }
 
     /** The store checks the permission again; this check comes before the request is parsed. */
-    private WebHandler forRoot(WebHandler handler) {
-        return request -> replica.require(request.caller(), Need.ROOT).thenCompose(allowed -> handler.handle(request));
+    private WebHandler requiring(Need need, WebHandler handler) {
+        return request ->
+                explained(replica.require(request.caller(), need).thenCompose(allowed -> handler.handle(request)), "");
+    }
+
+    private CompletionStage<WebResponse> changePassword(WebRequest request) {
+        return bodies.parse(request, body -> {
+            RegistryJson.rejectUnknownFields(body, List.of("currentPassword", "password"));
+            String current = text(body, "currentPassword");
+            if (current == null) {
+                throw new WebException(400, "'currentPassword' is missing");
+            }
+            return noContent(passwords.changeOwn(request.caller(), current, textOrEmpty(body, "password")));
+        });
+    }
+
+    private CompletionStage<WebResponse> revokePresentedToken(WebRequest request) {
+        return explained(noContent(tokens.revokePresented(request.caller())), "this request has no API token");
     }
 
     private CompletionStage<WebResponse> self(WebRequest request) {
@@ -91,8 +116,15 @@ final class AccessRoutes {
                 .thenApply(identity -> JsonStream.text(RegistryJson.object()
                                 .put("user", identity.rights().user())
                                 .put("root", identity.rights().isRoot())
+                                .put("hasPassword", identity.hasPassword())
+                                .put(
+                                        "rootLacksCredentials",
+                                        !replica.accounts().isEnabled()
+                                                && replica.accounts().user(Accounts.ROOT) != null
+                                                && !RootCredentials.exist(replica.accounts(), clock.millis()))
                                 .put("anonymous", identity.rights().isAnonymous()))
                         .add("roles", identity::roles, TextNode::valueOf)
+                        .add("administers", identity.rights()::administered, TextNode::valueOf)
                         .add("readable", identity::readable, AccessRoutes::json)
                         .add("writable", identity::writable, AccessRoutes::json)
                         .toResponse());
@@ -110,6 +142,7 @@ final class AccessRoutes {
         String role = request.parameter("role");
         return grants.list(request.caller(), role)
                 .thenApply(found -> JsonStream.text(RegistryJson.object().put("role", role))
+                        .add("namespaces", found::namespaces, TextNode::valueOf)
                         .add("grants", found::grants, AccessRoutes::json)
                         .add("keyPermissions", found::keyPermissions, AccessRoutes::json)
                         .toResponse());
@@ -118,11 +151,16 @@ final class AccessRoutes {
     private CompletionStage<WebResponse> grant(WebRequest request) {
         return bodies.parse(request, body -> {
             RegistryJson.rejectUnknownFields(body, GRANT_FIELDS);
-            Grant grant = new Grant(resource(name -> text(body, name)), mayWrite(text(body, "access")));
-            return explained(
-                    RegistryRoutes.validated(() -> grants.grant(request.caller(), request.parameter("role"), grant))
-                            .thenApply(done -> respond(200, json(grant))),
-                    "");
+            String access = text(body, "access");
+            Grant grant =
+                    new Grant(resource(name -> text(body, name)), mayWrite(access), "admin".equalsIgnoreCase(access));
+            JsonNode delegate = body.path("delegate");
+            if (body.hasNonNull("delegate") && !delegate.isBoolean()) {
+                throw new WebException(400, "'delegate' must be true or false");
+            }
+            return RegistryRoutes.validated(() ->
+                            grants.grant(request.caller(), request.parameter("role"), grant, delegate.asBoolean()))
+                    .thenApply(done -> respond(200, json(grant)));
         });
     }
 
@@ -146,8 +184,8 @@ final class AccessRoutes {
     private static boolean mayWrite(@Nullable String access) {
         return switch (String.valueOf(access).toLowerCase(Locale.ROOT)) {
             case "read" -> false;
-            case "write", "readwrite" -> true;
-            default -> throw new WebException(400, "'access' must be read or write");
+            case "write", "readwrite", "admin" -> true;
+            default -> throw new WebException(400, "'access' must be read or write, or admin for a namespace");
         };
     }
 
@@ -157,7 +195,7 @@ final class AccessRoutes {
         for (int i = 0; i < resource.names().size(); i++) {
             json.put(resource.type().fields().get(i), resource.names().get(i));
         }
-        return json.put("access", grant.mayWrite() ? "write" : "read");
+        return json.put("access", grant.isAdmin() ? "admin" : grant.mayWrite() ? "write" : "read");
     }
 
     private static JsonNode json(Permission permission) {
@@ -183,6 +221,7 @@ final class AccessRoutes {
                     textOrEmpty(body, "name"),
                     textOrEmpty(body, "user"),
                     textOrEmpty(body, "role"),
+                    "",
                     scopeOf(body),
                     now,
                     ttl == null ? null : now.plus(parseTtl(ttl)));
@@ -221,6 +260,9 @@ final class AccessRoutes {
                 .put("name", token.name())
                 .put(token.role().isEmpty() ? "user" : "role", token.role().isEmpty() ? token.user() : token.role())
                 .put("created", token.created().toString());
+        if (!token.creator().isEmpty()) {
+            json.put("creator", token.creator());
+        }
         if (!token.scope().isDefault()) {
             json.put("namespace", token.scope().namespace())
                     .put("group", token.scope().group());

@@ -95,6 +95,7 @@ public final class RestModule implements AdapterModule {
                 context.configCenter());
         new AccessRoutes(
                         context.replica(),
+                        context.authenticator(),
                         context.clock(),
                         context.config().clients().consul().keyPrefix())
                 .addTo(routes);

@@ -1,5 +1,6 @@
 package io.fairlead.server.service.access;
 
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.auth.Accounts;
@@ -27,9 +28,17 @@ record AccessCommands(Replica replica) {
         return replica.write(caller, KvCommand.Kind.ACCESS, request.build()).thenApply(RefusedException::throwIfError);
     }
 
+    void requireSelfService(String action) {
+        if (!replica.supports(Feature.SELF_SERVICE)) {
+            throw RefusedException.of(
+                    KvError.NOT_CAPABLE,
+                    action + " needs feature level " + Feature.SELF_SERVICE.level() + "; upgrade all members");
+        }
+    }
+
     /** Deletes a user record if it is of the expected kind, so that an ordinary user of that name is left alone. */
     CompletionStage<?> deleteUser(Caller caller, String name, Predicate<User> isExpected) {
-        return read(caller, Need.ROOT, accounts -> {
+        return read(caller, Need.CREDENTIALS, accounts -> {
                     User user = accounts.user(name);
                     if (user == null || !isExpected.test(user)) {
                         throw RefusedException.of(KvError.USER_NOT_FOUND);

@@ -3,7 +3,10 @@ package io.fairlead.server.service.access;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvError;
+import io.fairlead.kv.auth.Accounts;
+import io.fairlead.kv.auth.Delegation;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.ApiToken;
 import io.fairlead.kv.proto.ChangeAccessRequest;
 import io.fairlead.kv.proto.User;
@@ -17,12 +20,16 @@ import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.registry.RegistryScope;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Creates, lists and revokes API tokens, for callers with the root role. <b>Threads:</b> any; nothing blocks. */
+/**
+ * Creates, lists and revokes API tokens. A personal token is stored as {@code OWNER:NAME}, so that users do not compete
+ * for names; its owner knows it as {@code NAME}. <b>Threads:</b> any; nothing blocks.
+ */
 public final class ApiTokenStore {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,127}");
 
@@ -38,6 +45,7 @@ public final class ApiTokenStore {
      * @param name identifies the token
      * @param user the user that the token acts as; empty if it has a role
      * @param role the role that the token has; empty if it acts as a user
+     * @param creator the namespace administrator who created a token with a role; otherwise empty
      * @param scope the scope of Eureka and Consul requests that name none
      * @param created when it was created
      * @param expires when it expires; null if it does not
@@ -46,6 +54,7 @@ public final class ApiTokenStore {
             String name,
             String user,
             String role,
+            String creator,
             RegistryScope scope,
             Instant created,
             @Nullable Instant expires) {}
@@ -67,7 +76,10 @@ public final class ApiTokenStore {
             throw new IllegalArgumentException("'name' must have from 1 to 128 letters, digits and characters out of "
                     + "._@- and start with a letter or digit");
         }
-        if (token.user().isEmpty() == token.role().isEmpty()) {
+        Rights rights = commands.replica().rights(caller);
+        // Root must name the owner, or a forgotten role would yield a token with all permissions.
+        boolean isPersonal = !rights.isRoot() && token.role().isEmpty();
+        if (!isPersonal && token.user().isEmpty() == token.role().isEmpty()) {
             throw new IllegalArgumentException("a token needs either 'user' or 'role'");
         }
         if (!VALUE.matcher(value).matches()) {
@@ -98,21 +110,65 @@ public final class ApiTokenStore {
                     .setNamespace(token.scope().namespace())
                     .setGroup(token.scope().group());
         }
+        if (!rights.isRoot()) {
+            commands.requireSelfService("creating a token without the root role");
+            Accounts accounts = commands.replica().accounts();
+            if (isPersonal) {
+                makePersonal(record, token, rights.user(), ApiTokens.findLongLived(caller.token(), accounts));
+            } else {
+                record.getApiTokenBuilder().setCreator(responsibleUser(rights.user(), accounts));
+            }
+        }
+        Token stored = describe(record.build(), rights);
         return commands.change(caller, ChangeAccessRequest.newBuilder().setPutUser(record))
-                .thenApply(done -> token)
+                .thenApply(done -> stored)
                 .exceptionallyCompose(failure -> Failures.unwrap(failure) instanceof RefusedException refused
                                 && refused.reason() == KvError.USER_EXISTS
-                        ? findRepeated(caller, token, value)
+                        ? findRepeated(caller, stored, value)
                         : CompletableFuture.failedFuture(failure));
     }
 
+    private static void makePersonal(User.Builder record, Token requested, String caller, @Nullable User issuing) {
+        ApiToken.Builder token = record.setName(ByteString.copyFromUtf8(personalPrefix(caller) + requested.name()))
+                .getApiTokenBuilder()
+                .setUser(requested.user().isEmpty() ? caller : requested.user());
+        if (issuing == null) {
+            return;
+        }
+        if (issuing.getRolesCount() > 0) {
+            throw RefusedException.of(
+                    KvError.PERMISSION_DENIED, "permission denied: a token with a role cannot have personal tokens");
+        }
+        token.setIssuedWith(issuing.getApiToken().getHash());
+        long latest = issuing.getApiToken().getExpiresMillis();
+        if (token.getExpiresMillis() == 0) {
+            token.setExpiresMillis(latest);
+        } else if (latest != 0 && token.getExpiresMillis() > latest) {
+            throw new IllegalArgumentException("'ttl' is too long: the token that you are using expires at "
+                    + Instant.ofEpochMilli(latest) + "; sign in without a token, or omit 'ttl'");
+        }
+    }
+
+    private static String personalPrefix(String owner) {
+        return ApiTokens.USER_PREFIX + owner + ":";
+    }
+
+    /** Returns the {@link Token#creator} if the name stands for a token that has one, and otherwise the name. */
+    public static String responsibleUser(String name, Accounts accounts) {
+        User user = accounts.user(name);
+        return user == null || user.getApiToken().getCreator().isEmpty()
+                ? name
+                : user.getApiToken().getCreator();
+    }
+
     private CompletionStage<Token> findRepeated(Caller caller, Token token, String value) {
-        return commands.read(caller, Need.ROOT, accounts -> {
+        return commands.read(caller, Need.CREDENTIALS, accounts -> {
+            Rights rights = commands.replica().rights(caller);
             User record = ApiTokens.find(value, accounts);
-            if (record == null || !isRepetition(token, describe(record))) {
+            if (record == null || !isRepetition(token, describe(record, rights))) {
                 throw RefusedException.of(KvError.USER_EXISTS);
             }
-            return describe(record);
+            return describe(record, rights);
         });
     }
 
@@ -122,7 +178,7 @@ public final class ApiTokenStore {
                 && requested.user().equals(stored.user())
                 && requested.role().equals(stored.role())
                 && requested.scope().equals(stored.scope())
-                && lifetimeMillis(requested) == lifetimeMillis(stored)
+                && (lifetimeMillis(requested) == lifetimeMillis(stored) || Objects.equals(expires, requested.expires()))
                 && (expires == null || expires.isAfter(requested.created()));
     }
 
@@ -131,23 +187,27 @@ public final class ApiTokenStore {
         return expires == null ? 0 : expires.toEpochMilli() - token.created().toEpochMilli();
     }
 
-    /** Lists all tokens by name, including those that have expired. */
+    /** Lists the tokens that the caller may revoke, including those that have expired. */
     public CompletionStage<List<Token>> list(Caller caller) {
-        return commands.read(
-                caller,
-                Need.ROOT,
-                accounts -> accounts.users().stream()
-                        .filter(User::hasApiToken)
-                        .map(ApiTokenStore::describe)
-                        .toList());
+        return commands.read(caller, Need.CREDENTIALS, accounts -> {
+            Rights rights = commands.replica().rights(caller);
+            return accounts.users().stream()
+                    .filter(record -> Delegation.managesToken(rights, record, accounts))
+                    .map(record -> describe(record, rights))
+                    .toList();
+        });
     }
 
-    private static Token describe(User record) {
+    private static Token describe(User record, Rights viewer) {
+        String name = record.getName().toStringUtf8();
+        String own = personalPrefix(viewer.user());
+        boolean isOwn = !viewer.isRoot() && name.startsWith(own);
         ApiToken token = record.getApiToken();
         return new Token(
-                record.getName().toStringUtf8().substring(ApiTokens.USER_PREFIX.length()),
+                name.substring((isOwn ? own : ApiTokens.USER_PREFIX).length()),
                 token.getUser(),
                 record.getRolesCount() == 0 ? "" : record.getRoles(0),
+                token.getCreator(),
                 scopeOf(record),
                 Instant.ofEpochMilli(token.getCreatedMillis()),
                 token.getExpiresMillis() == 0 ? null : Instant.ofEpochMilli(token.getExpiresMillis()));
@@ -163,6 +223,32 @@ public final class ApiTokenStore {
 
     /** Deletes a token. Each member rejects it as soon as it has applied the change. */
     public CompletionStage<?> revoke(Caller caller, String name) {
-        return commands.deleteUser(caller, ApiTokens.USER_PREFIX + name, User::hasApiToken);
+        return commands.read(caller, Need.CREDENTIALS, accounts -> {
+                    Rights rights = commands.replica().rights(caller);
+                    String own = personalPrefix(rights.user()) + name;
+                    return !rights.isRoot() && accounts.user(own) != null ? own : ApiTokens.USER_PREFIX + name;
+                })
+                .thenCompose(found -> delete(caller, found));
+    }
+
+    /** Deletes the token that the caller has presented or signed in with. */
+    public CompletionStage<?> revokePresented(Caller caller) {
+        return commands.read(caller, Need.CREDENTIALS, accounts -> {
+                    User record = ApiTokens.findLongLived(caller.token(), accounts);
+                    return record == null ? "" : record.getName().toStringUtf8();
+                })
+                .thenCompose(found -> delete(caller, found));
+    }
+
+    private CompletionStage<?> delete(Caller caller, String recordName) {
+        Rights rights = commands.replica().rights(caller);
+        if (!rights.isRoot()) {
+            commands.requireSelfService("revoking a token without the root role");
+        }
+        return commands.deleteUser(
+                caller,
+                recordName,
+                record -> Delegation.managesToken(
+                        rights, record, commands.replica().accounts()));
     }
 }

@@ -4,7 +4,9 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.auth.Accounts;
+import io.fairlead.kv.auth.Delegation;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.ChangeAccessRequest;
 import io.fairlead.kv.proto.Permission;
 import io.fairlead.kv.proto.Role;
@@ -24,7 +26,7 @@ import java.util.stream.Collectors;
 
 /**
  * Grants resources to roles. A grant is stored as ordinary key permissions that carry its name, so etcd's tools show it,
- * and the store checks it like any other permission. Changes need the root role.
+ * and the store checks it like any other permission. The store also decides who may change it.
  *
  * <p><b>Threads:</b> any; nothing blocks.
  */
@@ -37,16 +39,23 @@ public final class Grants {
      *
      * @param resource what it applies to
      * @param mayWrite whether it allows writing as well as reading
+     * @param isAdmin whether it also allows managing access to the resource, which must be one namespace
      */
-    public record Grant(Resource resource, boolean mayWrite) {}
+    public record Grant(Resource resource, boolean mayWrite, boolean isAdmin) {
+        /** Creates a grant of read or write access. */
+        public Grant(Resource resource, boolean mayWrite) {
+            this(resource, mayWrite, false);
+        }
+    }
 
     /**
      * Everything that a role allows.
      *
      * @param grants the grants by resource
      * @param keyPermissions all other permissions, including what is left of a grant that was changed with etcd's tools
+     * @param namespaces the namespaces whose administrators manage the role
      */
-    public record RoleGrants(List<Grant> grants, List<Permission> keyPermissions) {}
+    public record RoleGrants(List<Grant> grants, List<Permission> keyPermissions, List<String> namespaces) {}
 
     /** Grants of Consul keys apply below {@code consulKeyPrefix}. */
     public Grants(Replica replica, String consulKeyPrefix) {
@@ -60,20 +69,35 @@ public final class Grants {
      * @throws IllegalArgumentException if the resource cannot be granted
      */
     public CompletionStage<?> grant(Caller caller, String role, Grant grant) {
-        return set(caller, role, grant.resource(), permissionsOf(grant));
+        return grant(caller, role, grant, false);
+    }
+
+    /** Adds a grant. If it is delegated, the administrators who manage the role may pass it on. */
+    public CompletionStage<?> grant(Caller caller, String role, Grant grant, boolean isDelegated) {
+        Resource resource = grant.resource();
+        if (grant.isAdmin()
+                && (resource.type() != ResourceType.NAMESPACE || resource.id().endsWith(Resource.ANY))) {
+            throw new IllegalArgumentException("admin access needs the type namespace, and a name without *");
+        }
+        if (grant.isAdmin() || isDelegated) {
+            commands.requireSelfService("a namespace administrator");
+        }
+        return set(caller, role, resource, permissionsOf(grant), isDelegated);
     }
 
     /** Removes a role's grant of exactly this resource. */
     public CompletionStage<?> revoke(Caller caller, String role, Resource resource) {
-        return set(caller, role, resource, List.of());
+        return set(caller, role, resource, List.of(), false);
     }
 
-    private CompletionStage<?> set(Caller caller, String role, Resource resource, List<Permission> permissions) {
+    private CompletionStage<?> set(
+            Caller caller, String role, Resource resource, List<Permission> permissions, boolean isDelegated) {
         return commands.change(
                 caller,
                 ChangeAccessRequest.newBuilder()
                         .setSetGrant(SetGrant.newBuilder()
                                 .setRole(role)
+                                .setDelegate(isDelegated)
                                 .setGrant(resource.id())
                                 .addAllPermissions(permissions)));
     }
@@ -84,6 +108,7 @@ public final class Grants {
                         .setPermType(grant.mayWrite() ? Permission.Type.READWRITE : Permission.Type.READ)
                         .setKey(ByteString.copyFrom(range.from()))
                         .setRangeEnd(rangeEnd(range))
+                        .setAdmin(grant.isAdmin())
                         .setGrant(grant.resource().id())
                         .build())
                 .toList();
@@ -94,14 +119,18 @@ public final class Grants {
         return range.isSingle() ? ByteString.EMPTY : ByteString.copyFrom(to == null ? new byte[1] : to);
     }
 
-    /** Lists what a role allows. The caller needs that role or the root role. */
+    /** Lists what a role allows. An administrator sees only its own grants to the roles of other teams. */
     public CompletionStage<RoleGrants> list(Caller caller, String name) {
         return commands.read(caller, Need.aboutRole(name), accounts -> {
+            Rights rights = commands.replica().rights(caller);
             Role role = accounts.role(name);
-            if (role == null && !name.equals(Accounts.ROOT)) {
-                throw RefusedException.of(KvError.ROLE_NOT_FOUND);
+            Role visible = role == null ? null : Delegation.visiblePart(rights, role);
+            if (visible == null && !(name.equals(Accounts.ROOT) && rights.isRoot())) {
+                throw RefusedException.of(rights.isRoot() ? KvError.ROLE_NOT_FOUND : KvError.PERMISSION_DENIED);
             }
-            return describe(role == null ? Role.getDefaultInstance() : role);
+            return describe(
+                    visible == null ? Role.getDefaultInstance() : visible,
+                    role == null ? List.of() : Delegation.namespacesOf(role));
         });
     }
 
@@ -112,25 +141,29 @@ public final class Grants {
             accounts.roles().stream()
                     .filter(role -> names.test(role.getName().toStringUtf8()))
                     .forEach(role -> all.put(
-                            role.getName().toStringUtf8(), describe(role).grants()));
+                            role.getName().toStringUtf8(),
+                            describe(role, List.of()).grants()));
             return all;
         });
     }
 
-    private RoleGrants describe(Role role) {
+    private RoleGrants describe(Role role, List<String> namespaces) {
         Map<String, List<Permission>> byGrant = role.getKeyPermissionList().stream()
                 .collect(Collectors.groupingBy(Permission::getGrant, TreeMap::new, Collectors.toList()));
         List<Grant> grants = new ArrayList<>();
         List<Permission> others = new ArrayList<>();
         byGrant.forEach((id, permissions) ->
                 completeGrant(id, permissions).ifPresentOrElse(grants::add, () -> others.addAll(permissions)));
-        return new RoleGrants(grants, others);
+        return new RoleGrants(grants, others, namespaces);
     }
 
     private Optional<Grant> completeGrant(String id, List<Permission> stored) {
         try {
             return Resource.parse(id)
-                    .map(resource -> new Grant(resource, stored.get(0).getPermType() != Permission.Type.READ))
+                    .map(resource -> new Grant(
+                            resource,
+                            stored.get(0).getPermType() != Permission.Type.READ,
+                            stored.get(0).getAdmin()))
                     .filter(grant -> new HashSet<>(stored).equals(new HashSet<>(permissionsOf(grant))));
         } catch (IllegalArgumentException e) {
             return Optional.empty(); // --consul-key-prefix has changed since.

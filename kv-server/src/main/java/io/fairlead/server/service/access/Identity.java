@@ -9,17 +9,20 @@ import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
 /**
  * What a caller may know about itself. A client that has only a token cannot find this out through the etcd API.
  *
  * @param rights its permissions; all if authentication is disabled
+ * @param hasPassword whether it has a password in the cluster
  * @param roles the names of its roles
  * @param readable the key ranges that it may read, in key order
  * @param writable the key ranges that it may write, in key order
  */
-public record Identity(Rights rights, List<String> roles, List<KeyRange> readable, List<KeyRange> writable) {
+public record Identity(
+        Rights rights, boolean hasPassword, List<String> roles, List<KeyRange> readable, List<KeyRange> writable) {
     /** Looks up a caller in this member's state, so that it also works without a quorum. */
     public static CompletionStage<Identity> of(Replica replica, Caller caller) {
         return replica.read(caller, Need.USER, Freshness.LOCAL, Length.LONG, store -> {
@@ -27,6 +30,9 @@ public record Identity(Rights rights, List<String> roles, List<KeyRange> readabl
             User user = store.accounts().user(rights.user());
             return new Identity(
                     rights,
+                    !Objects.requireNonNullElse(store.accounts().user(rights.user()), User.getDefaultInstance())
+                            .getPassword()
+                            .isEmpty(),
                     user == null ? List.of() : user.getRolesList(),
                     rights.readable(KeyRange.all()),
                     rights.writable(KeyRange.all()));

@@ -20,6 +20,7 @@ import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.replica.WritePlan;
+import io.fairlead.server.service.access.ApiTokenStore;
 import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.configcenter.ConfigException;
 import io.fairlead.server.service.configcenter.ConfigLimits;
@@ -181,7 +182,8 @@ public final class ChangeRequests {
                 .thenApply(done -> done.map(any -> new Creation(view, true)));
     }
 
-    private static ChangeRequest.Draft draft(
+    /** The creator of a token counts as an editor, or one person could write with the token and then approve. */
+    private ChangeRequest.Draft draft(
             long revision,
             ChangeRequest.Signature edit,
             List<String> editors,
@@ -190,7 +192,9 @@ public final class ChangeRequests {
         return new ChangeRequest.Draft(
                 revision,
                 edit,
-                Stream.concat(editors.stream(), Stream.of(edit.user()))
+                Stream.concat(
+                                editors.stream(),
+                                Stream.of(edit.user(), ApiTokenStore.responsibleUser(edit.user(), replica.accounts())))
                         .distinct()
                         .toList(),
                 changes.stream().map(ProposedChange::target).toList(),

@@ -1968,6 +1968,31 @@ paths:
                 $ref: '#/components/schemas/Identity'
         default:
           $ref: '#/components/responses/Problem'
+  /auth/v1/self/password:
+    put:
+      tags: [Access control]
+      summary: Change the caller's password
+      operationId: changePassword
+      description: Ends the sign-ins and login tokens of the old password. API tokens stay valid.
+      requestBody:
+        required: true
+        description: The current and the new password.
+        content: {application/json: {schema: {$ref: '#/components/schemas/PasswordChange'}}}
+      responses:
+        '204':
+          description: The password was changed.
+        default:
+          $ref: '#/components/responses/Problem'
+  /auth/v1/self/token:
+    delete:
+      tags: [Access control]
+      summary: Revoke the API token of this request
+      operationId: revokeOwnToken
+      responses:
+        '204':
+          description: The token was revoked.
+        default:
+          $ref: '#/components/responses/Problem'
   /auth/v1/roles/{role}/grants:
     parameters:
       - name: role
@@ -1982,7 +2007,7 @@ paths:
       summary: List the grants of a role
       operationId: listGrants
       description: >-
-        The caller needs this role or the `root` role.
+        The caller must have or manage this role. Of other roles, administrators see the grants in their namespaces.
       responses:
         '200':
           description: >-
@@ -2075,7 +2100,7 @@ paths:
       responses:
         '200':
           description: >-
-            All tokens, including those that have expired, without their values.
+            The tokens that the caller may revoke, including expired ones, without their values.
           content:
             application/json:
               schema:
@@ -2091,7 +2116,7 @@ paths:
         the token and create it again.
       requestBody:
         required: true
-        description: The name, and either a user or a role.
+        description: The name, and either a user or a role. Callers other than root omit both for a personal token.
         content:
           application/json:
             schema:
@@ -3673,6 +3698,9 @@ components:
           type: boolean
           description: >-
             Whether the caller may do everything.
+        administers: {type: array, items: {type: string}, description: The namespaces on which the caller has admin access.}
+        hasPassword: {type: boolean, description: Whether the user has a password in the cluster.}
+        rootLacksCredentials: {type: boolean, description: 'Whether authentication is disabled, and enabling it would leave root without a password or API token.'}
         anonymous:
           type: boolean
           description: >-
@@ -3723,9 +3751,17 @@ components:
             The group of a service or document. Default: `DEFAULT_GROUP`, or `*` if the namespace is a prefix.
         access:
           type: string
-          enum: [read, write]
+          enum: [read, write, admin]
           description: >-
-            The access to allow. `write` includes reading.
+            The access to allow. `write` includes reading. `admin` also allows managing access to one namespace.
+        delegate: {type: boolean, description: 'In a request, lets the administrators who manage the role pass on a grant outside their namespaces.'}
+    PasswordChange:
+      type: object
+      description: A change of the caller's password.
+      required: [currentPassword, password]
+      properties:
+        currentPassword: {type: string, description: The current password.}
+        password: {type: string, description: 'The new password, of 1 to 72 bytes.'}
     RoleGrants:
       type: object
       description: Everything that a role allows.
@@ -3740,6 +3776,7 @@ components:
             $ref: '#/components/schemas/Grant'
           description: >-
             The grants by resource.
+        namespaces: {type: array, items: {type: string}, description: The namespaces whose administrators manage the role.}
         keyPermissions:
           type: array
           items:
@@ -3784,6 +3821,7 @@ components:
       type: object
       description: An API token.
       properties:
+        creator: {type: string, description: The namespace administrator who created the token.}
         name:
           type: string
           description: >-

@@ -116,6 +116,8 @@ class OpenApiResponsesTest {
             200 listAnonymousRoles
             204 removeAnonymousRole
             200 getApiDescription
+            204 changePassword {'currentPassword':'root','password':'root'}
+            204 revokeOwnToken
             """;
 
     private final Set<String> problems = new TreeSet<>();

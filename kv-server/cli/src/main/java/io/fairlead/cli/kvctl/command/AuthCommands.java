@@ -1,7 +1,9 @@
 package io.fairlead.cli.kvctl.command;
 
 import io.fairlead.cli.kvctl.client.CallException;
+import io.fairlead.cli.kvctl.client.HttpApiClient;
 import io.fairlead.cli.kvctl.output.CommandResult;
+import io.fairlead.cli.kvctl.output.ConfirmationPrompt;
 import io.fairlead.kv.proto.AuthDisableRequest;
 import io.fairlead.kv.proto.AuthDisableResponse;
 import io.fairlead.kv.proto.AuthEnableRequest;
@@ -13,6 +15,7 @@ import io.fairlead.kv.proto.AuthStatusResponse;
 import io.fairlead.kv.proto.AuthUserGrantRoleRequest;
 import io.fairlead.kv.proto.AuthUserGrantRoleResponse;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Implements the {@code kvctl auth} command. */
 @Command(name = "auth", description = "Enables, disables or shows the status of authentication.")
@@ -29,7 +32,16 @@ public final class AuthCommands {
             description = "Enables authentication. Requests without credentials are then rejected. The user root must"
                     + " exist; it is granted the root role if necessary.",
             footer = {"  kvctl user add root", "  kvctl auth enable", "  kvctl --user root get greeting"})
-    void enable() {
+    void enable(
+            @Option(names = "--yes", description = "Do not prompt if root has no password and no API token.")
+                    boolean isConfirmed) {
+        if (rootLacksCredentials()) {
+            session.terminal()
+                    .warn("Warning: root has no password and no API token, so it can sign in only with a client"
+                            + " certificate.\n  To avoid that, first run: kvctl token create admin --for-user root");
+            ConfirmationPrompt.confirm(
+                    session.terminal(), isConfirmed || !session.terminal().isInteractive(), "Enable authentication?");
+        }
         try {
             enableAuthentication();
         } catch (CallException e) {
@@ -40,6 +52,17 @@ public final class AuthCommands {
             enableAuthentication();
         }
         session.terminal().println("Authentication Enabled");
+    }
+
+    private boolean rootLacksCredentials() {
+        try {
+            return new HttpApiClient(session.client().config())
+                    .getJsonIfSupported("/auth/v1/self")
+                    .filter(self -> self.path("rootLacksCredentials").asBoolean())
+                    .isPresent();
+        } catch (CallException e) {
+            return false; // Authentication is enabled already.
+        }
     }
 
     private void enableAuthentication() {

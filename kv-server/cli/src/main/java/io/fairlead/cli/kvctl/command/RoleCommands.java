@@ -111,11 +111,16 @@ public final class RoleCommands {
             footer = {
                 "  kvctl role grant orders write service 'orders-*' --namespace prod",
                 "  kvctl role grant orders read document shared.yml",
+                "  kvctl role grant orders-admins admin namespace orders",
                 "  kvctl role grant orders write znode /services/orders"
             })
     void grant(
             @Parameters(index = "0", paramLabel = "ROLE", description = "The name of the role.") String role,
-            @Parameters(index = "1", paramLabel = "read|write", description = "The access to allow.") String access,
+            @Parameters(
+                            index = "1",
+                            paramLabel = "read|write|admin",
+                            description = "The access to allow. admin also allows managing access to one namespace.")
+                    String access,
             @Parameters(index = "2", paramLabel = "TYPE", description = ResourceArguments.TYPES) String type,
             @Parameters(
                             index = "3..*",
@@ -124,18 +129,27 @@ public final class RoleCommands {
                             hideParamSyntax = true,
                             description = ResourceArguments.NAME)
                     @Nullable List<String> names,
+            @Option(
+                            names = "--delegate",
+                            description = "Let the namespace administrators who manage the role pass this grant on,"
+                                    + " although it is outside their namespace.")
+                    boolean isDelegated,
             @Mixin ResourceArguments resource) {
-        if (resource.detectEtcdKeyRange(type, names, session.terminal())) {
+        if (!isDelegated && resource.detectEtcdKeyRange(type, names, session.terminal())) {
             grantPermission(
                     role, access, type, names == null ? null : names.get(0), resource.isPrefix, resource.isFromKey);
             return;
         }
         ObjectNode request = resource.toJson(type, names, "grant-permission", session.terminal());
+        if (isDelegated) {
+            request.put("delegate", true);
+        }
         AccessApi api = new AccessApi(session);
         JsonNode grant = api.sendWriteRequest("POST", grantsPath(role), request.put("access", access));
         api.printSingleResult(
                 grant,
-                "Role " + role + " may " + grant.path("access").asText() + " " + ResourceArguments.describe(grant));
+                "Role " + role + " may " + grant.path("access").asText().replace("admin", "administer") + " "
+                        + ResourceArguments.describe(grant));
     }
 
     @Command(
@@ -156,7 +170,7 @@ public final class RoleCommands {
             revokePermission(role, type, names == null ? null : names.get(0), resource.isPrefix, resource.isFromKey);
             return;
         }
-        if (type.equals("read") || type.equals("write")) {
+        if (type.equals("read") || type.equals("write") || type.equals("admin")) {
             throw new CommandException(
                     CommandException.BAD_ARGUMENTS,
                     "'role revoke' removes the whole grant: omit '" + type

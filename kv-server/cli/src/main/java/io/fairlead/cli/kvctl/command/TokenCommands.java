@@ -35,16 +35,17 @@ public final class TokenCommands {
 
     @Command(
             description = "Creates an API token and prints it. The cluster stores only its hash, so it cannot be shown"
-                    + " again.",
+                    + " again. Without --role and --for-user, it is a personal token that acts as you.",
             footer = {
                 "  kvctl token create orders-prod --role orders --ttl 90d",
-                "  kvctl token create alice-laptop --for-user alice",
+                "  kvctl token create laptop --ttl 30d",
                 "  kvctl token create legacy --role orders --from-file consul.token"
             })
     void create(
             @Parameters(index = "0", paramLabel = "NAME", description = "The name of the token.") String name,
             @Parameters(index = "1..*", arity = "0..*", hidden = true) @Nullable List<String> unexpected,
-            @Option(names = "--role", paramLabel = "ROLE", description = "The role that the token has.") @Nullable String role,
+            @Option(names = "--role", paramLabel = "ROLE", description = "The role that the token has.") @Nullable
+                    String role,
             @Option(names = "--for-user", paramLabel = "USER", description = "The user that the token acts as.")
                     @Nullable String user,
             @Option(
@@ -75,7 +76,7 @@ public final class TokenCommands {
                     "expected only the NAME of the token\n  to import a value, use --from-file; other users of this"
                             + " machine can see arguments");
         }
-        if ((role == null) == (user == null)) {
+        if (role != null && user != null) {
             throw new CommandException(
                     CommandException.BAD_ARGUMENTS, "a token needs either --role ROLE or --for-user USER");
         }
@@ -125,11 +126,16 @@ public final class TokenCommands {
         }
     }
 
-    @Command(description = "Lists all API tokens, without their values.", footer = "  kvctl token list")
+    @Command(
+            description = "Lists the API tokens that you may revoke, without their values.",
+            footer = "  kvctl token list")
     void list() {
         AccessApi api = new AccessApi(context);
         JsonNode all = api.get("/tokens");
         List<String> columns = new ArrayList<>(List.of("name", "role", "user", "created", "expires"));
+        if (all.findValue("creator") != null) {
+            columns.add("creator");
+        }
         if (all.findValue("namespace") != null) {
             columns.addAll(List.of("namespace", "group"));
         }
@@ -148,8 +154,19 @@ public final class TokenCommands {
     @Command(
             description = "Revokes an API token. Its requests are rejected and its watches end at once.",
             footer = "  kvctl token revoke orders-prod")
-    void revoke(@Parameters(paramLabel = "NAME", description = "The name of the token.") String name) {
+    void revoke(
+            @Parameters(paramLabel = "NAME", arity = "0..1", description = "The name of the token.") @Nullable
+                    String name,
+            @Option(names = "--self", description = "Revoke the token in KVCTL_TOKEN or --token.") boolean isSelf) {
+        if (isSelf == (name != null)) {
+            throw new CommandException(CommandException.BAD_ARGUMENTS, "give either the NAME of a token or --self");
+        }
         AccessApi api = new AccessApi(context);
+        if (name == null) {
+            api.sendWriteRequest("DELETE", "/self/token", null);
+            api.printSingleResult(Json.MAPPER.createObjectNode().put("revoked", true), "Token revoked");
+            return;
+        }
         api.sendWriteRequest("DELETE", "/tokens/" + AccessApi.encodePathSegment("NAME", name), null);
         api.printSingleResult(Json.MAPPER.createObjectNode().put("name", name), "Token " + name + " revoked");
     }

@@ -1,7 +1,9 @@
 package io.fairlead.cli.kvctl.command;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.fairlead.cli.kvctl.client.ClusterClient;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.output.CommandResult;
 import io.fairlead.cli.kvctl.output.PasswordPrompt;
@@ -22,6 +24,8 @@ import io.fairlead.kv.proto.AuthUserListResponse;
 import io.fairlead.kv.proto.AuthUserRevokeRoleRequest;
 import io.fairlead.kv.proto.AuthUserRevokeRoleResponse;
 import io.fairlead.kv.proto.UserAddOptions;
+import io.fairlead.server.common.Json;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -153,9 +157,13 @@ public final class UserCommands {
         session.print(CommandResult.of(users, terminal -> users.getUsersList().forEach(terminal::println)));
     }
 
-    @Command(description = "Changes the password of a user.", footer = "  kvctl user passwd alice")
+    @Command(
+            description = "Changes your own password, or as root that of any user. Unless you give --user, your own"
+                    + " current password is read first.",
+            footer = {"  kvctl user passwd", "  kvctl --user root user passwd alice"})
     void passwd(
-            @Parameters(paramLabel = "NAME", description = "The name of the user.") String name,
+            @Parameters(paramLabel = "NAME", arity = "0..1", description = "The name of the user. Default: you.")
+                    @Nullable String given,
             @Option(
                             names = "--interactive",
                             arity = "0..1",
@@ -165,6 +173,34 @@ public final class UserCommands {
                             description = "Set to false to read the password from standard input instead of"
                                     + " prompting. Default: true.")
                     boolean interactive) {
+        ClusterClient.Config config = session.client().config();
+        ClusterClient.Credentials login = config.user();
+        String name = given == null && login != null ? login.name() : given;
+        if (name == null || config.apiToken() != null) {
+            AccessApi api = new AccessApi(session);
+            JsonNode self = api.get("/self");
+            String own = self.path("user").asText();
+            if (name == null || (name.equals(own) && !self.path("root").asBoolean())) {
+                if (!self.path("hasPassword").asBoolean()) {
+                    throw new CommandException(
+                            CommandException.BAD_ARGUMENTS,
+                            "you are not signed in as a user who has a password; give the NAME of a user");
+                }
+                String current = interactive
+                        ? PasswordPrompt.read(session.terminal(), "Current password: ")
+                        : session.readRequiredInputLine().strip();
+                api.sendWriteRequest(
+                        "PUT",
+                        "/self/password",
+                        Json.MAPPER
+                                .createObjectNode()
+                                .put("currentPassword", current)
+                                .put("password", readPassword(own, interactive)),
+                        "try the new password");
+                api.printSingleResult(Json.MAPPER.createObjectNode().put("user", own), "Password updated");
+                return;
+            }
+        }
         AuthUserChangePasswordRequest request = AuthUserChangePasswordRequest.newBuilder()
                 .setName(name)
                 .setPassword(readPassword(name, interactive))
