@@ -130,6 +130,9 @@ class LibraryReferenceTest {
      * boolean.
      */
     private static String formatDefaultValue(String name, Object value, String documented) {
+        if (documented.contains("heap")) {
+            return documented; // The actual value depends on the machine.
+        }
         String actual;
         if (value instanceof Duration duration) {
             actual = duration.toMillisPart() == 0 ? duration.toSeconds() + " s" : duration.toMillis() + " ms";
