@@ -91,7 +91,7 @@
 
   <profiles>
     <profile>
-      <!-- Looks for broken input; see CONTRIBUTING.md. -->
+      <!-- Looks for broken input; see docs/testing/overview.md. -->
       <id>fuzz</id>
       <properties>
         <fuzz.seconds>60</fuzz.seconds>

@@ -10,7 +10,7 @@ import java.util.function.BiPredicate;
 
 /**
  * The entry point for coverage-guided fuzzing with Jazzer. The first byte of an input selects the decoder. Run it with
- * {@code ./mvnw verify -Pfuzz}; see CONTRIBUTING.md.
+ * {@code ./mvnw verify -Pfuzz}; see docs/testing/overview.md.
  */
 public final class Fuzzing {
     private static final List<Decoder> DECODERS = Decoders.ALL.stream()

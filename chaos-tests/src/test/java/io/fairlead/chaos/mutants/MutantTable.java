@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Renders, reads and updates the table of injected bugs in {@code docs/testing/mutants.md}. */
+/** Renders, reads and updates the table of injected bugs in {@code mutants/README.md}. */
 final class MutantTable {
-    private static final Path FILE = Path.of("../docs/testing/mutants.md");
+    private static final Path FILE = Path.of("src/test/resources/mutants/README.md");
     private static final String BEGIN = "<!-- mutants: written by Survey -->\n";
     private static final String END = "<!-- end of mutants -->\n";
 

@@ -46,7 +46,7 @@ class MutantsTest {
     @Test
     void mutant_table_in_documentation_is_up_to_date() {
         assertThat(MutantTable.readTableFromDocs())
-                .as("docs/testing/mutants.md; run Survey to regenerate it")
+                .as("mutants/README.md; run Survey to regenerate it")
                 .isEqualTo(MutantTable.renderMarkdown(bugs(), FINDINGS));
         assertThat(FINDINGS.keySet())
                 .as("bugs that were found at the last survey")

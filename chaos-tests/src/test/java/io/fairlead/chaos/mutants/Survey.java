@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * Finds a seed that detects each injected bug, and updates {@code found.txt} and the table in
- * {@code docs/testing/mutants.md}. The arguments are the number of seeds to try and, optionally, the IDs of the bugs.
+ * {@code mutants/README.md}. The arguments are the number of seeds to try and, optionally, the IDs of the bugs.
  */
 final class Survey {
     private Survey() {}

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests random sequences of operational procedures, such as backup, restore and upgrade, on real processes.
- * CONTRIBUTING.md lists the system properties.
+ * docs/testing/overview.md lists the system properties.
  */
 @Tag("extended")
 class ProceduresTest {
