@@ -84,6 +84,7 @@
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <juniversalchardet.version>2.5.2</juniversalchardet.version>
     <jose4j.version>0.9.7</jose4j.version>
+    <nimbus-oidc.version>11.39</nimbus-oidc.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <jackson.version>2.22.4</jackson.version>
@@ -119,6 +120,14 @@
       <dependency><groupId>com.github.albfernandez</groupId><artifactId>juniversalchardet</artifactId><version>${juniversalchardet.version}</version></dependency>
       <dependency><groupId>io.github.java-diff-utils</groupId><artifactId>java-diff-utils</artifactId><version>${java-diff-utils.version}</version></dependency>
       <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>${jose4j.version}</version></dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId><artifactId>oauth2-oidc-sdk</artifactId><version>${nimbus-oidc.version}</version>
+        <exclusions>
+          <!-- Its JSON parser needs ASM only to map beans. -->
+          <exclusion><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId></exclusion>
+          <exclusion><groupId>com.github.stephenc.jcip</groupId><artifactId>jcip-annotations</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>

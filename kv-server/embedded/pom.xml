@@ -69,6 +69,8 @@
               <include>com.fasterxml.jackson.dataformat:*</include>
               <include>org.yaml:snakeyaml</include>
               <include>io.prometheus:*</include>
+              <include>com.nimbusds:*</include>
+              <include>net.minidev:*</include>
             </includes>
           </artifactSet>
           <relocations>
@@ -78,6 +80,8 @@
             <relocation><pattern>com.fasterxml.jackson</pattern><shadedPattern>io.fairlead.lib.jackson</shadedPattern></relocation>
             <relocation><pattern>org.yaml.snakeyaml</pattern><shadedPattern>io.fairlead.lib.snakeyaml</shadedPattern></relocation>
             <relocation><pattern>io.prometheus</pattern><shadedPattern>io.fairlead.lib.prometheus</shadedPattern></relocation>
+            <relocation><pattern>com.nimbusds</pattern><shadedPattern>io.fairlead.lib.nimbusds</shadedPattern></relocation>
+            <relocation><pattern>net.minidev</pattern><shadedPattern>io.fairlead.lib.minidev</shadedPattern></relocation>
           </relocations>
           <filters>
             <filter>

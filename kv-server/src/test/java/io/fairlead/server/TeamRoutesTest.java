@@ -65,10 +65,11 @@ class TeamRoutesTest {
             Map.entry("GET /cluster/v1/new-member", "?peerURLs=http://127.0.0.1:1"));
 
     /** Matches the routes that only operators may call, regardless of a team's grants. */
-    private static final String FOR_OPERATORS = "(GET|POST|PUT|DELETE) /auth/v1/(tokens|anonymous).*"
-            + "|(POST|DELETE) /auth/v1/roles/.*|DELETE /registry/v1/brake|GET .*/new-member|PUT .*/ns/.*/log"
-            + "|.* /znodes/import/.*|GET /v1/operator/.*|PUT /v1/agent/maintenance|(POST|PUT|DELETE) .*/((console|core)/namespaces?|namespaces/.*)"
-            + "|.*/v[13]/auth/(user|role|permission).*|(PUT|DELETE) /config/v1/protection";
+    private static final String FOR_OPERATORS =
+            "(GET|POST|PUT|DELETE) /auth/v1/(tokens|anonymous|groups|external-users).*"
+                    + "|(POST|DELETE) /auth/v1/roles/.*|DELETE /registry/v1/brake|GET .*/new-member|PUT .*/ns/.*/log"
+                    + "|.* /znodes/import/.*|GET /v1/operator/.*|PUT /v1/agent/maintenance|(POST|PUT|DELETE) .*/((console|core)/namespaces?|namespaces/.*)"
+                    + "|.*/v[13]/auth/(user|role|permission).*|(PUT|DELETE) /config/v1/protection";
 
     /**
      * Matches the routes that this test skips. Logins and console files access no team's objects. Streaming routes

@@ -93,6 +93,8 @@ public enum Feature {
     CANARY_BASES(3),
     /** Enables {@link KvCommand.Kind#ADD}. */
     COUNTERS(3),
+    /** Enables users of an identity provider, and roles for its groups. */
+    SINGLE_SIGN_ON(3),
     /** Enables {@link KvCommand.Kind#SESSION}. At lower levels, each tab of the console keeps a login token. */
     SESSIONS(3),
     /** An API token can have a namespace and group, and ZooKeeper clients get a chroot for each. */

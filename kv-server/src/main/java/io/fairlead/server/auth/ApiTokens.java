@@ -78,6 +78,14 @@ public final class ApiTokens {
         return token.getExpiresMillis() != 0 && nowMillis >= token.getExpiresMillis();
     }
 
+    /** Returns whether a token belongs to an external person whom the provider has refused, or not confirmed in time. */
+    public static boolean isSuspended(ApiToken token, Accounts accounts, long nowMillis) {
+        User owner = token.getUser().isEmpty() ? null : accounts.user(token.getUser());
+        return owner != null
+                && owner.hasExternal()
+                && nowMillis >= owner.getExternal().getValidUntilMillis();
+    }
+
     /** Returns the name of the user whose permissions a token has: the user it is bound to, or its own record. */
     public static String userOf(User record) {
         String user = record.getApiToken().getUser();

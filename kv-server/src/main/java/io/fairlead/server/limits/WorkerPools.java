@@ -60,6 +60,11 @@ public final class WorkerPools {
         return pool;
     }
 
+    /** Creates threads that wait for another system. A task is rejected if the queue is full. Shut them down with their owner. */
+    public static ExecutorService bounded(String name, int threads, int maxQueued) {
+        return pool(name, threads, new LinkedBlockingQueue<>(maxQueued));
+    }
+
     private static ThreadPoolExecutor pool(String name, int threads, BlockingQueue<Runnable> queue) {
         AtomicInteger started = new AtomicInteger();
         ThreadPoolExecutor pool = new ThreadPoolExecutor(threads, threads, 10, TimeUnit.SECONDS, queue, task -> {

@@ -125,7 +125,7 @@ final class Authorizer {
     private String userWithoutToken(Caller caller, Accounts accounts) {
         String name = caller.commonName();
         User named = name.isEmpty() ? null : accounts.user(name);
-        if (named != null && hasExpired(named)) {
+        if (named != null && (named.hasExternal() || hasExpired(named))) {
             throw new AuthException(KvError.INVALID_AUTH_TOKEN);
         }
         Protocol protocol = caller.protocol();
@@ -144,7 +144,7 @@ final class Authorizer {
             if (!login.password().equals(passwordOf(login.user(), accounts))) {
                 throw new AuthException(KvError.INVALID_AUTH_TOKEN); // A password change invalidates the token.
             }
-            return login.user();
+            return requireLocal(login.user(), accounts);
         }
         User apiToken = ApiTokens.find(token, accounts);
         if (apiToken != null) {
@@ -153,16 +153,18 @@ final class Authorizer {
             }
             return ApiTokens.userOf(apiToken);
         }
-        String name = tokens.holder(token, accounts);
+        String name = requireLocal(tokens.holder(token, accounts), accounts);
         if (owner != null) {
             owner.login = new Owner.Login(name, passwordOf(name, accounts));
         }
         return name;
     }
 
-    /** Whether the record of an API token has expired. */
+    /** Whether the record of an API token has expired, or the identity provider no longer confirms its owner. */
     boolean hasExpired(User apiToken) {
-        return ApiTokens.hasExpired(apiToken.getApiToken(), clock.millis());
+        long now = clock.millis();
+        return ApiTokens.hasExpired(apiToken.getApiToken(), now)
+                || ApiTokens.isSuspended(apiToken.getApiToken(), accounts(), now);
     }
 
     /** Reads the record again, because a session ends without a new auth revision. */
@@ -260,6 +262,15 @@ final class Authorizer {
     /** The caller's watch permissions. The caller is authenticated once, so its watches outlive its token. */
     WatchRights watchRights(Caller caller, Function<KeyRange, Need> need) {
         return caller == Caller.SERVER ? WatchRights.ALL : new CallerWatchRights(ownerOf(caller), need);
+    }
+
+    /** Only the identity provider authenticates an external user, whatever name a JWT has. */
+    private static String requireLocal(String name, Accounts accounts) {
+        User user = accounts.user(name);
+        if (user != null && user.hasExternal()) {
+            throw new AuthException(KvError.INVALID_AUTH_TOKEN);
+        }
+        return name;
     }
 
     private static ByteString passwordOf(String name, Accounts accounts) {

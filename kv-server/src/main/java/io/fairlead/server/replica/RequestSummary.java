@@ -10,6 +10,7 @@ import io.fairlead.kv.proto.ChangeAccessRequest;
 import io.fairlead.kv.proto.ChangeAuthRequest;
 import io.fairlead.kv.proto.CompactionRequest;
 import io.fairlead.kv.proto.DeleteRangeRequest;
+import io.fairlead.kv.proto.ExternalIdentity;
 import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.LeaseRevokeRequest;
 import io.fairlead.kv.proto.Permission;
@@ -126,6 +127,15 @@ final class RequestSummary {
                                     ? "ADMIN"
                                     : grant.getPermissions(0).getPermType())
                     + " " + grant.getGrant() + (grant.getDelegate() ? " (delegated)" : ""));
+        } else if (change.hasMapGroup()) {
+            add("role " + change.getMapGroup().getRole());
+            add((change.getMapGroup().getRemove() ? "unmap" : "map") + " group "
+                    + change.getMapGroup().getGroup());
+        } else if (change.hasConfirmExternal()) {
+            ExternalIdentity person = change.getConfirmExternal().getIdentity();
+            add("user " + change.getConfirmExternal().getUser());
+            add((person.getValidUntilMillis() == 0 ? "refused subject " : "subject ") + person.getSubject());
+            person.getGroupsList().forEach(group -> add("group " + group));
         } else {
             User user = change.getPutUser();
             add("user " + user.getName().toStringUtf8());

@@ -11,11 +11,11 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Loads the trusted certificate authorities (CAs). */
-final class TrustStoreLoader {
+public final class TrustStoreLoader {
     private TrustStoreLoader() {}
 
     /** Trusts the CAs in the file, or the JDK's default CAs if no file is given. */
-    static X509ExtendedTrustManager read(OptionFile file) {
+    public static X509ExtendedTrustManager read(OptionFile file) {
         try {
             KeyStore store = null;
             if (file.isGiven()) {

@@ -84,6 +84,8 @@ public final class AuthExecutor {
     KvResult execute(ChangeAccessRequest request, boolean isSelfService) {
         return execute(isSelfService, () -> switch (request.getChangeCase()) {
             case SET_GRANT -> setGrant(request.getSetGrant());
+            case MAP_GROUP -> new ExternalUserExecutor(store, this).mapGroup(request.getMapGroup());
+            case CONFIRM_EXTERNAL -> new ExternalUserExecutor(store, this).confirm(request.getConfirmExternal());
             case PUT_USER -> putTokenOrAnonymousUser(request.getPutUser());
             case CHANGE_NOT_SET -> throw new RejectedChangeException(KvError.MALFORMED_COMMAND);
         });
@@ -240,13 +242,13 @@ public final class AuthExecutor {
         return new RejectedChangeException(KvResult.failed(KvError.INVALID_AUTH_MANAGEMENT, reason));
     }
 
-    private void putWithinLimits(User user) {
+    void putWithinLimits(User user) {
         User before = accounts.user(user.getName().toStringUtf8());
         checkLimits(before, user, accounts.totals().replacing(before, user));
         table.put(user);
     }
 
-    private void putWithinLimits(Role role) {
+    void putWithinLimits(Role role) {
         Role before = accounts.role(role.getName().toStringUtf8());
         checkLimits(before, role, accounts.totals().replacing(before, role));
         table.put(role);
@@ -270,7 +272,7 @@ public final class AuthExecutor {
         }
     }
 
-    private static void validateName(String name, KvError ifEmpty) {
+    static void validateName(String name, KvError ifEmpty) {
         if (name.isEmpty()) {
             throw new RejectedChangeException(ifEmpty);
         }
@@ -329,6 +331,9 @@ public final class AuthExecutor {
         if (Accounts.isSpecial(user)) {
             throw invalidChangeException(
                     "this name stands for an API token or for anonymous callers, which have no password");
+        }
+        if (user.hasExternal()) {
+            throw invalidChangeException("this user signs in at the identity provider, and has no password");
         }
         if (!user.getOptions().getNoPassword()) {
             putWithinLimits(user.toBuilder()
@@ -391,7 +396,7 @@ public final class AuthExecutor {
         return true;
     }
 
-    private Role requireRole(String name) {
+    Role requireRole(String name) {
         Role role = accounts.role(name);
         if (role == null) {
             throw new RejectedChangeException(KvError.ROLE_NOT_FOUND);

@@ -3,12 +3,16 @@ package io.fairlead.kv.auth;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.proto.AuthState;
+import io.fairlead.kv.proto.ExternalIdentity;
 import io.fairlead.kv.proto.Role;
 import io.fairlead.kv.proto.User;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -114,6 +118,36 @@ public final class Accounts {
         return apiTokens.get(hash);
     }
 
+    /** Returns the user of an external person, or null if there is none. Scans all users. */
+    public @Nullable User externalUser(ExternalIdentity identity) {
+        return users.values().stream()
+                .filter(user -> isPerson(user, identity))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns whether a user stands for an external person. Names can change and be reused, so they do not count. */
+    public static boolean isPerson(User user, ExternalIdentity identity) {
+        return user.hasExternal()
+                && user.getExternal().getSubject().equals(identity.getSubject())
+                && user.getExternal().getIssuer().equals(identity.getIssuer());
+    }
+
+    /** Returns the names of a user's own roles and of the roles of its groups, in order. */
+    public List<String> rolesOf(User user) {
+        if (!user.hasExternal()) {
+            return user.getRolesList();
+        }
+        Set<String> groups = Set.copyOf(user.getExternal().getGroupsList());
+        Set<String> names = new TreeSet<>(user.getRolesList());
+        roles.forEach((name, role) -> {
+            if (!Collections.disjoint(groups, role.getGroupsList())) {
+                names.add(name);
+            }
+        });
+        return List.copyOf(names);
+    }
+
     /** Returns whether there is any API token. */
     public boolean hasApiTokens() {
         return !apiTokens.isEmpty();
@@ -164,7 +198,15 @@ public final class Accounts {
             rights.remove(name);
             return null;
         }
-        Rights found = Rights.of(revision, user, roles);
+        Rights found = Rights.of(
+                revision,
+                user.hasExternal()
+                        ? user.toBuilder()
+                                .clearRoles()
+                                .addAllRoles(rolesOf(user))
+                                .build()
+                        : user,
+                roles);
         if (cachedBytes.addAndGet(found.heapBytes()) > MAX_CACHED_BYTES) {
             rights.clear();
             cachedBytes.set(found.heapBytes());

@@ -39,6 +39,7 @@ import io.fairlead.cli.kvctl.command.RoleCommands;
 import io.fairlead.cli.kvctl.command.RollbackCommand;
 import io.fairlead.cli.kvctl.command.ServiceCommands;
 import io.fairlead.cli.kvctl.command.SnapshotCommands;
+import io.fairlead.cli.kvctl.command.SsoCommands;
 import io.fairlead.cli.kvctl.command.TokenCommands;
 import io.fairlead.cli.kvctl.command.TopCommand;
 import io.fairlead.cli.kvctl.command.TxnCommand;
@@ -118,6 +119,7 @@ public final class Kvctl {
             "role",
             "token",
             "anonymous",
+            "sso",
             "version",
             "completion");
 
@@ -171,6 +173,7 @@ public final class Kvctl {
             case "zookeeper" -> new ZooKeeperCommands(session);
             case "token" -> new TokenCommands(session);
             case "anonymous" -> new AnonymousCommands(session);
+            case "sso" -> new SsoCommands(session);
             case "lock" -> new LockCommand(session, extractSubprocessArguments());
             case "elect" -> new ElectCommand(session);
             case "check" -> new CheckCommands(session);

@@ -86,6 +86,7 @@ public final class RestModule implements AdapterModule {
                 .addTo(routes);
         new HistoryRoutes(context.replica(), context.registry()).addTo(routes);
         new SubscriptionRoutes(context).addTo(routes);
+        new GroupRoutes(context.replica()).addTo(routes);
         ClusterRoutes.add(
                 routes,
                 context.peerHandler(),

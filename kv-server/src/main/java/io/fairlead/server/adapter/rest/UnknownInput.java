@@ -37,7 +37,7 @@ final class UnknownInput {
             Set.copyOf(List.of(("address after ago allnamespaces application apply at available before client comment"
                             + " consistent count description details displayname document field format from group known label limit name"
                             + " namespace peerurls percent plan policy q replaces revision revisions service source stale state tags text to"
-                            + " base canary changes diff keep kind knowncanary mask offset sort targetbase"
+                            + " base canary changes diff keep kind knowncanary mask offset role sort targetbase"
                             + " togroup tonamespace type validate value wait why zone")
                     .split(" ", -1)));
 

@@ -12,6 +12,7 @@ public enum OptionGroup {
     CORRUPTION("Corruption checks"),
     BACKUPS("Scheduled backups"),
     AUTHENTICATION("Authentication"),
+    SINGLE_SIGN_ON("Single sign-on (OpenID Connect)"),
     AUDIT("Audit log"),
     CLIENT_TLS("TLS for clients"),
     PEER_TLS("TLS between members"),

@@ -33,7 +33,7 @@ public record Identity(
                     !Objects.requireNonNullElse(store.accounts().user(rights.user()), User.getDefaultInstance())
                             .getPassword()
                             .isEmpty(),
-                    user == null ? List.of() : user.getRolesList(),
+                    user == null ? List.of() : store.accounts().rolesOf(user),
                     rights.readable(KeyRange.all()),
                     rights.writable(KeyRange.all()));
         });

@@ -2223,6 +2223,55 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
+  /auth/v1/groups:
+    get:
+      tags: [Access control]
+      summary: List the roles of single sign-on groups
+      operationId: listGroupMappings
+      responses:
+        '200':
+          description: The mappings.
+          content: {application/json: {schema: {$ref: '#/components/schemas/GroupMappings'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+    post:
+      tags: [Access control]
+      summary: Give a role to a group
+      operationId: mapGroup
+      description: >-
+        The change also applies to running sessions.
+      requestBody:
+        required: true
+        description: The group and the role.
+        content: {application/json: {schema: {$ref: '#/components/schemas/GroupMapping'}}}
+      responses:
+        '204':
+          description: The group has the role.
+        default:
+          $ref: '#/components/responses/Problem'
+    delete:
+      tags: [Access control]
+      summary: Remove a role from a group
+      operationId: unmapGroup
+      parameters:
+        - {name: group, in: query, required: true, description: The group., schema: {type: string}}
+        - {name: role, in: query, required: true, description: The role., schema: {type: string}}
+      responses:
+        '204':
+          description: The mapping was removed.
+        default:
+          $ref: '#/components/responses/Problem'
+  /auth/v1/external-users:
+    get:
+      tags: [Access control]
+      summary: List single sign-on users
+      operationId: listExternalUsers
+      responses:
+        '200':
+          description: The people who have signed in.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ExternalUsers'}}}
+        default:
+          $ref: '#/components/responses/Problem'
 components:
   securitySchemes:
     bearer:
@@ -4484,6 +4533,38 @@ components:
             type: integer
             format: int64
           description: The time of each of `revisions` in Unix milliseconds, accurate to 1 second, or 0 if unknown.
+    GroupMapping:
+      type: object
+      description: A role of a group.
+      required: [group, role]
+      properties:
+        group: {type: string, description: "The group, as the identity provider names it."}
+        role: {type: string, description: "The role."}
+    GroupMappings:
+      type: object
+      description: The roles of groups.
+      required: [mappings]
+      properties:
+        mappings: {type: array, items: {$ref: '#/components/schemas/GroupMapping'}, description: "The mappings, by role."}
+    ExternalUser:
+      type: object
+      description: A person of the identity provider.
+      required: [name, issuer, subject, confirmed, refreshable, refused, groups, roles]
+      properties:
+        name: {type: string, description: "The user name."}
+        issuer: {type: string, description: "The provider."}
+        subject: {type: string, description: "The person's ID at the provider."}
+        confirmed: {type: string, format: date-time, description: "The last stored confirmation by the provider."}
+        refreshable: {type: boolean, description: "Whether a refresh token is stored."}
+        refused: {type: boolean, description: "Whether the provider has refused the refresh token."}
+        groups: {type: array, items: {type: string}, description: "The groups."}
+        roles: {type: array, items: {type: string}, description: "The user's own roles and those of its groups."}
+    ExternalUsers:
+      type: object
+      description: The single sign-on users.
+      required: [users]
+      properties:
+        users: {type: array, items: {$ref: '#/components/schemas/ExternalUser'}, description: "The users, by name."}
     AnonymousRoles:
       type: object
       description: The roles of callers without credentials.

@@ -114,6 +114,10 @@ class OpenApiResponsesTest {
             204 revokeToken
             204 setAnonymousRole {'role':'1'}
             200 listAnonymousRoles
+            204 mapGroup {'group':'g','role':'1'}
+            200 listGroupMappings
+            204 unmapGroup?group=g&role=1
+            200 listExternalUsers
             204 removeAnonymousRole
             200 getApiDescription
             204 changePassword {'currentPassword':'root','password':'root'}

@@ -1,0 +1,104 @@
+package io.fairlead.server.service.sso;
+
+import com.nimbusds.oauth2.sdk.http.HTTPRequest;
+import com.nimbusds.oauth2.sdk.http.HTTPResponse;
+import io.fairlead.server.StartException;
+import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.tls.OptionFile;
+import io.fairlead.server.tls.TrustStoreLoader;
+import java.io.ByteArrayOutputStream;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
+
+/** Sends requests to the provider. Unlike the library's own sender, it bounds the total time and size of a response. */
+final class ProviderHttp {
+    /** Shorter than the timeouts of the console and kvctl, so that they can show the cause. */
+    private static final int TIMEOUT_SECONDS = 4;
+
+    private static final int MAX_RESPONSE_BYTES = 1 << 20;
+
+    private final HttpClient client;
+
+    ProviderHttp(OptionFile caFile) {
+        try {
+            SSLContext tls = SSLContext.getInstance("TLS");
+            tls.init(null, new TrustManager[] {TrustStoreLoader.read(caFile)}, null);
+            client = HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .sslContext(tls)
+                    .build();
+        } catch (GeneralSecurityException e) {
+            throw new StartException(caFile + " cannot be used: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the body of a successful response. */
+    String get(URI uri) {
+        HTTPResponse response = send(new HTTPRequest(HTTPRequest.Method.GET, uri));
+        if (!response.indicatesSuccess()) {
+            throw unavailable(uri, "status " + response.getStatusCode());
+        }
+        return response.getBody();
+    }
+
+    /** Blocks until the response is complete. Follows no redirect. Throws a {@link WebException} if the provider is down. */
+    HTTPResponse send(HTTPRequest request) {
+        URI uri = request.getURI();
+        if (!SsoOption.isSecure(uri.toString())) {
+            throw unavailable(uri, "the URL does not use https");
+        }
+        HttpRequest.Builder sent = HttpRequest.newBuilder(uri)
+                .method(
+                        request.getMethod().name(),
+                        HttpRequest.BodyPublishers.ofString(Objects.requireNonNullElse(request.getBody(), "")));
+        request.getHeaderMap().forEach((name, values) -> values.forEach(value -> sent.header(name, value)));
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        var pending = client.sendAsync(sent.build(), HttpResponse.BodyHandlers.ofByteArrayConsumer(chunk -> {
+            if (body.size() <= MAX_RESPONSE_BYTES) {
+                chunk.ifPresent(body::writeBytes);
+            }
+        }));
+        try {
+            HttpResponse<Void> received = pending.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            if (body.size() > MAX_RESPONSE_BYTES) {
+                throw unavailable(uri, "the response is larger than 1 MiB");
+            }
+            if (received.statusCode() >= 500 || received.statusCode() == 429) {
+                throw unavailable(uri, "status " + received.statusCode());
+            }
+            HTTPResponse response = new HTTPResponse(received.statusCode());
+            received.headers().map().forEach((name, values) -> response.setHeader(name, values.toArray(String[]::new)));
+            response.setBody(body.toString(StandardCharsets.UTF_8));
+            return response;
+        } catch (ExecutionException e) {
+            throw unavailable(
+                    uri,
+                    e.getCause() instanceof ConnectException
+                            ? "cannot connect"
+                            : e.getCause() + (e.getCause() instanceof SSLException ? "; check --oidc-ca-file" : ""));
+        } catch (TimeoutException e) {
+            throw unavailable(uri, "no response within " + TIMEOUT_SECONDS + " s");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new WebException(503, "this member is stopping");
+        } finally {
+            pending.cancel(true);
+        }
+    }
+
+    private static WebException unavailable(URI uri, String cause) {
+        return new WebException(502, "the identity provider is unavailable at " + uri + ": " + cause);
+    }
+}
