@@ -78,7 +78,8 @@ async function addTeam(admin) {
   }
   for (const [name, granted] of [['root', 'root'], ['alice', 'pay']]) {
     await admin.button('New user').click();
-    await admin.confirm('Add', { Name: name, Password: name === 'root' ? PASSWORDS.root : 'temporary' });
+    const password = name === 'root' ? PASSWORDS.root : 'temporary';
+    await admin.confirm('Add', { Name: name, Password: password, 'Repeat the password': password });
     await admin.button('Grant role', admin.row(name)).click();
     await admin.confirm('Grant', { Role: granted });
   }

@@ -1,12 +1,15 @@
 // The dialogs that change users, roles, tokens and anonymous roles.
 import { html, useState } from 'htm/preact';
-import { base64, bytesOf, endOf, etcd, json, path, request } from './api.js';
-import { Choice, DEFAULT_GROUP, Dialog, Field, KEEP_OPEN } from './parts.js';
+import { base64, bytesOf, endOf, etcd, json, path, request, signIn } from './api.js';
+import { loadIdentity } from './identity.js';
+import { Check, Choice, DEFAULT_GROUP, Dialog, Field, KEEP_OPEN, useData } from './parts.js';
 import { here } from './route.js';
 import { t } from './text.js';
 import { useTarget } from './transfer.js';
 
 const PROTOCOLS = ['http', 'etcd', 'etcd-v2', 'eureka', 'consul', 'nacos', 'zookeeper', 'spring-config', 'dns', 'xds'];
+
+const IN_NAMESPACE = ['service', 'document', 'group', 'namespace'];
 
 const TYPES = {
   service: () => t('Service'), document: () => t('Document'), group: () => t('Group: all its services and documents'),
@@ -26,53 +29,72 @@ export const Confirm = ({ text, ...form }) => html`<${Form} ...${form} isDangero
 export const NewRole = (form) => html`<${Form} ...${form} title=${t('New role')} action=${t('Add')} run=${({ name }) => etcd('auth/role/add', { name })}>
   <${Field} label=${t('Name')} name="name" required autofocus /><//>`;
 
-export const NewUser = (form) => html`<${Form} ...${form} title=${t('New user')} action=${t('Add')}
-  run=${({ name, password }) => etcd('auth/user/add', { name, password, options: { no_password: password === '' } })}>
-  <${Field} label=${t('Name')} name="name" required autofocus />
-  <${Field} label=${t('Password')} name="password" type="password" autocomplete="new-password"
-    hint=${t('If you leave this empty, the user needs an API token or a client certificate.')} /><//>`;
-
-export function SetPassword({ name, ...form }) {
-  const run = async ({ password, repeated }) => {
-    if (password !== repeated) {
-      throw new Error(t('The passwords differ.'));
-    }
-    await etcd('auth/user/changepw', { name, password });
-  };
-  return html`<${Form} ...${form} title=${t('Change the password of {0}', name)} action=${t('Change password')} run=${run}>
-    <${Field} label=${t('New password')} name="password" type="password" autocomplete="new-password" required autofocus />
-    <${Field} label=${t('Repeat the password')} name="repeated" type="password" autocomplete="new-password" required />
-    <p>${t('The user must sign in again.')}</p><//>`;
+function confirmedPassword({ password, repeated }) {
+  if (password !== repeated) {
+    throw new Error(t('The passwords differ.'));
+  }
+  return password;
 }
 
-export const GrantRole = ({ name, roles, ...form }) => html`<${Form} ...${form} title=${t('Grant a role to {0}', name)} action=${t('Grant')}
-  run=${({ role }) => etcd('auth/user/grant', { user: name, role })}>
-  <${Choice} label=${t('Role')} name="role" required options=${optionsOf([...new Set([...roles, 'root'])])} /><//>`;
+const PasswordTwice = (field) => html`<${Field} ...${field} name="password" type="password" autocomplete="new-password" />
+  <${Field} label=${t('Repeat the password')} name="repeated" type="password" autocomplete="new-password" required=${field.required} />`;
 
-export function GrantPermission({ role, namespaces, ...form }) {
+export const NewUser = (form) => html`<${Form} ...${form} title=${t('New user')} action=${t('Add')}
+  run=${(fields) => etcd('auth/user/add', { name: fields.name, password: confirmedPassword(fields), options: { no_password: fields.password === '' } })}>
+  <${Field} label=${t('Name')} name="name" required autofocus />
+  <${PasswordTwice} label=${t('Password')} hint=${t('If you leave this empty, the user needs an API token or a client certificate.')} /><//>`;
+
+export const SetPassword = ({ name, ...form }) => html`<${Form} ...${form} title=${t('Change the password of {0}', name)} action=${t('Change password')}
+  run=${(fields) => etcd('auth/user/changepw', { name, password: confirmedPassword(fields) })}>
+  <${PasswordTwice} label=${t('New password')} required autofocus />
+  <p>${t('The user must sign in again.')}</p><//>`;
+
+export function ChangeOwnPassword({ identity, ...form }) {
+  const run = async (fields) => {
+    await request('PUT', auth(['self', 'password']), { body: JSON.stringify({ currentPassword: fields.current, password: confirmedPassword(fields) }) });
+    await signIn(identity.user, fields.password);
+  };
+  return html`<${Form} ...${form} title=${t('Change my password')} action=${t('Change password')} run=${run}>
+    <${Field} label=${t('Current password')} name="current" type="password" autocomplete="current-password" required autofocus />
+    <${PasswordTwice} label=${t('New password')} required />
+    <p>${t('Your other sign-ins end. Your API tokens stay valid.')}</p><//>`;
+}
+
+export const GrantRole = ({ name, roles, identity, ...form }) => html`<${Form} ...${form} action=${t('Grant')}
+  title=${name ? t('Grant a role to {0}', name) : t('Add a user to a role')} run=${({ user = name, role }) => etcd('auth/user/grant', { user, role })}>
+  ${!name && html`<${Field} label=${t('User')} name="user" required autofocus />`}
+  <${Choice} label=${t('Role')} name="role" required options=${optionsOf(identity.root ? [...new Set([...roles, 'root'])] : roles)} /><//>`;
+
+export function GrantPermission({ role, namespaces, identity, ...form }) {
   const [type, setType] = useState('service');
-  const [namespace, namespaceControls] = useTarget(t('Namespace'), [...namespaces, '*'], here().namespace);
-  const hasNamespace = ['service', 'document', 'group', 'namespace'].includes(type);
-  const run = ({ access, name, group }) => {
+  const { root, administers } = identity;
+  const [namespace, namespaceControls] = useTarget(t('Namespace'), root ? [...namespaces, '*'] : administers,
+    root || administers.includes(here().namespace) ? here().namespace : administers[0]);
+  const hasNamespace = IN_NAMESPACE.includes(type);
+  const run = ({ access, name, group, delegate, grantee = role }) => {
     if (type === 'etcd') {
       const perm = { permType: access === 'read' ? 'READ' : 'READWRITE', key: base64(bytesOf(name)), range_end: base64(endOf(bytesOf(name))) };
       return etcd('auth/role/grant', { name: role, perm });
     }
     const resource = type === 'namespace' ? { name: namespace } : { name, group, namespace: hasNamespace ? namespace : undefined };
-    return request('POST', auth(['roles', role, 'grants']), { body: JSON.stringify({ type, access, ...resource }) });
+    return request('POST', auth(['roles', grantee, 'grants']), { body: JSON.stringify({ type, access, delegate: delegate && true, ...resource }) });
   };
   const isEverywhere = hasNamespace && namespace.endsWith('*');
-  return html`<${Form} ...${form} title=${t('Grant a permission to {0}', role)} action=${t('Grant')} run=${run}>
-    <${Choice} label=${t('Resource type')} value=${type} onChange=${setType} options=${Object.entries(TYPES).map(([id, text]) => [id, text()])} />
+  return html`<${Form} ...${form} title=${role ? t('Grant a permission to {0}', role) : t('Share with another role')} action=${t('Grant')} run=${run}>
+    ${!role && html`<${Field} label=${t('Role')} name="grantee" required autofocus />`}
+    <${Choice} label=${t('Resource type')} value=${type} onChange=${setType} options=${Object.entries(TYPES)
+      .filter(([id]) => root || IN_NAMESPACE.includes(id)).map(([id, text]) => [id, text()])} />
     ${hasNamespace && namespaceControls}
     ${['service', 'document'].includes(type) && html`<${Field} key=${`group${isEverywhere}`} label=${t('Group')} name="group" required defaultValue=${isEverywhere ? '*' : DEFAULT_GROUP} />`}
     ${type !== 'namespace' && html`<${Field} key="name" label=${t('Name')} name="name" required
       hint=${hasNamespace || type === 'node' ? t('A trailing * makes the name a prefix, and * alone means all.') : undefined} />`}
-    <${Choice} label=${t('Permission')} name="access" options=${[['read', t('read')], ['write', t('read and write')]]} />
+    <${Choice} label=${t('Permission')} name="access" options=${[['read', t('read')], ['write', t('read and write')],
+      ...root && type === 'namespace' ? [['admin', t('administer')]] : []]} />
+    ${type !== 'etcd' && (root || !role || administers.length > 1) && html`<${Check} name="delegate" label=${t('Delegate: the administrators of this role may pass the grant on')} />`}
   <//>`;
 }
 
-export function CreateToken({ users, roles, onChanged, onClose }) {
+export function CreateToken({ identity, users, roles, onChanged, onClose }) {
   const [token, setToken] = useState();
   const create = async ({ name, owner, ttl }) => {
     setToken((await json('POST', auth(['tokens']), { body: JSON.stringify({ name, ttl: ttl || undefined, ...JSON.parse(owner) }) })).token);
@@ -83,8 +105,8 @@ export function CreateToken({ users, roles, onChanged, onClose }) {
     ? html`<${Dialog} key="value" title=${t('New token')} onClose=${onClose}><p>${t('Copy the token now. It cannot be shown again.')}</p><pre class="value">${token}</pre><//>`
     : html`<${Dialog} key="form" title=${t('New token')} action=${t('Create')} onDone=${create} onClose=${onClose}>
       <${Field} label=${t('Name')} name="name" required autofocus />
-      <${Choice} label=${t('Permissions')} name="owner" required options=${[['', t('Choose…')],
-        ...roles.map((role) => [JSON.stringify({ role }), t('Those of the role {0}', role)]), ...users.map(({ name }) => [JSON.stringify({ user: name }), t('Those of the user {0}', name)])]} />
+      <${Choice} label=${t('Permissions')} name="owner" required options=${[identity.root || identity.user.startsWith('token:') ? ['', t('Choose…')] : ['{}', t('My own')],
+        ...roles.map((role) => [JSON.stringify({ role }), t('Those of the role {0}', role)]), ...(identity.root ? users : []).map(({ name }) => [JSON.stringify({ user: name }), t('Those of the user {0}', name)])]} />
       <${Choice} label=${t('Expires')} name="ttl" options=${[...[90, 7, 30, 365].map((days) => [`${days}d`, t('after {0} days', days)]), ['', t('never')]]} /><//>`;
 }
 
@@ -95,10 +117,13 @@ export const SetAnonymousRole = ({ roles, ...form }) => html`<${Form} ...${form}
   <${Choice} label=${t('Role')} name="role" required options=${optionsOf(roles)} /><//>`;
 
 export function SwitchAuthentication({ isEnabled, users, ...form }) {
+  const { data: now } = useData(loadIdentity, []);
   const hasRoot = users.some(({ name, roles }) => name === 'root' && roles.includes('root'));
-  return html`<${Form} ...${form} title=${isEnabled ? t('Disable authentication?') : t('Enable authentication?')} isDangerous=${isEnabled} isDisabled=${!hasRoot}
+  return html`<${Form} ...${form} title=${isEnabled ? t('Disable authentication?') : t('Enable authentication?')} isDangerous=${isEnabled || now?.rootLacksCredentials} isDisabled=${!hasRoot}
     action=${isEnabled ? t('Disable authentication') : t('Enable authentication')} run=${() => etcd(isEnabled ? 'auth/disable' : 'auth/enable')}>
     <p>${isEnabled ? t('Every client that can connect to the cluster will have full access.')
       : hasRoot ? t('Requests without credentials will be rejected, unless their protocol has an anonymous role. Each user will have only the permissions of their roles.')
-        : t('First create a user named root and grant it the root role.')}</p><//>`;
+        : t('First create a user named root and grant it the root role.')}</p>
+    ${now?.rootLacksCredentials && html`<p class="notice some" role="alert">
+      ${t('root has no password and no API token, so it could sign in only with a client certificate. Create a token for root first.')}</p>`}<//>`;
 }

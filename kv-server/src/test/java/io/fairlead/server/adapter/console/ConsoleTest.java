@@ -88,6 +88,11 @@ class ConsoleTest {
     }
 
     @Test
+    void namespace_administrator_manages_a_team_whose_user_changes_password_and_tokens() throws Exception {
+        runBrowserScriptOnOneMember("self-service.js", "warned delegated done");
+    }
+
+    @Test
     void concurrent_changes_are_merged_and_a_second_user_reviews_a_change_request() throws Exception {
         Map<String, String> environment = browserEnvironmentOrSkip();
         Path keys = Files.writeString(directory.resolve("encrypt.keys"), "a-key-for-the-console-test\n");
