@@ -1,0 +1,56 @@
+# needs: etcd etcdctl
+# replace: 10.0.0. => 127.0.0.
+# replace: /var/lib/fairlead/data => n1
+# replace: --revision 1200 => --revision 2
+# replace: ID1,ID2 => $(cat lost)
+single_member --backup-dir backups --backup-interval 15m --backup-keep 100
+etcdctl put greeting hello
+await compgen -G 'backups/*.db'
+kv-backup verify backups/*.db
+# expect: .db: ok, revisions 1 to
+etcdctl put greeting mistake
+# run: snapshot restore
+# expect: backup.db: ok, revisions 1 to 3
+# expect: restored/n3
+crash 1
+mv n1 old
+mv restored/* .
+three_members
+etcdctl get greeting
+# expect: greeting\nhello\n
+
+# run: raftlog verify
+# expect: raft/1/log: ok
+etcdctl member list | grep -v //127.0.0.1: | cut -d, -f1 | paste -sd, > lost
+crash 3 2 1
+# run: force-new-cluster
+# expect: Nothing was changed.
+# expect: The new cluster ID is
+member 1 --initial-cluster n1=http://127.0.0.1:2380,n2=http://127.0.0.2:2380,n3=http://127.0.0.3:2380
+await_ready 1
+etcdctl get greeting
+# expect: greeting\nhello\n
+crash 1
+mv n1 recovered
+
+# The format is etcd's, so data moves in both directions.
+etcd --name n1 --data-dir etcd-data --initial-cluster n1=http://127.0.0.1:2380 \
+  --listen-client-urls http://127.0.0.1:2379 --advertise-client-urls http://127.0.0.1:2379 \
+  --listen-peer-urls http://127.0.0.1:2380 --initial-advertise-peer-urls http://127.0.0.1:2380 2> etcd.log &
+await etcdctl get moved
+etcdctl put moved in
+kill $!
+wait $!
+hash=$(kvctl hashkv etcd-data | cut -d, -f1)
+kvctl snapshot restore etcd-data --data-dir n1 --name n1 --initial-cluster n1=http://127.0.0.1:2380
+# expect: created n1
+single_member
+etcdctl get moved
+# expect: moved\nin\n
+kvctl endpoint hashkv | grep ", $hash, 2$" && echo 'the hashes are equal'
+# expect: the hashes are equal
+kvctl snapshot save back.db
+kvctl snapshot status back.db -w table
+# expect: | TOTAL KEYS |
+etcdctl snapshot restore back.db --data-dir etcd-again
+# expect: added member
