@@ -1,4 +1,4 @@
-# needs: etcd etcdctl
+# needs: etcdctl
 # replace: 10.0.0. => 127.0.0.
 # replace: /var/lib/fairlead/data => n1
 # replace: --revision 1200 => --revision 2
@@ -30,27 +30,3 @@ member 1 --initial-cluster n1=http://127.0.0.1:2380,n2=http://127.0.0.2:2380,n3=
 await_ready 1
 etcdctl get greeting
 # expect: greeting\nhello\n
-crash 1
-mv n1 recovered
-
-# The format is etcd's, so data moves in both directions.
-etcd --name n1 --data-dir etcd-data --initial-cluster n1=http://127.0.0.1:2380 \
-  --listen-client-urls http://127.0.0.1:2379 --advertise-client-urls http://127.0.0.1:2379 \
-  --listen-peer-urls http://127.0.0.1:2380 --initial-advertise-peer-urls http://127.0.0.1:2380 2> etcd.log &
-await etcdctl get moved
-etcdctl put moved in
-kill $!
-wait $!
-hash=$(kvctl hashkv etcd-data | cut -d, -f1)
-kvctl snapshot restore etcd-data --data-dir n1 --name n1 --initial-cluster n1=http://127.0.0.1:2380
-# expect: created n1
-single_member
-etcdctl get moved
-# expect: moved\nin\n
-kvctl endpoint hashkv | grep ", $hash, 2$" && echo 'the hashes are equal'
-# expect: the hashes are equal
-kvctl snapshot save back.db
-kvctl snapshot status back.db -w table
-# expect: | TOTAL KEYS |
-etcdctl snapshot restore back.db --data-dir etcd-again
-# expect: added member

@@ -38,7 +38,6 @@ class ManualPagesTest {
             "docs/config/resilience-rules.md",
             "docs/config/spring-boot.md",
             "docs/config/watching.md",
-            "docs/deployment/bootstrapping.md",
             "docs/discovery/dns.md",
             "docs/discovery/events.md",
             "docs/discovery/lookup.md",
@@ -46,12 +45,6 @@ class ManualPagesTest {
             "docs/discovery/registration.md",
             "docs/discovery/self-preservation.md",
             "docs/library/transport-and-storage.md",
-            "docs/operations/backup.md",
-            "docs/operations/disaster-recovery.md",
-            "docs/operations/history.md",
-            "docs/operations/membership.md",
-            "docs/operations/troubleshooting.md",
-            "docs/reference/kvctl.md",
             "docs/security/authentication.md",
             "docs/security/rate-limits.md",
             "docs/security/teams.md",
@@ -63,8 +56,6 @@ class ManualPagesTest {
             "README.md",
             // This translation has the same commands as README.md.
             "README.zh-CN.md",
-            // The commands need root and systemd; .ci/packages tests the package.
-            "docs/deployment/debian.md",
             // The commands need a container runtime; ContainersIT tests the image.
             "docs/deployment/docker.md",
             // The commands need a Kubernetes cluster; .ci/packages checks the chart.

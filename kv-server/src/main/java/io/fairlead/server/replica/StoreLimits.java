@@ -59,11 +59,10 @@ public final class StoreLimits {
             Lease.MAX_SECONDS,
             "s",
             "The request is rejected. The minimum is 2 s, or more with a long [election timeout](../operations/tuning.md).");
-    static final Limit REQUEST_TIME = GROUP.number(
+    static final Limit REQUEST_TIME = GROUP.variable(
             "store_request_seconds",
             "Time that the server waits for a request to complete in Raft",
-            5,
-            "s",
+            "5 s, or four election timeouts if that is longer",
             "The request fails; a write may still take effect.");
     static final Limit USER_OR_PREFIX = GROUP.variable(
             "store_user_or_prefix",

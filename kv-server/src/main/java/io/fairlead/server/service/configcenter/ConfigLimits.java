@@ -24,7 +24,7 @@ public final class ConfigLimits {
             "Number of versions kept of a document",
             100,
             "",
-            "The oldest are deleted; [sooner near the quota](../operations/compaction.md).");
+            "The oldest are deleted; [sooner near the quota](../operations/tuning.md).");
     public static final Limit WAIT = GROUP.number("config_wait_minutes", "Wait time of a long poll", 10, "minutes");
     static final Limit GRAY_CONDITIONS = GROUP.number(
             "config_gray_conditions", "Number of labels and addresses in a canary (gray) release", 5_000, "");

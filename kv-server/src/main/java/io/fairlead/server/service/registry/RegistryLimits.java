@@ -18,8 +18,8 @@ public final class RegistryLimits {
     static final Limit WEIGHT = GROUP.number("registry_weight", "Weight of an instance", 1_000_000, "");
     static final Limit CHECK_SECONDS = GROUP.number(
             "registry_check_seconds", "Interval or timeout of a health check", 3600, "s", "Longer ones are shortened.");
-    static final Limit FURTHER_CHECKS =
-            GROUP.number("registry_further_checks", "Number of additional health checks of an instance", 7, "");
+    static final Limit FURTHER_CHECKS = GROUP.number(
+            "registry_further_checks", "Number of entries in the field `check.further`; use `checks` for more", 7, "");
 
     static final Limit LOST_SERVICES = GROUP.number(
             "registry_lost_services",
