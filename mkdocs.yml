@@ -102,13 +102,11 @@ nav:
       - Secure cluster on hosts: deployment/hosts.md
       - Production checklist: deployment/checklist.md
       - Hardware and sizing: deployment/sizing.md
-      - Ports: deployment/ports.md
-      - Proxies and load balancers: deployment/proxies.md
+      - Ports, proxies and load balancers: deployment/ports.md
       - Supported platforms: deployment/platforms.md
       - Bootstrap a cluster: deployment/bootstrapping.md
       - Docker: deployment/docker.md
       - Kubernetes: deployment/kubernetes.md
-      - Debian and systemd: deployment/debian.md
   - Security:
       - Security model: security/model.md
       - TLS and mTLS: security/tls.md
@@ -120,11 +118,9 @@ nav:
   - Operations:
       - Membership and learners: operations/membership.md
       - Rolling upgrade and rollback: operations/upgrade.md
-      - Backup and restore: operations/backup.md
-      - Disaster recovery: operations/disaster-recovery.md
-      - Compaction and defragmentation: operations/compaction.md
+      - Backup and disaster recovery: operations/backup.md
       - Monitoring and alerts: operations/monitoring.md
-      - Tuning: operations/tuning.md
+      - Tuning and compaction: operations/tuning.md
       - Failure modes: operations/failure-modes.md
       - Troubleshooting: operations/troubleshooting.md
       - Key history and rollback: operations/history.md
