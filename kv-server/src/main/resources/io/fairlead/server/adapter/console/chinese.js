@@ -484,7 +484,7 @@ export const sentences = {
   'Up': '正常',
   'Use the metadata that each instance reports instead': '改用各实例上报的元数据',
   'Use the weight that each instance reports instead': '改用各实例上报的权重',
-  'Use this if the machine or disk of the member is lost. It is removed, and cannot rejoin with its old data.': '成员的机器或磁盘损坏时使用此操作。该成员将被移除，且不能使用原有数据重新加入。',
+  'Use this if the machine is lost. The member is removed, and cannot rejoin. If only its disk is lost, start it again instead.': '机器损坏时使用此操作。该成员将被移除，且不能重新加入。如果只是磁盘数据丢失，重新启动该成员即可。',
   'User': '用户',
   'Users': '用户',
   'Value for line {0}': '第 {0} 行的值',

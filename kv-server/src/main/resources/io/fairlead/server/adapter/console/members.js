@@ -47,7 +47,7 @@ export function AddMember({ member, members, onChanged, onClose }) {
   }
   return html`<${Dialog} key="form" title=${old ? t('Replace {0}?', nameOf(old)) : t('Add member')} action=${old ? t('Replace') : t('Add')} isDangerous=${Boolean(old)}
     onDone=${add} onClose=${onClose}>
-    ${old && html`<p>${t('Use this if the machine or disk of the member is lost. It is removed, and cannot rejoin with its old data.')}</p>`}
+    ${old && html`<p>${t('Use this if the machine is lost. The member is removed, and cannot rejoin. If only its disk is lost, start it again instead.')}</p>`}
     <p>${t('The new member starts with an empty data directory, copies the data from the cluster, and then votes.')}</p>
     <${Field} label=${t('Name of the new member')} name="name" required defaultValue=${member?.name} />
     <${Field} label=${t('Peer URL of the new member')} name="url" required defaultValue=${member?.peerURLs[0]} hint=${t('For example: {0}', 'http://10.0.0.4:2380')} /><//>`;
