@@ -109,8 +109,8 @@ class User {
 }
 
 /** Runs a script with a browser, and prints "done" or why it has failed. */
-function run(script) {
-  chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: ['--no-sandbox'] }).then(async (browser) => {
+function run(script, options = []) {
+  chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: ['--no-sandbox', ...options] }).then(async (browser) => {
     await script(browser).catch(async (error) => {
       const texts = await Promise.all(browser.contexts().map((context) => context.pages()[0].locator('body').innerText()));
       fail(`${error.stack}\nThe page shows:\n${texts.at(-1)?.slice(0, 3000)}`);

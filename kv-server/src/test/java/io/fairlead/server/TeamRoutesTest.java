@@ -66,7 +66,7 @@ class TeamRoutesTest {
 
     /** Matches the routes that only operators may call, regardless of a team's grants. */
     private static final String FOR_OPERATORS =
-            "(GET|POST|PUT|DELETE) /auth/v1/(tokens|anonymous|groups|external-users).*"
+            "(GET|POST|PUT|DELETE) /auth/v1/(tokens|anonymous|groups|external-users|users).*"
                     + "|(POST|DELETE) /auth/v1/roles/.*|DELETE /registry/v1/brake|GET .*/new-member|PUT .*/ns/.*/log"
                     + "|.* /znodes/import/.*|GET /v1/operator/.*|PUT /v1/agent/maintenance|(POST|PUT|DELETE) .*/((console|core)/namespaces?|namespaces/.*)"
                     + "|.*/v[13]/auth/(user|role|permission).*|(PUT|DELETE) /config/v1/protection";

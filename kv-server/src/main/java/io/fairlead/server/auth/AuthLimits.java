@@ -1,5 +1,6 @@
 package io.fairlead.server.auth;
 
+import io.fairlead.kv.auth.Accounts;
 import io.fairlead.server.limits.Limit;
 import io.fairlead.server.limits.LimitGroup;
 
@@ -16,6 +17,18 @@ public final class AuthLimits {
             "characters",
             "The login fails like one with a wrong password.");
 
+    static final Limit USER_SESSIONS = GROUP.number(
+            "sessions_per_user",
+            "Number of sign-in sessions of one user",
+            Accounts.MAX_SESSIONS_PER_USER,
+            "",
+            "The session that would expire first ends.");
+    static final Limit SESSIONS = GROUP.number(
+            "sign_in_sessions",
+            "Number of stored sign-in sessions, including ended ones",
+            Accounts.MAX_SESSIONS,
+            "",
+            "The user with the most sessions loses one.");
     static final Limit HOST_PASSWORD_CHECKS =
             GROUP.number("queued_password_checks_per_host", "Number of queued password checks from one host", 1000, "");
     static final Limit PASSWORD_CHECKS = GROUP.number(

@@ -11,6 +11,7 @@ import io.fairlead.server.adapter.grpc.ReflectionService;
 import io.fairlead.server.adapter.shared.TrustedProxiesOption;
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.api.http.BasicAuthenticator;
+import io.fairlead.server.api.http.SessionCookie;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.auth.PasswordHasher;
 import io.fairlead.server.observability.metrics.CallMetrics;
@@ -129,7 +130,10 @@ public record ClientEndpoints(
         TransportServer frontEnd = TransportServer.open(
                 config,
                 tls.clients(),
-                BrowserPolicy.of(config, () -> consensus.store().accounts().isEnabled()),
+                BrowserPolicy.of(
+                        config,
+                        () -> consensus.store().accounts().isEnabled(),
+                        SessionCookie.of(config.clusterId(), AdapterContext.optionsOf(config))),
                 TrustedProxiesOption.read(AdapterContext.optionsOf(config)),
                 grpc,
                 routing.clientPortRouter(),

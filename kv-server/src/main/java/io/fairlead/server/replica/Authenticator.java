@@ -44,8 +44,8 @@ public final class Authenticator {
 
     private record Candidate(User user, AuthState state, boolean isApiToken) {}
 
-    /** A successful login: the user that the client now acts as, and its token. */
-    record Login(String user, String token) {}
+    /** A successful login: the user that the client now acts as, its token, and the record that was verified. */
+    record Login(String user, String token, User verified) {}
 
     /** Creates an authenticator for the users in {@code replica}, which must verify the same {@code tokens}. */
     public Authenticator(Replica replica, Tokens tokens, PasswordHasher passwords) {
@@ -63,11 +63,20 @@ public final class Authenticator {
      *     {@link RejectedExecutionException} if the host's queue is full, or with a {@link ReplicaException}
      */
     public CompletionStage<String> authenticate(Caller caller, String name, String password) {
+        return logIn(caller, name, password).thenApply(Login::token);
+    }
+
+    /** Like {@link #authenticate}, but completes with the record of the user or API token, as it was verified. */
+    @Internal
+    public CompletionStage<User> verifiedRecord(Caller caller, String name, String password) {
+        return logIn(caller, name, password).thenApply(Login::verified);
+    }
+
+    private CompletionStage<Login> logIn(Caller caller, String name, String password) {
         Caller named = withoutAnonymousRole(caller);
-        CompletionStage<Login> login = AuthLimits.LOGIN.isExceededBy((long) name.length() + password.length())
+        return AuthLimits.LOGIN.isExceededBy((long) name.length() + password.length())
                 ? replica.auditLogin(named, "", "", refuse(named))
                 : replica.auditLogin(named, name, password, check(named, name, password));
-        return login.thenApply(Login::token);
     }
 
     /** A login brings credentials, so the anonymous role of its protocol does not apply. */
@@ -120,7 +129,7 @@ public final class Authenticator {
             saslFailureNanos = replica.nanoTime();
             throw new AuthException(KvError.AUTH_FAILED);
         }
-        return new Login(name, state.getEnabled() ? issueToken(new Candidate(user, state, false), true) : "");
+        return new Login(name, state.getEnabled() ? issueToken(new Candidate(user, state, false), true) : "", user);
     }
 
     /** Fails at once, because the memory of a waiting request is not available to other clients. */
@@ -133,10 +142,11 @@ public final class Authenticator {
     private CompletionStage<Login> check(Caller caller, String name, String password) {
         return readAccounts(caller, accounts -> findUser(accounts, name, password))
                 .thenCompose(found -> found.isApiToken
-                        ? CompletableFuture.completedFuture(new Login(ApiTokens.userOf(found.user), password))
+                        ? CompletableFuture.completedFuture(
+                                new Login(ApiTokens.userOf(found.user), password, found.user))
                         : passwords
                                 .verify(hostOf(caller), caller::hasGivenUp, password, found.user.getPassword())
-                                .thenApply(matches -> new Login(name, issueToken(found, matches))));
+                                .thenApply(matches -> new Login(name, issueToken(found, matches), found.user)));
     }
 
     /** Reads the current accounts. The first login after a restore has to set the token key before that. */

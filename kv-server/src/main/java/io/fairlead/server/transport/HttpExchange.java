@@ -10,6 +10,7 @@ import io.fairlead.server.api.http.OutcomeHeaders;
 import io.fairlead.server.api.http.RequestFields;
 import io.fairlead.server.api.http.RoutePolicy;
 import io.fairlead.server.api.http.ScopePrefix;
+import io.fairlead.server.api.http.SessionCookie;
 import io.fairlead.server.api.http.StaleParameter;
 import io.fairlead.server.api.http.Warnings;
 import io.fairlead.server.api.http.WebException;
@@ -299,7 +300,7 @@ final class HttpExchange {
     /** Detects requests by scripts. They have their own sign-in form; WWW-Authenticate would open the browser's dialog. */
     private boolean isScriptRequest() {
         String mode = request.getHeader("sec-fetch-mode");
-        return mode != null && !mode.equals("navigate");
+        return mode == null ? SessionCookie.isFromConsole(request::getHeader) : !mode.equals("navigate");
     }
 
     private void onClosed() {

@@ -25,11 +25,6 @@ import java.util.TreeMap;
  * <p><b>Threads:</b> the applier thread only.
  */
 public final class SessionExecutor {
-    /** The number of sessions that one user can have. As many ended ones are remembered. */
-    public static final int MAX_PER_USER = 32;
-    /** The number of records of all users. */
-    public static final int MAX_RECORDS = 10_000;
-
     /** Ended sessions come first. */
     private static final Comparator<User> BY_EXPIRY = Comparator.comparingLong(
                     (User session) -> session.getApiToken().getExpiresMillis())
@@ -86,12 +81,12 @@ public final class SessionExecutor {
         List<User> active = own.stream()
                 .filter(session -> session.getApiToken().getExpiresMillis() > added.getCreatedMillis())
                 .toList();
-        if (active.size() >= MAX_PER_USER) {
+        if (active.size() >= Accounts.MAX_SESSIONS_PER_USER) {
             table.endSessions(Collections.min(active, BY_EXPIRY).getApiToken()::equals, EndReason.TOO_MANY_SESSIONS);
         }
-        if (own.size() >= 2 * MAX_PER_USER) {
+        if (own.size() >= 2 * Accounts.MAX_SESSIONS_PER_USER) {
             table.removeSession(Collections.min(own, BY_EXPIRY));
-        } else if (accounts.sessions().size() >= MAX_RECORDS) {
+        } else if (accounts.sessions().size() >= Accounts.MAX_SESSIONS) {
             List<User> most = Collections.max(byUser.values(), Comparator.comparingInt(List::size));
             table.removeSession(Collections.min(most, BY_EXPIRY));
         }

@@ -28,6 +28,11 @@ public final class Accounts {
     /** The name of the user that must exist when authentication is enabled, and of the role with all permissions. */
     public static final String ROOT = "root";
 
+    /** The number of sessions that one user can have. As many ended ones are remembered. */
+    public static final int MAX_SESSIONS_PER_USER = 32;
+    /** The number of session records of all users. */
+    public static final int MAX_SESSIONS = 10_000;
+
     /**
      * The size limit of the permission cache. Each user's entry copies the permissions of its roles, so the cache could
      * be far larger than the roles.

@@ -29,6 +29,7 @@ import io.fairlead.cli.kvctl.command.HistoryCommand;
 import io.fairlead.cli.kvctl.command.ImportCommand;
 import io.fairlead.cli.kvctl.command.LeaseCommands;
 import io.fairlead.cli.kvctl.command.LockCommand;
+import io.fairlead.cli.kvctl.command.LoginCommands;
 import io.fairlead.cli.kvctl.command.MakeMirrorCommand;
 import io.fairlead.cli.kvctl.command.MemberCommands;
 import io.fairlead.cli.kvctl.command.MemberReplaceCommand;
@@ -56,7 +57,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -114,6 +114,9 @@ public final class Kvctl {
             "namespace",
             "zookeeper",
             "downgrade",
+            "login",
+            "logout",
+            "whoami",
             "auth",
             "user",
             "role",
@@ -160,7 +163,13 @@ public final class Kvctl {
             case "compaction" -> new CompactionCommand(session);
             case "defrag" -> new DefragCommand(session);
             case "auth" -> new AuthCommands(session);
-            case "user" -> new UserCommands(session);
+            case "login" -> new LoginCommands(session).new Login();
+            case "logout" -> new LoginCommands(session).new Logout();
+            case "whoami" -> new LoginCommands(session).new Whoami();
+            case "user" ->
+                new CommandLine(new UserCommands(session))
+                        .addSubcommand(new LoginCommands(session).new ListSessions())
+                        .addSubcommand(new LoginCommands(session).new EndSessions());
             case "role" -> new RoleCommands(session);
             case "service" -> new ServiceCommands(session);
             case "config" ->
@@ -290,6 +299,10 @@ public final class Kvctl {
         }
         List<String> candidates =
                 COMMANDS.stream().filter(name -> name.startsWith(typedName)).toList();
+        // "lo" and "w" were short for lock and watch before login and whoami existed.
+        if (typedName.equals("lo") || typedName.equals("w")) {
+            return candidates.subList(0, 1);
+        }
         return candidates.size() == 1 ? candidates : COMMANDS;
     }
 
@@ -362,7 +375,7 @@ public final class Kvctl {
     }
 
     private int printErrorAndGetExitCode(CommandException failure) {
-        return printErrorAndGetExitCode(failure.exitCode(), Objects.requireNonNull(failure.getMessage()));
+        return printErrorAndGetExitCode(failure.exitCode(), session.explain(failure));
     }
 
     private int printErrorAndGetExitCode(int code, String message) {

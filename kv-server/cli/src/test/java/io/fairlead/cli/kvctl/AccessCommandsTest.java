@@ -12,16 +12,21 @@ import io.fairlead.server.common.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -71,6 +76,37 @@ class AccessCommandsTest {
 
     private String responseDroppingEndpointFlag() {
         return " --endpoints=127.0.0.1:" + lossy.getAddress().getPort();
+    }
+
+    @Test
+    void login_is_saved_privately_for_one_cluster_until_it_ends(@TempDir Path home) throws IOException {
+        teams.addUser("carol", "read consul-key app/");
+        Map<String, String> own = Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + member.port(), "HOME", home + "/a b");
+        Function<String, CommandRun> kvctl = command -> CommandRun.runKvctl(own, "carol\r\n", command.split(" ", -1));
+        assertThat(kvctl.apply("login root").err()).contains("invalid name, password or token");
+        CommandRun login = kvctl.apply("login carol");
+        assertThat(login.out()).as(login.err()).startsWith("Signed in as carol until");
+        assertThat(login.err()).doesNotContain("Note");
+        Path file = home.resolve("a b/.config/fairlead/sessions/http_127.0.0.1_" + member.port());
+        assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(kvctl.apply("whoami").out()).isEqualTo("User: carol\nRoles: carol\n");
+        assertThat(kvctl.apply("get app/a").exitCode()).isZero();
+        assertThat(kvctl.apply("whoami --user reader:reader").out()).contains("reader");
+        assertThat(kvctl.apply("whoami --endpoints=127.0.0.1:" + member.port() + responseDroppingEndpointFlag())
+                        .err())
+                .contains("covers only some endpoints", "authentication required");
+
+        assertThat(runKvctlExpectingSuccess("user sessions carol")).contains("127.0.0.1");
+        runKvctlExpectingSuccess("user end-sessions carol");
+        assertThat(kvctl.apply("get app/a").err()).contains("your session has ended: ended by administrator");
+        assertThat(kvctl.apply("login --user carol -w json").out())
+                .contains("expires")
+                .doesNotContain("flt_");
+        assertThat(kvctl.apply("logout").out()).isEqualTo("Signed out\n");
+        assertThat(file).doesNotExist();
+        assertThat(runKvctlExpectingSuccess("user sessions carol")).doesNotContain("127.0.0.1");
+        assertThat(kvctl.apply("lo --help").out() + kvctl.apply("w --help").out())
+                .contains("kvctl lock", "kvctl watch");
     }
 
     @Test

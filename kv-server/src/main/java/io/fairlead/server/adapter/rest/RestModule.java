@@ -3,6 +3,7 @@ package io.fairlead.server.adapter.rest;
 import io.fairlead.server.adapter.shared.TrustedProxiesOption;
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterModule;
+import io.fairlead.server.api.http.SessionCookie;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionValues;
@@ -31,12 +32,13 @@ public final class RestModule implements AdapterModule {
 
     @Override
     public List<Option> options() {
-        return List.of(TrustedProxiesOption.OPTION, MAX_STALENESS);
+        return List.of(TrustedProxiesOption.OPTION, MAX_STALENESS, SessionRoutes.TTL, SessionCookie.DOMAIN);
     }
 
     @Override
     public void validate(OptionValues values, List<String> problems) {
         TrustedProxiesOption.validate(values, problems);
+        SessionRoutes.validate(values, problems);
     }
 
     @Override
@@ -100,6 +102,8 @@ public final class RestModule implements AdapterModule {
                         context.clock(),
                         context.config().clients().consul().keyPrefix())
                 .addTo(routes);
+        SessionRoutes sessionRoutes = new SessionRoutes(context);
+        sessionRoutes.addTo(routes);
         OpenApiRoutes.addTo(routes);
     }
 }

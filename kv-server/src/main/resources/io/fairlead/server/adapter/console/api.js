@@ -1,6 +1,10 @@
-// The same HTTP API that curl uses. A token is sent as a header, and never is part of an address.
+// The same HTTP API that curl uses. Credentials are sent in a cookie or a header, and never are part of an address.
 
 const TOKEN = 'fairlead.token';
+const SIGNED_OUT = 'fairlead.signedOut';
+const SESSION = '/auth/v1/session';
+/** Shows the member that the page is its own, also behind a proxy that rewrites Host. The cookie is ignored without it. */
+const OWN_PAGE = { 'x-fairlead-origin': location.origin };
 /** The console is at `ui/` below the APIs, also behind a proxy that adds a path prefix. */
 const API = new URL('..', document.baseURI).pathname.replace(/\/$/, '');
 /** How long a request may receive nothing. */
@@ -46,29 +50,79 @@ export class Operation extends AbortController {
   }
 }
 
-let askForName = () => {};
+let listener = { onSignedIn() {}, onSignedOut() {} };
 
-/** Sets the action for a request that needs credentials. Its argument is whether a token has ended. */
-export function whenNobodyIsSignedIn(action) {
-  askForName = action;
+/** Sets the actions for a new session, and for missing credentials. `onSignedOut` gets the reason if a session has ended. */
+export function onSessionChange(actions) {
+  listener = actions;
 }
 
 /** A password that a member without a quorum could not exchange for a token. It is kept in memory only. */
 let basicCredentials = null;
+/** The session in the cookie, as a member has last described it. */
+let session = { state: 'none' };
+let newestCheck;
+const otherTabs = new BroadcastChannel(API + SESSION);
 
+/** The credentials of this tab alone, if it could not get a session. */
 const credentials = () => sessionStorage.getItem(TOKEN) ?? basicCredentials;
+const hasSession = () => session.state === 'active';
 
-export const isSignedIn = () => credentials() !== null;
+export const isSignedIn = () => hasSession() || credentials() !== null;
 
 function forgetCredentials() {
   sessionStorage.removeItem(TOKEN);
   basicCredentials = null;
 }
 
+async function callSession(method, message) {
+  const response = await exchange(SESSION, {
+    method, body: JSON.stringify(message), credentials: 'same-origin', headers: { ...OWN_PAGE, 'content-type': 'application/json' },
+  });
+  if (!response.ok) {
+    throw problemOf(response, await response.text());
+  }
+  return response;
+}
+
+/** Finds out what has become of the session. If the member cannot tell, for example without a quorum, nothing changes. */
+export function checkSession() {
+  const check = callSession('GET').then((response) => response.json()).catch(() => session).then((next) => {
+    if (check !== newestCheck) {
+      return newestCheck;
+    }
+    const before = session;
+    session = next;
+    if (hasSession() && next.created !== before.created) {
+      forgetCredentials();
+      otherTabs.postMessage('');
+      listener.onSignedIn();
+    } else if (!hasSession() && before.state === 'active') {
+      otherTabs.postMessage('');
+      listener.onSignedOut(next.state === 'none' ? 'signed_out' : next.state);
+    }
+    return undefined;
+  });
+  newestCheck = check;
+  return check;
+}
+
+otherTabs.onmessage = checkSession;
+const firstCheck = checkSession();
+const signOutResult = sessionStorage.getItem(SIGNED_OUT);
+sessionStorage.removeItem(SIGNED_OUT);
+
+/** Why there was no session when the page was loaded. */
+export const earlierEndReason = () => signOutResult ?? session.state;
+
 export async function signIn(name, password) {
   forgetCredentials();
   try {
-    sessionStorage.setItem(TOKEN, (await etcd('auth/authenticate', { name, password })).token);
+    await callSession('POST', { name, password }).then(checkSession, (problem) => [404, 409].includes(problem.status) || Promise.reject(problem));
+    if (!hasSession()) {
+      // The cluster is still being upgraded, or the browser or a proxy drops the cookie.
+      sessionStorage.setItem(TOKEN, (await etcd('auth/authenticate', { name, password })).token);
+    }
   } catch (problem) {
     if (problem.status < 500) {
       throw problem;
@@ -78,8 +132,15 @@ export async function signIn(name, password) {
   }
 }
 
-export function signOut() {
+/** Fails if no member responds, because only a response can delete the cookie. */
+export async function signOut() {
+  const problem = await callSession('DELETE').then(() => null, (failure) => hasSession() && failure);
+  if (problem && !problem.body.error) {
+    throw problem;
+  }
   forgetCredentials();
+  sessionStorage.setItem(SIGNED_OUT, problem ? 'signed_out_locally' : 'signed_out');
+  otherTabs.postMessage('');
   location.reload();
 }
 
@@ -92,7 +153,7 @@ async function exchange(path, { deadlineMillis = BULK.test(path) ? BULK_DEADLINE
   signal?.addEventListener('abort', abort);
   try {
     // With its cache, a browser makes the tabs that request one URL wait for each other.
-    const response = await fetch(API + path, { ...init, signal: end.signal, credentials: 'omit', cache: 'no-store' }).catch(lost);
+    const response = await fetch(API + path, { ...init, signal: end.signal, cache: 'no-store' }).catch(lost);
     const reader = response.body?.getReader();
     const chunks = [];
     const consume = (response.ok && onChunk) || ((chunk) => chunks.push(chunk));
@@ -113,8 +174,9 @@ async function exchange(path, { deadlineMillis = BULK.test(path) ? BULK_DEADLINE
 
 /** The response of a request that succeeded. */
 export async function request(method, path, { headers = {}, ...options } = {}) {
-  const token = credentials();
   const owner = operation ?? new Operation();
+  await firstCheck;
+  const token = credentials();
   owner.signal.throwIfAborted();
   if (owner.isDisconnected) {
     throw new Problem(0, '');
@@ -126,9 +188,8 @@ export async function request(method, path, { headers = {}, ...options } = {}) {
     throw Object.assign(failure, { isOutcomeUnknown: isChange });
   };
   const response = await exchange(path, {
-    ...options, method, priority: isChange ? 'high' : 'low',
-    // Behind a proxy that rewrites Host, this header shows the member that the page is its own.
-    headers: { ...headers, 'x-fairlead-origin': location.origin, ...(token === null ? {} : { authorization: token }) },
+    credentials: hasSession() ? 'same-origin' : 'omit', ...options, method, priority: isChange ? 'high' : 'low',
+    headers: { ...headers, ...OWN_PAGE, ...(token === null ? {} : { authorization: token }) },
   }, owner.signal).catch(unknown);
   if (response.ok) {
     owner.hasChanged ||= isChange;
@@ -139,10 +200,12 @@ export async function request(method, path, { headers = {}, ...options } = {}) {
     unknown(problem);
   }
   if (response.status === 401 || /user name is empty|invalid auth token/.test(problem.message)) {
-    // A request that was sent before the user signed in again must not sign them out.
-    if (token === credentials()) {
+    // A lagging member, or a request that was sent before the user signed in again, must not sign them out.
+    if (hasSession()) {
+      checkSession();
+    } else if (token === credentials()) {
       forgetCredentials();
-      askForName(token !== null);
+      listener.onSignedOut(token === null ? undefined : 'unknown');
     }
   }
   throw problem;

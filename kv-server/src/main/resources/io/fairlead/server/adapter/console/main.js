@@ -1,13 +1,15 @@
 // The frame around the pages: navigation, the namespace, the user, and the banner.
 import { html, render, useEffect, useState } from 'htm/preact';
-import { isSignedIn, json, signIn, signOut, whenNobodyIsSignedIn } from './api.js';
+import { checkSession, earlierEndReason, isSignedIn, json, onSessionChange } from './api.js';
 import { grantedNamespaces, loadIdentity } from './identity.js';
-import { Choice, Dialog, Failure, Field, NamespaceLabels, sortedBy, useData, useEvery } from './parts.js';
+import { Choice, Dialog, Failure, NamespaceLabels, sortedBy, useData, useEvery } from './parts.js';
 import { chooseNamespace, here, link, onNavigation } from './route.js';
+import { SignIn, SignOut } from './sign-in.js';
 import { Banner, useClusterState } from './status.js';
 import { language, languages, setLanguage, t } from './text.js';
 
 const NAMESPACES_PERIOD_MILLIS = 15_000;
+const SESSION_PERIOD_MILLIS = 5_000;
 
 /** Each page is loaded when it is opened. One with `below` is reached from that page, and not from the navigation. */
 const PAGES = {
@@ -22,35 +24,6 @@ const PAGES = {
   users: { title: () => t('Access'), load: () => import('./users.js'), isGlobal: true },
 };
 const FIRST = 'overview';
-
-/** `onSkip` is set if callers without credentials have a role. */
-function SignIn({ hasSessionEnded, onDone, onSkip }) {
-  const [problem, setProblem] = useState();
-  // A dialog of the hidden page would block all input.
-  useEffect(() => document.querySelectorAll('dialog[open]').forEach((dialog) => dialog.close()), []);
-  const submit = async (event) => {
-    event.preventDefault();
-    const { name, password } = Object.fromEntries(new FormData(event.target));
-    try {
-      await signIn(name, password);
-      await onDone();
-    } catch (failure) {
-      setProblem(failure);
-    }
-  };
-  return html`<main class="sign-in"><form onSubmit=${submit}>
-    <img src="./icon.svg" alt="" width="40" height="40" />
-    <h1>Fairlead</h1>
-    ${hasSessionEnded && html`<p class="notice some" role="status">
-      ${t('Your session has ended: it expired, or your password or token was changed or revoked. Sign in again.')}</p>`}
-    <${Field} label=${t('Name')} name="name" autocomplete="username" autofocus />
-    <${Field} label=${t('Password')} name="password" type="password" autocomplete="current-password"
-      hint=${t('You can enter an API token as the password, and leave the name empty.')} />
-    <${Failure} problem=${problem} />
-    <button class="primary">${t('Sign in')}</button>
-    ${onSkip && html`<button type="button" onClick=${onSkip}>${t('Continue without signing in')}</button>`}
-  </form></main>`;
-}
 
 /**
  * The namespaces with services, documents or a grant, each with its label. Nacos names many by a UUID, so the display name
@@ -83,7 +56,7 @@ function Pages({ place, identity, isActive, onSignIn }) {
         options=${[['', t('All namespaces')], ...namespaces.map((one) => [one, known.get(one) ?? one])]} />
       <span class="space"></span>
       ${identity.user && !identity.anonymous && html`<span class="user">${t('Signed in as {0}', identity.user)}</span>`}
-      ${isSignedIn() && html`<button class="quiet" onClick=${signOut}>${t('Sign out')}</button>`}
+      ${isSignedIn() && html`<${SignOut} />`}
       ${identity.anonymous && html`<button class="quiet" onClick=${onSignIn}>${t('Sign in')}</button>`}
       <select aria-label=${t('Language')} value=${language()} onChange=${(event) => setLanguage(event.target.value)}>
         ${Object.entries(languages).map(([id, text]) => html`<option value=${id}>${text}</option>`)}
@@ -105,32 +78,41 @@ function Frame() {
   const [place, setPlace] = useState(here());
   const [leaving, setLeaving] = useState();
   const [needsName, setNeedsName] = useState(false);
-  const [hasSessionEnded, setSessionEnded] = useState(false);
+  const [endReason, setEndReason] = useState();
   const [isGuest, setGuest] = useState(false);
   // Grants can change while the console is open, so each page loads the identity again.
   const { data: identity, problem, reload } = useData(loadIdentity, [place.page]);
   useEffect(() => onNavigation(FIRST, setPlace, (leave) => setLeaving({ leave })), []);
 
   const asksForName = needsName || (identity?.anonymous && !isGuest);
-  whenNobodyIsSignedIn((hadToken) => {
-    // Credentials that are refused on the sign-in form were never a session.
-    if (hadToken && !asksForName) {
-      setSessionEnded(true);
-    }
-    // A guest has declined to sign in, so a refused request shows its error on the page.
-    if (hadToken || !isGuest) {
-      setNeedsName(true);
-    }
-  });
   const enter = async (asGuest) => {
     await reload();
     setGuest(asGuest);
     setNeedsName(false);
-    setSessionEnded(false);
+    setEndReason('none');
   };
+  onSessionChange({
+    onSignedIn: () => (identity || problem) && enter(false),
+    onSignedOut(reason) {
+      if (reason === 'authentication_disabled') {
+        reload();
+        return;
+      }
+      // Credentials that are refused on the sign-in form were never a session.
+      if (reason && !asksForName) {
+        setEndReason(reason);
+      }
+      // A guest has declined to sign in, so a refused request shows its error on the page.
+      if (reason || !isGuest) {
+        setNeedsName(true);
+      }
+    },
+  });
+  // Tabs at other members share the cookie, but cannot notify this one.
+  useEvery(SESSION_PERIOD_MILLIS, () => (asksForName || identity?.user) && checkSession());
   // The pages stay while the user signs in again, so an expired token loses no unsaved text.
   return html`
-    ${asksForName && html`<${SignIn} hasSessionEnded=${hasSessionEnded} onDone=${() => enter(false)}
+    ${asksForName && html`<${SignIn} reason=${endReason ?? earlierEndReason()} onDone=${() => enter(false)}
       onSkip=${identity?.anonymous && !problem && (() => enter(true))} />`}
     ${identity
       ? html`<${Pages} key=${identity.user} place=${place} identity=${identity} isActive=${!asksForName} onSignIn=${() => setGuest(false)} />`

@@ -2162,6 +2162,78 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
+  /auth/v1/session:
+    post:
+      tags: [Access control]
+      summary: Sign in
+      operationId: signIn
+      description: >-
+        Starts a session that all members accept as a bearer token. Fails with 409 if authentication is disabled,
+        or below feature level 3.
+      requestBody:
+        required: true
+        description: The credentials.
+        content: {application/json: {schema: {$ref: '#/components/schemas/SignInCredentials'}}}
+      responses:
+        '200':
+          description: The session and its token.
+          content: {application/json: {schema: {$ref: '#/components/schemas/SignInSession'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+    get:
+      tags: [Access control]
+      summary: Get the session of the caller
+      operationId: getSession
+      description: >-
+        Also accepts a session that has ended, and says why it has.
+      responses:
+        '200':
+          description: The state of the session.
+          content: {application/json: {schema: {$ref: '#/components/schemas/SignInSession'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+    delete:
+      tags: [Access control]
+      summary: Sign out
+      operationId: signOut
+      description: >-
+        Ends the session of the caller. Other kinds of credentials stay valid.
+      responses:
+        '204':
+          description: The caller has no session any more.
+        default:
+          $ref: '#/components/responses/Problem'
+  /auth/v1/users/{user}/sessions:
+    parameters:
+      - name: user
+        in: path
+        required: true
+        description: The user name.
+        schema:
+          type: string
+    get:
+      tags: [Access control]
+      summary: List the sessions of a user
+      operationId: listSessions
+      description: >-
+        The caller needs the `root` role.
+      responses:
+        '200':
+          description: The active sessions.
+          content: {application/json: {schema: {$ref: '#/components/schemas/SignInSessions'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+    delete:
+      tags: [Access control]
+      summary: End the sessions of a user
+      operationId: endSessions
+      description: >-
+        The caller needs the `root` role.
+      responses:
+        '204':
+          description: The sessions have ended.
+        default:
+          $ref: '#/components/responses/Problem'
   /auth/v1/anonymous:
     get:
       tags: [Access control]
@@ -4565,6 +4637,39 @@ components:
       required: [users]
       properties:
         users: {type: array, items: {$ref: '#/components/schemas/ExternalUser'}, description: "The users, by name."}
+    SignInCredentials:
+      type: object
+      description: A user name and password, or an API token.
+      required: [password]
+      properties:
+        name: {type: string, description: The user name. An API token needs none.}
+        password: {type: string, description: The password or API token.}
+    SignInSession:
+      type: object
+      description: A sign-in. Unless it is active, it has only a state.
+      required: [state]
+      properties:
+        state:
+          type: string
+          description: >-
+            `active`, `none`, `unknown`, or why the session has ended: `signed_out`, `expired`, `password_changed`,
+            `user_deleted`, `token_revoked`, `removed_at_provider`, `ended_by_administrator`, `too_many_sessions` or
+            `authentication_disabled`.
+        user: {type: string, description: The user that the session acts as.}
+        address: {type: string, description: The address of the client that signed in.}
+        created: {type: string, format: date-time, description: The time of the sign-in.}
+        expires: {type: string, format: date-time, description: When the session expires.}
+        token: {type: string, description: The bearer token. It is returned only once.}
+    SignInSessions:
+      type: object
+      description: The active sessions of a user.
+      required: [sessions]
+      properties:
+        sessions:
+          type: array
+          description: Oldest first.
+          items:
+            $ref: '#/components/schemas/SignInSession'
     AnonymousRoles:
       type: object
       description: The roles of callers without credentials.

@@ -147,6 +147,29 @@ class ConsoleTest {
     }
 
     @Test
+    void one_sign_in_lasts_across_tabs_members_and_failures_and_is_useless_to_other_pages() throws Exception {
+        Map<String, String> environment = browserEnvironmentOrSkip();
+        try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
+            cluster.setOptions("--cors=*", "--session-cookie-domain=fairlead.test");
+            cluster.startAll();
+            int leader = cluster.findLeader();
+            String token = AuthFixture.enableAuth(new HttpTester(cluster.clientPort(leader)))
+                    .addUser("alice", "write document *")
+                    .createToken("script", "root");
+            List<String> command = new ArrayList<>(
+                    List.of("node", SCRIPTS.resolve("sessions.js").toString(), token));
+            Stream.of(0, 1, 2).forEach(i -> command.add("" + cluster.clientPort((leader + i) % 3)));
+            try (ClientProgram browser = new ClientProgram(environment, command)) {
+                awaitStepsReportedByBrowser(browser, "stopLeader");
+                cluster.kill(leader);
+                awaitStepsReportedByBrowser(browser, "stopFollower");
+                cluster.kill((leader + 1) % 3);
+                awaitStepsReportedByBrowser(browser, "done");
+            }
+        }
+    }
+
+    @Test
     void banner_reports_self_preservation_on_every_page_until_it_ends() throws Exception {
         runBrowserScriptOnOneMember("self-preservation.js", "seeBanner resumeHeartbeats endSelfPreservation done");
     }

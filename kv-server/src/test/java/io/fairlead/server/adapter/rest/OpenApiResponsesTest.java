@@ -113,6 +113,11 @@ class OpenApiResponsesTest {
             200 listTokens
             204 revokeToken
             204 setAnonymousRole {'role':'1'}
+            200 signIn {'name':'root','password':'root'}
+            200 getSession
+            200 listSessions
+            204 endSessions
+            204 signOut
             200 listAnonymousRoles
             204 mapGroup {'group':'g','role':'1'}
             200 listGroupMappings
@@ -169,6 +174,7 @@ class OpenApiResponsesTest {
                 .forEachEntry((template, item) -> item.forEachEntry((method, operation) -> {
                     if (operation.path("operationId").asText().equals(id)) {
                         String path = template.replace("{protocol}", "dns")
+                                        .replace("{user}/sessions", "root/sessions")
                                         .replace("{host}", "127.0.0.1")
                                         .replaceAll("\\{\\w+}", "1")
                                 + words[1].substring(id.length());

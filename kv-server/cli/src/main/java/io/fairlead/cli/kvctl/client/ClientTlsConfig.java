@@ -29,10 +29,14 @@ public record ClientTlsConfig(
         boolean encryptsByDefault) {
     /** Returns the TLS context for an endpoint, or null if the connection uses plaintext. */
     @Nullable SslContext sslContextFor(Endpoint endpoint) {
-        boolean usesTls = endpoint.scheme().isEmpty()
+        return usesTls(endpoint) ? buildContext() : null;
+    }
+
+    /** Returns whether connections to an endpoint use TLS. */
+    public boolean usesTls(Endpoint endpoint) {
+        return endpoint.scheme().isEmpty()
                 ? encryptsByDefault || caFile != null || certificate != null
                 : endpoint.scheme().equals("https");
-        return usesTls ? buildContext() : null;
     }
 
     private SslContext buildContext() {

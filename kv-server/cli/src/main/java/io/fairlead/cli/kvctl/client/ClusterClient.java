@@ -62,7 +62,13 @@ public final class ClusterClient implements AutoCloseable {
             Duration timeout,
             Duration keepAliveTime,
             Duration keepAliveTimeout,
-            Consumer<String> debugLog) {}
+            Consumer<String> debugLog) {
+        /** Returns a copy for other endpoints, with a token or without any credentials. */
+        public Config with(List<Endpoint> others, @Nullable String token) {
+            return new Config(
+                    others, tls, null, token, dialTimeout, timeout, keepAliveTime, keepAliveTimeout, debugLog);
+        }
+    }
 
     /** A user name and password. */
     public record Credentials(String name, String password) {}

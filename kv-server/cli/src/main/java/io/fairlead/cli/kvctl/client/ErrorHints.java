@@ -14,7 +14,7 @@ final class ErrorHints {
 
     private static String hintFor(GrpcStatus status, String reason) {
         if (reason.contains("user name is empty")) {
-            return "authentication is enabled: add --user NAME or --token TOKEN";
+            return "authentication is enabled: add --user NAME or --token TOKEN, or run 'kvctl login'";
         }
         if (reason.contains("another user must approve")) {
             return "ask a second person to run 'kvctl config request approve'";

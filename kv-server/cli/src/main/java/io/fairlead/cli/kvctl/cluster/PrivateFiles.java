@@ -11,10 +11,11 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /** Creates files and directories that only their owner can access. It never replaces a file. */
-final class PrivateFiles {
+public final class PrivateFiles {
     private PrivateFiles() {}
 
-    static void write(Path file, String text) throws IOException {
+    /** Creates a file, and the missing directories above it. */
+    public static void write(Path file, String text) throws IOException {
         Files.createDirectories(file.toAbsolutePath().getParent(), mode(file, "rwx------"));
         Files.writeString(Files.createFile(file, mode(file, "rw-------")), text);
     }

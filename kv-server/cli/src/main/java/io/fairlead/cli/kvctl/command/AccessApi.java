@@ -2,6 +2,7 @@ package io.fairlead.cli.kvctl.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.cli.kvctl.client.CallException;
+import io.fairlead.cli.kvctl.client.ClusterClient;
 import io.fairlead.cli.kvctl.client.HttpApiClient;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.output.CommandResult;
@@ -28,6 +29,14 @@ final class AccessApi {
 
     /** Creates a client for the routes below the given root path. */
     AccessApi(CommandContext context, String root) {
+        this(context, root, context.options().clientConfig(context.terminal()));
+    }
+
+    AccessApi(CommandContext context, ClusterClient.Config config) {
+        this(context, "/auth/v1", config);
+    }
+
+    private AccessApi(CommandContext context, String root, ClusterClient.Config config) {
         this.root = root;
         // Validate the output format before sending a request, because a newly created API token is returned only once.
         if (!Set.of("simple", "table", "json", "fields").contains(context.options().outputFormat)) {
@@ -35,7 +44,7 @@ final class AccessApi {
                     CommandException.BAD_OPTION, "unsupported output format: use simple, table, json or fields");
         }
         this.context = context;
-        this.http = new HttpApiClient(context.options().clientConfig(context.terminal()));
+        this.http = new HttpApiClient(config);
     }
 
     /** Encodes an argument as a segment of a path. */

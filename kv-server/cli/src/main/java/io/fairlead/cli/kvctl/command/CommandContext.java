@@ -20,6 +20,12 @@ public final class CommandContext implements AutoCloseable {
     public CommandContext(Terminal terminal, Map<String, String> environment) {
         this.terminal = terminal;
         this.environment = environment;
+        options.savedSessions = new SavedSessions(environment);
+    }
+
+    /** Returns the message to print for a failed command. */
+    public String explain(CommandException failure) {
+        return options.savedSessions.explain(String.valueOf(failure.getMessage()));
     }
 
     public Terminal terminal() {

@@ -12,6 +12,7 @@ import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -185,6 +186,8 @@ public final class GlobalOptions {
             description = "Show help and examples for the command.")
     boolean help;
 
+    SavedSessions savedSessions = new SavedSessions(Map.of());
+
     /** Returns whether an option is a global option. */
     public static boolean isGlobal(OptionSpec option) {
         return option.userObject() instanceof Field field && field.getDeclaringClass() == GlobalOptions.class;
@@ -192,6 +195,11 @@ public final class GlobalOptions {
 
     /** Builds the client's connection settings from the options. May prompt for a password. */
     ClusterClient.Config clientConfig(Terminal terminal) {
+        return savedSessions.addTo(explicitConfig(terminal), terminal);
+    }
+
+    /** Like {@link #clientConfig}, but ignores the sessions of {@code kvctl login}. */
+    ClusterClient.Config explicitConfig(Terminal terminal) {
         String apiToken = apiToken();
         return new ClusterClient.Config(
                 resolveEndpoints().stream()
