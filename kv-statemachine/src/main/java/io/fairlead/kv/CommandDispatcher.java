@@ -27,6 +27,7 @@ import io.fairlead.kv.proto.CompareStoresRequest;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.ExpireLeasesRequest;
 import io.fairlead.kv.proto.LeaseGrantRequest;
+import io.fairlead.kv.proto.LeaseHoldersRequest;
 import io.fairlead.kv.proto.LeaseRevokeRequest;
 import io.fairlead.kv.proto.PublishMemberRequest;
 import io.fairlead.kv.proto.PutRequest;
@@ -35,6 +36,7 @@ import io.fairlead.kv.proto.RaiseFeatureLevelRequest;
 import io.fairlead.kv.proto.SessionRequest;
 import io.fairlead.kv.proto.SetTokenKeyRequest;
 import io.fairlead.kv.proto.StoreHashRequest;
+import io.fairlead.kv.proto.TokenUsesRequest;
 import io.fairlead.kv.proto.TreeRequest;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.tree.TreeWrites;
@@ -134,9 +136,12 @@ final class CommandDispatcher {
             case PUT, LEASE_GRANT, TXN, TREE, ATOMIC_WRITE, REVIEWED_WRITE, ADD ->
                 KvCommand.grows(kind, request) ? Effect.GROWS : Effect.CHANGES;
             case DELETE_RANGE, COMPACTION, LEASE_REVOKE, LEASE_EXPIRE -> Effect.CHANGES;
+            case LEASE_HOLDERS ->
+                ((LeaseHoldersRequest) request).getEndedCount() > 0 ? Effect.CHANGES : Effect.METADATA_ONLY;
             case ALARM,
                     QUOTA_ALARM,
                     LEASE_CHECKPOINT,
+                    TOKEN_USES,
                     MEMBER_PUBLISH,
                     STORE_COMPARE,
                     STORE_HASH,
@@ -166,6 +171,8 @@ final class CommandDispatcher {
                     QUOTA_ALARM,
                     LEASE_EXPIRE,
                     LEASE_CHECKPOINT,
+                    LEASE_HOLDERS,
+                    TOKEN_USES,
                     MEMBER_PUBLISH,
                     STORE_COMPARE,
                     STORE_HASH,
@@ -190,6 +197,11 @@ final class CommandDispatcher {
             case LEASE_REVOKE -> leases.revoke(((LeaseRevokeRequest) request).getID());
             case LEASE_EXPIRE -> leases.expire((ExpireLeasesRequest) request, command.term());
             case LEASE_CHECKPOINT -> leases.checkpointRemainingTtls((CheckpointLeasesRequest) request, command.term());
+            case LEASE_HOLDERS -> leases.changeHolders((LeaseHoldersRequest) request);
+            case TOKEN_USES -> {
+                ((TokenUsesRequest) request).getUsesList().forEach(store.auth()::recordUse);
+                yield KvResult.of(store.mvccWriter().revision());
+            }
             case MEMBER_PUBLISH -> {
                 store.members().storeAttributes((PublishMemberRequest) request);
                 yield KvResult.of(store.mvccWriter().revision());

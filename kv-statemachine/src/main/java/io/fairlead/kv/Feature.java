@@ -95,6 +95,8 @@ public enum Feature {
     COUNTERS(3),
     /** Enables users of an identity provider, and roles for its groups. */
     SINGLE_SIGN_ON(3),
+    /** API tokens record their last use, and their leases end with them. At lower levels, the leases expire. */
+    TOKEN_TRACKING(3),
     /** Enables {@link KvCommand.Kind#SESSION}. At lower levels, each tab of the console keeps a login token. */
     SESSIONS(3),
     /** An API token can have a namespace and group, and ZooKeeper clients get a chroot for each. */

@@ -17,6 +17,7 @@ import io.fairlead.kv.proto.CompareStoresRequest;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.ExpireLeasesRequest;
 import io.fairlead.kv.proto.LeaseGrantRequest;
+import io.fairlead.kv.proto.LeaseHoldersRequest;
 import io.fairlead.kv.proto.LeaseRevokeRequest;
 import io.fairlead.kv.proto.PublishMemberRequest;
 import io.fairlead.kv.proto.PutRequest;
@@ -26,6 +27,7 @@ import io.fairlead.kv.proto.SessionRequest;
 import io.fairlead.kv.proto.SetTokenKeyRequest;
 import io.fairlead.kv.proto.SkipRevisionsRequest;
 import io.fairlead.kv.proto.StoreHashRequest;
+import io.fairlead.kv.proto.TokenUsesRequest;
 import io.fairlead.kv.proto.TreeRequest;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.tree.TreeWrites;
@@ -99,6 +101,10 @@ public final class KvCommand {
         ADD(43, AddRequest.parser()),
         /** An {@code AtomicWriteRequest} that the server has checked against the rules of protected namespaces. */
         REVIEWED_WRITE(44, AtomicWriteRequest.parser()),
+        /** A {@code TokenUsesRequest}: a member reports when it last accepted API tokens. */
+        TOKEN_USES(50, TokenUsesRequest.parser()),
+        /** A {@code LeaseHoldersRequest}: changes the API tokens that hold a lease, or ends the lease with them. */
+        LEASE_HOLDERS(51, LeaseHoldersRequest.parser()),
         /** A {@code SessionRequest}: starts, changes or ends sign-in sessions. */
         SESSION(45, SessionRequest.parser());
 
@@ -133,6 +139,7 @@ public final class KvCommand {
                 case SET_TOKEN_KEY -> Feature.SHARED_TOKEN_KEY.level();
                 case SESSION -> Feature.SESSIONS.level();
                 case ADD -> Feature.COUNTERS.level();
+                case TOKEN_USES, LEASE_HOLDERS -> Feature.TOKEN_TRACKING.level();
                 case REVIEWED_WRITE -> Feature.CHANGE_REQUESTS.level();
             };
         }

@@ -1,5 +1,6 @@
 package io.fairlead.kv;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.apply.AuthExecutor;
 import io.fairlead.kv.apply.StoreWriter;
 import io.fairlead.kv.backup.EtcdBuckets;
@@ -12,6 +13,7 @@ import io.fairlead.kv.proto.Role;
 import io.fairlead.kv.proto.User;
 import io.fairlead.kv.rocks.Directories;
 import io.fairlead.kv.rocks.KvDatabase;
+import io.fairlead.kv.table.LeaseTable;
 import io.fairlead.kv.wal.EtcdLogEntry;
 import io.fairlead.kv.wire.MalformedMessageException;
 import io.fairlead.kv.wire.ProtoReader;
@@ -278,14 +280,18 @@ public final class KvRestore {
         long seconds = 0;
         long remainingSeconds = 0;
         String owner = "";
+        List<ByteString> holders = new ArrayList<>();
         while (fields.nextField()) {
             seconds = fields.fieldNumber() == 2 ? fields.int64Value() : seconds;
             remainingSeconds = fields.fieldNumber() == 3 ? fields.int64Value() : remainingSeconds;
             if (fields.fieldNumber() == EtcdBuckets.LEASE_OWNER_FIELD) {
                 owner = new String(lease, fields.valueOffset(), fields.valueLength(), StandardCharsets.UTF_8);
+            } else if (fields.fieldNumber() == EtcdBuckets.LEASE_HOLDER_FIELD
+                    && fields.valueLength() == LeaseTable.HOLDER_BYTES) {
+                holders.add(ByteString.copyFrom(lease, fields.valueOffset(), fields.valueLength()));
             }
         }
-        store.leases().put(new Lease(ByteBuffer.wrap(id).getLong(), seconds, remainingSeconds, owner));
+        store.leases().put(new Lease(ByteBuffer.wrap(id).getLong(), seconds, remainingSeconds, owner), holders);
         writeBatchIfLarge();
         return true;
     }

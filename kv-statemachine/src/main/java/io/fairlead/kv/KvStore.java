@@ -585,6 +585,11 @@ public final class KvStore {
         return withCurrentView(view -> Optional.ofNullable(new LeaseReader(view).find(id)));
     }
 
+    /** Returns the hashes of the API tokens that hold a lease, if it exists. It ends with the last of them. */
+    public Optional<List<ByteString>> leaseHolders(long id) {
+        return withCurrentView(view -> new LeaseReader(view).holders(id));
+    }
+
     /**
      * Visits leases in the order of their IDs.
      *

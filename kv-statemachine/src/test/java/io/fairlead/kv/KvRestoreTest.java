@@ -280,12 +280,13 @@ class KvRestoreTest {
     }
 
     @Test
-    void restored_lease_keeps_its_owner() throws IOException {
+    void restored_lease_keeps_its_owner_and_holders() throws IOException {
+        List<ByteString> holders = List.of(ByteString.fromHex("ff".repeat(32)), ByteString.fromHex("00".repeat(32)));
         Lease owned = new Lease(7, 600, 0, "zoë");
         KvDatabase db =
                 KvDatabase.open(Directories.open(directory.resolve("kv")).currentDatabasePath(), KvOptions.defaults());
         StoreWriter writer = new StoreWriter(db, KvOptions.defaults());
-        writer.leases().put(owned);
+        writer.leases().put(owned, holders);
         writer.lastWrittenView().release();
         writer.writeBatch().release();
         db.flush(true);
@@ -296,6 +297,7 @@ class KvRestoreTest {
         KvRestore.restore(file, KvRestore.Terms.EXACT, restored);
         try (TestStore copy = new TestStore(restored)) {
             assertThat(copy.store().lease(7)).contains(owned);
+            assertThat(copy.store().leaseHolders(7)).contains(holders);
         }
     }
 

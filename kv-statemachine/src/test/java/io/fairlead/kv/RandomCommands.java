@@ -2,6 +2,7 @@ package io.fairlead.kv;
 
 import static io.fairlead.kv.TestStore.bytes;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.KvCommand.Kind;
 import io.fairlead.kv.KvCommand.Origin;
@@ -10,6 +11,7 @@ import io.fairlead.kv.proto.AlarmMember;
 import io.fairlead.kv.proto.AlarmOrigin;
 import io.fairlead.kv.proto.AlarmRequest;
 import io.fairlead.kv.proto.AlarmType;
+import io.fairlead.kv.proto.ApiToken;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.AuthDisableRequest;
 import io.fairlead.kv.proto.ChangeAccessRequest;
@@ -19,6 +21,7 @@ import io.fairlead.kv.proto.CompactionRequest;
 import io.fairlead.kv.proto.CompareStoresRequest;
 import io.fairlead.kv.proto.ExpireLeasesRequest;
 import io.fairlead.kv.proto.LeaseCheckpoint;
+import io.fairlead.kv.proto.LeaseHoldersRequest;
 import io.fairlead.kv.proto.Member;
 import io.fairlead.kv.proto.Permission;
 import io.fairlead.kv.proto.PublishMemberRequest;
@@ -31,6 +34,7 @@ import io.fairlead.kv.proto.SetGrant;
 import io.fairlead.kv.proto.SetTokenKeyRequest;
 import io.fairlead.kv.proto.SkipRevisionsRequest;
 import io.fairlead.kv.proto.StoreHashRequest;
+import io.fairlead.kv.proto.TokenUsesRequest;
 import io.fairlead.kv.proto.TreeOp;
 import io.fairlead.kv.proto.TreeRequest;
 import io.fairlead.kv.proto.TreeWrite;
@@ -104,7 +108,20 @@ final class RandomCommands {
                 CompactionRequest.newBuilder()
                         .setRevision(store.currentRevision() + 1 - random.nextInt(6))
                         .build();
-            case LEASE_GRANT -> requests.randomLeaseGrant();
+            case LEASE_GRANT ->
+                requests.randomLeaseGrant().toBuilder().setHolder(randomToken()).build();
+            case LEASE_HOLDERS ->
+                LeaseHoldersRequest.newBuilder()
+                        .setLease(requests.randomLeaseId())
+                        .setRenewer(randomToken())
+                        .addAllEnded(oneIn(2) ? List.of() : List.of(randomToken(), randomToken()))
+                        .build();
+            case TOKEN_USES ->
+                TokenUsesRequest.newBuilder()
+                        .addUses(TokenUsesRequest.Use.newBuilder()
+                                .setToken(randomToken())
+                                .setMillis(index))
+                        .build();
             case LEASE_REVOKE -> requests.randomLeaseRevoke();
             case LEASE_EXPIRE ->
                 ExpireLeasesRequest.newBuilder()
@@ -144,12 +161,14 @@ final class RandomCommands {
                         .build();
             case AUTH -> randomAuthChange();
             case ACCESS ->
-                ChangeAccessRequest.newBuilder()
-                        .setSetGrant(SetGrant.newBuilder()
-                                .setRole(pick(USERS))
-                                .setGrant("grant")
-                                .addPermissions(randomPermission()))
-                        .build();
+                oneIn(2)
+                        ? randomTokenCreation()
+                        : ChangeAccessRequest.newBuilder()
+                                .setSetGrant(SetGrant.newBuilder()
+                                        .setRole(pick(USERS))
+                                        .setGrant("grant")
+                                        .addPermissions(randomPermission()))
+                                .build();
             case SESSION ->
                 SessionRequest.newBuilder()
                         .setUser("root")
@@ -165,6 +184,21 @@ final class RandomCommands {
                         .build();
             case SKIP_REVISIONS -> SkipRevisionsRequest.getDefaultInstance();
         };
+    }
+
+    private ChangeAccessRequest randomTokenCreation() {
+        String name = pick(List.of("a", "b"));
+        return ChangeAccessRequest.newBuilder()
+                .setPutUser(User.newBuilder()
+                        .setName(bytes("token:" + name))
+                        .setApiToken(ApiToken.newBuilder().setHash(bytes(name.repeat(32)))))
+                .build();
+    }
+
+    /** The hash of an existing token, or empty. */
+    private ByteString randomToken() {
+        User record = store.accounts().user(pick(List.of("token:a", "token:b", "none")));
+        return record == null ? ByteString.EMPTY : record.getApiToken().getHash();
     }
 
     private PutRequest randomPut() {

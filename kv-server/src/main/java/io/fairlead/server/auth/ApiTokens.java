@@ -9,6 +9,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +85,12 @@ public final class ApiTokens {
         return owner != null
                 && owner.hasExternal()
                 && nowMillis >= owner.getExternal().getValidUntilMillis();
+    }
+
+    /** Returns whether a token is still valid, but for at most 7 days, as in the shipped alert. */
+    public static boolean expiresSoon(long expiresMillis, long nowMillis) {
+        long left = expiresMillis - nowMillis;
+        return left > 0 && left <= TimeUnit.DAYS.toMillis(7);
     }
 
     /** Returns the name of the user whose permissions a token has: the user it is bound to, or its own record. */

@@ -22,6 +22,7 @@ import io.fairlead.server.members.VoterHealth;
 import io.fairlead.server.replica.Audit;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.SlowCalls;
+import io.fairlead.server.replica.TokenMonitor;
 import io.fairlead.server.service.backup.BackupScheduler;
 import io.fairlead.server.service.registry.SelfPreservation;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -83,7 +84,11 @@ public record StoreServices(
         startup.addComponent(replica::close);
         replica.expectFeatureLevel();
         replica.staleReads().setDefaultMaxAge(AdapterContext.optionsOf(config).duration(RestModule.MAX_STALENESS));
+        replica.staleReads()
+                .setApiTokenMaxAge(AdapterContext.optionsOf(config).duration(RestModule.TOKEN_MAX_STALENESS));
         startup.addBackgroundTask(new DataAgeTracker(consensus, replica)::close);
+        startup.addBackgroundTask(
+                new TokenMonitor(replica, consensus.workers().start("api-tokens"), Clock.systemUTC())::close);
         return new StoreServices(
                 maintenance,
                 replica,

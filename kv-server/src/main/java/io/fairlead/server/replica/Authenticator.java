@@ -174,6 +174,7 @@ public final class Authenticator {
         }
         User apiToken = ApiTokens.find(password, accounts);
         if (apiToken != null && !replica.hasExpired(apiToken)) {
+            replica.tokenUses().record(apiToken.getApiToken());
             return new Candidate(apiToken, state, true);
         }
         User user = accounts.user(name);

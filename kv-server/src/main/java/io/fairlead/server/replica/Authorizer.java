@@ -37,6 +37,7 @@ final class Authorizer {
     private static final int WATCHER_BYTES = 320;
 
     final SubscriberCounts subscribers = new SubscriberCounts();
+    final TokenUses tokenUses;
     private final KvStore store;
     private final Tokens tokens;
     private final RequestLimiter limiter;
@@ -48,6 +49,7 @@ final class Authorizer {
     /** Uses the users and roles in {@code store}. */
     Authorizer(KvStore store, Tokens tokens, RequestLimiter limiter, MemoryBudget memory, Clock clock) {
         this.clock = clock;
+        this.tokenUses = new TokenUses(clock);
         this.memory = memory;
         this.store = store;
         this.limiter = limiter;
@@ -151,6 +153,7 @@ final class Authorizer {
             if (hasExpired(apiToken)) {
                 throw new AuthException(KvError.INVALID_AUTH_TOKEN);
             }
+            tokenUses.record(apiToken.getApiToken());
             return ApiTokens.userOf(apiToken);
         }
         String name = requireLocal(tokens.holder(token, accounts), accounts);
@@ -308,9 +311,11 @@ final class Authorizer {
         @Override
         public long revision() {
             AuthState state = accounts().state();
-            return state.getRevision() << 2
-                    | (apiToken != null && hasEnded(apiToken) ? 2 : 0)
-                    | (state.getEnabled() ? 1 : 0);
+            boolean hasEnded = apiToken != null && hasEnded(apiToken);
+            if (apiToken != null && !hasEnded && state.getEnabled()) {
+                tokenUses.record(apiToken.getApiToken()); // An open stream depends on its token too.
+            }
+            return state.getRevision() << 2 | (hasEnded ? 2 : 0) | (state.getEnabled() ? 1 : 0);
         }
 
         @Override

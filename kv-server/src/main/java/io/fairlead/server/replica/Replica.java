@@ -32,6 +32,7 @@ import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftStatus;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.FollowerStatus;
+import io.fairlead.server.auth.ApiTokens;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.auth.Tokens;
 import io.fairlead.server.common.Failures;
@@ -89,6 +90,7 @@ public final class Replica implements AutoCloseable {
     private final Quota quota;
     private final RequestLimiter limiter;
     private final Authorizer authorizer;
+    private final TokenLeases tokenLeases;
     private final AuditRecorder auditRecorder;
     private final WriteAdmission admission;
     private final SlowCalls slowCalls;
@@ -169,6 +171,7 @@ public final class Replica implements AutoCloseable {
         this.authorizer = new Authorizer(store, tokens, limiter, memory, clock);
         this.auditRecorder = new AuditRecorder(audit, authorizer);
         this.slowCalls = slowCalls;
+        this.tokenLeases = new TokenLeases(this, store);
         this.newClusterGate = new NewClusterGate(store, barriers, refusals);
         this.admission = new WriteAdmission(this, store, quota, authorizer, newClusterGate, clock, maxRequestBytes);
     }
@@ -180,7 +183,8 @@ public final class Replica implements AutoCloseable {
         return auditRecorder.recordWrite(caller, request, submit(caller, kind, request));
     }
 
-    private CompletionStage<KvResult> submit(Caller caller, KvCommand.Kind kind, MessageLite request) {
+    /** Writes without an audit record. */
+    CompletionStage<KvResult> submit(Caller caller, KvCommand.Kind kind, MessageLite request) {
         PendingWrite write = new PendingWrite(caller, kind, request);
         admission.admit(write);
         return write;
@@ -290,6 +294,16 @@ public final class Replica implements AutoCloseable {
             Caller caller, Need need, Freshness freshness, Length length, Function<KvStore, T> read) {
         Freshness needed = authorizer.isAuthStateStale(caller) ? Freshness.LINEARIZABLE : freshness;
         return read(caller, need.request(), needed, length, any -> {
+            if (staleReads.isTooOldForApiTokens()
+                    && need != Need.NOTHING
+                    && accounts().isEnabled()
+                    && ApiTokens.find(caller.token(), accounts()) != null) {
+                throw refusals.record(
+                        new ReplicaException(
+                                ReplicaException.Reason.TIMED_OUT,
+                                true,
+                                "this member has not reached a quorum within --api-token-max-staleness, so the token may be revoked; retry on another member"));
+            }
             authorizer.require(caller, need);
             return read.apply(any);
         });
@@ -551,7 +565,23 @@ public final class Replica implements AutoCloseable {
     /** Renews the lease of a record, whose permission also covers the companion keys that share the lease. */
     @Internal
     public CompletionStage<Long> renew(Caller caller, Need need, long lease) {
-        return runAuthorized(caller, need, Freshness.LOCAL, () -> translateLeaseFailure(leases.renew(lease)));
+        return runAuthorized(
+                caller,
+                need,
+                Freshness.LOCAL,
+                () -> tokenLeases.holdAfter(caller, lease, translateLeaseFailure(leases.renew(lease))));
+    }
+
+    /** {@return the means to tie leases to API tokens} */
+    @Internal
+    public TokenLeases tokenLeases() {
+        return tokenLeases;
+    }
+
+    /** {@return when API tokens were last used} */
+    @Internal
+    public TokenUses tokenUses() {
+        return authorizer.tokenUses;
     }
 
     /** {@return the clock for timeouts on the leader that must not count time without a quorum} */

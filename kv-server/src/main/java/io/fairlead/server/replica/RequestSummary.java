@@ -12,6 +12,7 @@ import io.fairlead.kv.proto.CompactionRequest;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.ExternalIdentity;
 import io.fairlead.kv.proto.LeaseGrantRequest;
+import io.fairlead.kv.proto.LeaseHoldersRequest;
 import io.fairlead.kv.proto.LeaseRevokeRequest;
 import io.fairlead.kv.proto.Permission;
 import io.fairlead.kv.proto.PutRequest;
@@ -85,6 +86,8 @@ final class RequestSummary {
             add("lease " + Long.toHexString(grant.getID()));
         } else if (request instanceof LeaseRevokeRequest revocation) {
             add("lease " + Long.toHexString(revocation.getID()));
+        } else if (request instanceof LeaseHoldersRequest holders) {
+            add("lease " + Long.toHexString(holders.getLease()));
         } else if (request instanceof CompactionRequest compaction) {
             add("revision " + compaction.getRevision());
         } else if (request instanceof AlarmRequest alarm) {

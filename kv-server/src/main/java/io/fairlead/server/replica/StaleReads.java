@@ -29,6 +29,7 @@ public final class StaleReads {
     private final LongAdder served = new LongAdder();
     private final QuorumMonitor quorum = new QuorumMonitor(this);
     private volatile Duration defaultMaxAge = Duration.ZERO;
+    private volatile Duration apiTokenMaxAge = Duration.ZERO;
     private volatile @Nullable Long confirmedNanos;
     private volatile boolean hasBarrierFailed;
     private volatile boolean hasWarned;
@@ -51,6 +52,16 @@ public final class StaleReads {
     /** {@return the age that is accepted for clients that cannot choose one; zero if they get no stale data} */
     public Duration defaultMaxAge() {
         return defaultMaxAge;
+    }
+
+    /** Sets the age beyond which API tokens cannot read; zero for no limit. To be called before clients are served. */
+    public void setApiTokenMaxAge(Duration maxAge) {
+        apiTokenMaxAge = maxAge;
+    }
+
+    /** The age is unknown after a start, until the first barrier succeeds. */
+    boolean isTooOldForApiTokens() {
+        return !apiTokenMaxAge.isZero() && !isWithin(apiTokenMaxAge);
     }
 
     /** Records that the store has all writes that were acknowledged before a time of the monotonic clock. */

@@ -121,8 +121,11 @@ public final class StoreOps {
     /** Grants a lease and returns its id. */
     public static CompletionStage<Long> grantLease(Replica replica, Caller caller, long seconds) {
         long id = replica.randomId();
-        LeaseGrantRequest request =
-                LeaseGrantRequest.newBuilder().setID(id).setTTL(seconds).build();
+        LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
+                .setID(id)
+                .setTTL(seconds)
+                .setHolder(replica.tokenLeases().holderOf(caller))
+                .build();
         return replica.write(caller, KvCommand.Kind.LEASE_GRANT, request).thenApply(result -> {
             RefusedException.throwIfError(result);
             return id;

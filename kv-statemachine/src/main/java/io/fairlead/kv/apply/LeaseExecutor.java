@@ -1,9 +1,12 @@
 package io.fairlead.kv.apply;
 
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.Lease;
 import io.fairlead.kv.StoreCounters;
+import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.limit.Limit;
 import io.fairlead.kv.limit.Limit.Kind;
 import io.fairlead.kv.mvcc.MvccWriter;
@@ -11,10 +14,15 @@ import io.fairlead.kv.proto.CheckpointLeasesRequest;
 import io.fairlead.kv.proto.ExpireLeasesRequest;
 import io.fairlead.kv.proto.LeaseCheckpoint;
 import io.fairlead.kv.proto.LeaseGrantRequest;
+import io.fairlead.kv.proto.LeaseHoldersRequest;
+import io.fairlead.kv.proto.User;
+import io.fairlead.kv.table.FeatureLevelTable;
 import io.fairlead.kv.table.LeaseTable;
 import io.fairlead.kv.table.LimitTable;
 import io.fairlead.kv.table.LimitTable.Exemption;
 import io.fairlead.kv.wire.ProtoWriter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -47,12 +55,17 @@ public final class LeaseExecutor {
     /** After deleting this many keys, an expiry command leaves its remaining leases to the next command. */
     static final int EXPIRY_KEY_BUDGET = 200;
 
+    /** A lease that more tokens share loses its holders, so that its renewals need no further log entries. */
+    private static final int MAX_HOLDERS = 8;
+
     private static final int MAX_KEY_BYTES = 2 << 20;
     private static final int GRANTED_ID = 2;
     private static final int GRANTED_TTL = 3;
     private static final int EXPIRED = 2;
 
     private final MvccWriter keys;
+    private final Accounts accounts;
+    private final FeatureLevelTable featureLevel;
     private final LeaseTable leases;
     private final LimitTable limits;
     private final TreeExecutor tree;
@@ -65,6 +78,8 @@ public final class LeaseExecutor {
      */
     public LeaseExecutor(StoreWriter store, Runnable writeBatch) {
         keys = store.mvccWriter();
+        accounts = store.auth().accounts();
+        featureLevel = store.featureLevel();
         leases = store.leases();
         limits = store.limits();
         tree = new TreeExecutor(store);
@@ -102,12 +117,47 @@ public final class LeaseExecutor {
         if (rejection.isPresent() && limits.enforcesDefaultLimits() && exemption == Exemption.NONE && !isReplacement) {
             return rejection.get();
         }
-        leases.grant(id, Math.max(1, seconds), user);
+        // A lagging proposer cannot distinguish a new sign-in session from a new token.
+        User named = accounts.apiToken(request.getHolder());
+        ByteString holder = named == null ? request.getHolder() : Accounts.longLivedHash(named.getApiToken());
+        boolean isHeld = !holder.isEmpty() && featureLevel.supports(Feature.TOKEN_TRACKING);
+        if (isHeld && !isToken(holder)) {
+            return KvResult.failed(KvError.INVALID_AUTH_TOKEN); // It was revoked after the proposal.
+        }
+        leases.grant(id, Math.max(1, seconds), user, isHeld ? List.of(holder) : List.of());
         keys.counters().add(StoreCounters.Kind.LEASES_GRANTED, 1);
         ProtoWriter out = new ProtoWriter(32);
         out.writeInt64(GRANTED_ID, id);
         out.writeInt64(GRANTED_TTL, Math.max(1, seconds));
         return KvResult.of(keys.revision(), out.toByteArray());
+    }
+
+    /** Adds a holder to a lease, or ends a lease whose holders have ended. */
+    public KvResult changeHolders(LeaseHoldersRequest request) {
+        Lease lease = leases.find(request.getLease());
+        if (lease == null) {
+            return KvResult.failed(KvError.LEASE_NOT_FOUND);
+        }
+        List<ByteString> holders = new ArrayList<>(leases.holders(lease.id()));
+        if (request.getEndedCount() > 0) {
+            return !holders.isEmpty() && request.getEndedList().containsAll(holders)
+                    ? revoke(lease.id())
+                    : KvResult.failed(KvError.LEASE_EXISTS);
+        }
+        ByteString renewer = request.getRenewer();
+        if (!renewer.isEmpty() && !isToken(renewer)) {
+            return KvResult.failed(KvError.INVALID_AUTH_TOKEN);
+        }
+        if (!holders.isEmpty() && !holders.contains(renewer)) {
+            holders.removeIf(holder -> !isToken(holder));
+            holders.add(renewer);
+            leases.put(lease, renewer.isEmpty() || holders.size() > MAX_HOLDERS ? List.of() : holders);
+        }
+        return KvResult.of(keys.revision());
+    }
+
+    private boolean isToken(ByteString hash) {
+        return hash.size() == LeaseTable.HOLDER_BYTES && accounts.apiToken(hash) != null;
     }
 
     /** Ends a lease and deletes its keys. */

@@ -2,6 +2,7 @@ package io.fairlead.kv.auth;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvError;
+import io.fairlead.kv.proto.ApiToken;
 import io.fairlead.kv.proto.AuthState;
 import io.fairlead.kv.proto.ExternalIdentity;
 import io.fairlead.kv.proto.Role;
@@ -50,6 +51,7 @@ public final class Accounts {
     private final Map<String, Rights> rights = new ConcurrentHashMap<>();
 
     private final AtomicLong cachedBytes = new AtomicLong();
+    private final AtomicLong removedApiTokens = new AtomicLong();
     private volatile Totals totals = new Totals(0, 0, 0, 0);
     private volatile AuthState state = AuthState.newBuilder().setRevision(1).build();
 
@@ -153,6 +155,16 @@ public final class Accounts {
         return List.copyOf(names);
     }
 
+    /** Returns the hash of an API token. For a sign-in session, it is that of the token it was made from, or empty. */
+    public static ByteString longLivedHash(ApiToken token) {
+        return token.hasSession() ? token.getSession().getParentHash() : token.getHash();
+    }
+
+    /** Returns how many API tokens have been removed since this object was created. */
+    public long removedApiTokens() {
+        return removedApiTokens.get();
+    }
+
     /** Returns whether there is any API token. */
     public boolean hasApiTokens() {
         return !apiTokens.isEmpty();
@@ -234,6 +246,7 @@ public final class Accounts {
         setTotals(totals.replacing(removed, null));
         if (removed != null && removed.hasApiToken()) {
             apiTokens.remove(removed.getApiToken().getHash());
+            removedApiTokens.incrementAndGet();
         }
     }
 

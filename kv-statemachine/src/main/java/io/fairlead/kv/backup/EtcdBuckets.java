@@ -18,6 +18,9 @@ import java.util.List;
 public final class EtcdBuckets {
     /** The field of {@code leasepb.Lease} that holds the owner. etcd has no such field, and ignores it. */
     public static final int LEASE_OWNER_FIELD = 1000;
+
+    /** The repeated field of {@code leasepb.Lease} for the API tokens that hold it. etcd ignores it too. */
+    public static final int LEASE_HOLDER_FIELD = 1001;
     /** The etcd storage version whose format these buckets have. */
     public static final String STORAGE_VERSION = "3.6.0";
 

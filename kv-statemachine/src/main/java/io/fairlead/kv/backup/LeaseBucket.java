@@ -63,13 +63,16 @@ final class LeaseBucket implements Bucket {
      * Encodes a {@code leasepb.Lease}. An expired lease whose keys are still being deleted gets a remaining TTL of 1
      * second.
      */
-    private static byte[] encodeLease(Lease lease) {
+    private byte[] encodeLease(Lease lease) {
         ProtoWriter out = new ProtoWriter(USUAL_BYTES);
         out.writeInt64(1, lease.id());
         out.writeInt64(2, lease.grantedSeconds());
         out.writeInt64(3, lease.isExpired() ? 1 : lease.checkpointSeconds());
         if (!lease.owner().isEmpty()) {
             out.writeBytes(EtcdBuckets.LEASE_OWNER_FIELD, lease.owner().getBytes(StandardCharsets.UTF_8));
+            leases.holders(lease.id())
+                    .orElseThrow()
+                    .forEach(holder -> out.writeBytes(EtcdBuckets.LEASE_HOLDER_FIELD, holder.toByteArray()));
         }
         return out.toByteArray();
     }

@@ -5,6 +5,7 @@ import io.fairlead.kv.proto.ApiToken;
 import io.fairlead.kv.proto.AuthState;
 import io.fairlead.kv.proto.Role;
 import io.fairlead.kv.proto.Session;
+import io.fairlead.kv.proto.TokenUsesRequest;
 import io.fairlead.kv.proto.User;
 import io.fairlead.kv.rocks.BatchBuffer;
 import io.fairlead.kv.rocks.Family;
@@ -59,6 +60,18 @@ public final class AuthTable {
         }
         accounts.removeUser(name);
         delete(AuthReader.recordKey(AuthReader.USER, name));
+    }
+
+    /** Advances the last use of an API token, if it exists. */
+    public void recordUse(TokenUsesRequest.Use use) {
+        User record = accounts.apiToken(use.getToken());
+        if (record != null
+                && !record.getApiToken().hasSession()
+                && use.getMillis() > record.getApiToken().getLastUsedMillis()) {
+            put(record.toBuilder()
+                    .setApiToken(record.getApiToken().toBuilder().setLastUsedMillis(use.getMillis()))
+                    .build());
+        }
     }
 
     /** Adds a role, or replaces the one of that name. */

@@ -1,11 +1,15 @@
 package io.fairlead.kv.table;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.Lease;
 import io.fairlead.kv.auth.AttachedKeys;
 import io.fairlead.kv.mvcc.View;
 import io.fairlead.kv.rocks.BoundedIterator;
 import io.fairlead.kv.rocks.Family;
 import io.fairlead.kv.rocks.KvDatabase;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -17,6 +21,8 @@ import org.rocksdb.RocksIterator;
  * <p><b>Threads:</b> any.
  */
 public final class LeaseReader implements AttachedKeys {
+    private static final int USUAL_RECORD_BYTES = 128;
+
     private final KvDatabase db;
     private final @Nullable ReadOptions readOptions;
 
@@ -32,13 +38,23 @@ public final class LeaseReader implements AttachedKeys {
 
     /** Finds a lease; null if there is none. */
     public @Nullable Lease find(long id) {
-        byte[] value = new byte[LeaseRecords.TIMES_BYTES];
+        byte[] value = read(id);
+        return value == null ? null : LeaseRecords.decodeLease(id, value);
+    }
+
+    /** Returns the hashes of the API tokens that hold a lease; empty if there is no such lease. */
+    public Optional<List<ByteString>> holders(long id) {
+        return Optional.ofNullable(read(id)).map(LeaseRecords::decodeHolders);
+    }
+
+    private byte @Nullable [] read(long id) {
+        byte[] value = new byte[USUAL_RECORD_BYTES];
         int length = db.get(Family.LEASE, readOptions, LeaseRecords.encodeKey(id), LeaseRecords.ID_BYTES, value);
-        if (length > value.length) { // The record includes an owner name, so read it again in full.
+        if (length > value.length) {
             value = new byte[length];
             db.get(Family.LEASE, readOptions, LeaseRecords.encodeKey(id), LeaseRecords.ID_BYTES, value);
         }
-        return length < 0 ? null : LeaseRecords.decodeLease(id, value);
+        return length < 0 ? null : Arrays.copyOf(value, length);
     }
 
     /** Visits leases in ID order, starting at {@code from}, until the visitor returns false. */

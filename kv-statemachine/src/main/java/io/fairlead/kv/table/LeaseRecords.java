@@ -1,9 +1,12 @@
 package io.fairlead.kv.table;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.Lease;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * Encodes lease records. A lease ID is stored big-endian with its sign bit flipped, so that records sort in ID order.
@@ -16,6 +19,9 @@ final class LeaseRecords {
      * follows.
      */
     static final int TIMES_BYTES = 16;
+
+    /** Precedes the hashes of the lease's holders, if it has any. This byte cannot occur in the owner's UTF-8. */
+    private static final byte HOLDERS_MARK = (byte) 0xFF;
 
     private LeaseRecords() {}
 
@@ -38,18 +44,39 @@ final class LeaseRecords {
         return Arrays.copyOfRange(record, ID_BYTES, record.length);
     }
 
-    static byte[] encodeValue(Lease lease) {
+    static byte[] encodeValue(Lease lease, List<ByteString> holders) {
         byte[] owner = lease.owner().getBytes(StandardCharsets.UTF_8);
-        return ByteBuffer.allocate(TIMES_BYTES + owner.length)
+        int holderBytes = holders.isEmpty() ? 0 : 1 + holders.size() * LeaseTable.HOLDER_BYTES;
+        ByteBuffer value = ByteBuffer.allocate(TIMES_BYTES + owner.length + holderBytes)
                 .putLong(lease.grantedSeconds())
                 .putLong(lease.checkpointSeconds())
-                .put(owner)
-                .array();
+                .put(owner);
+        if (!holders.isEmpty()) {
+            value.put(HOLDERS_MARK);
+            holders.forEach(holder -> holder.copyTo(value));
+        }
+        return value.array();
     }
 
     static Lease decodeLease(long id, byte[] value) {
         ByteBuffer in = ByteBuffer.wrap(value);
-        String owner = new String(value, TIMES_BYTES, value.length - TIMES_BYTES, StandardCharsets.UTF_8);
+        String owner = new String(value, TIMES_BYTES, endOfOwner(value) - TIMES_BYTES, StandardCharsets.UTF_8);
         return new Lease(id, in.getLong(), in.getLong(), owner);
+    }
+
+    static List<ByteString> decodeHolders(byte[] value) {
+        List<ByteString> holders = new ArrayList<>();
+        for (int at = endOfOwner(value) + 1; at < value.length; at += LeaseTable.HOLDER_BYTES) {
+            holders.add(ByteString.copyFrom(value, at, LeaseTable.HOLDER_BYTES));
+        }
+        return holders;
+    }
+
+    private static int endOfOwner(byte[] value) {
+        int end = TIMES_BYTES;
+        while (end < value.length && value[end] != HOLDERS_MARK) {
+            end++;
+        }
+        return end;
     }
 }

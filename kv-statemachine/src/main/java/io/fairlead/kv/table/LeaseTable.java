@@ -1,5 +1,6 @@
 package io.fairlead.kv.table;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.Lease;
 import io.fairlead.kv.LeaseChange;
 import io.fairlead.kv.auth.AttachedKeys;
@@ -25,12 +26,16 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> the applier thread only.
  */
 public final class LeaseTable implements LeaseAttachmentListener {
+    /** The size of a holder, which is the SHA-256 hash of an API token. */
+    public static final int HOLDER_BYTES = 32;
+
     private static final byte[] NOTHING = {};
 
     private final LeaseReader storedLeases;
     private final BatchBuffer batch;
     private final LimitTable limits;
     private final Map<Long, Optional<Lease>> changed = new HashMap<>();
+    private final Map<Long, List<ByteString>> changedHolders = new HashMap<>();
     private final Set<Long> withChangedKeys = new HashSet<>();
     private final Map<String, Long> countsByOwner = new HashMap<>();
     private List<LeaseChange> leaseChanges = new ArrayList<>();
@@ -55,9 +60,9 @@ public final class LeaseTable implements LeaseAttachmentListener {
     }
 
     /** Creates a lease, whose ID must not be in use. */
-    public void grant(long id, long seconds, String owner) {
+    public void grant(long id, long seconds, String owner, List<ByteString> holders) {
         leaseChanges.add(new LeaseChange(id, seconds));
-        put(new Lease(id, seconds, 0, owner));
+        put(new Lease(id, seconds, 0, owner), holders);
         limits.adjustLeaseCount(1);
         countsByOwner.computeIfPresent(owner, (any, count) -> count + 1);
     }
@@ -90,10 +95,22 @@ public final class LeaseTable implements LeaseAttachmentListener {
         });
     }
 
-    /** Writes a lease record, replacing any previous one. */
+    /** Returns the hashes of the API tokens that hold an existing lease. */
+    public List<ByteString> holders(long id) {
+        List<ByteString> pending = changedHolders.get(id);
+        return pending != null ? pending : storedLeases.holders(id).orElse(List.of());
+    }
+
+    /** Writes a lease record, and keeps its holders. */
     public void put(Lease lease) {
+        put(lease, holders(lease.id()));
+    }
+
+    /** Writes a lease record, replacing any previous one. */
+    public void put(Lease lease, List<ByteString> holders) {
+        changedHolders.put(lease.id(), holders);
         changed.put(lease.id(), Optional.of(lease));
-        batch.put(Family.LEASE, LeaseRecords.encodeKey(lease.id()), LeaseRecords.encodeValue(lease));
+        batch.put(Family.LEASE, LeaseRecords.encodeKey(lease.id()), LeaseRecords.encodeValue(lease, holders));
     }
 
     /** Removes a lease, whose keys must already be deleted. */
@@ -219,6 +236,7 @@ public final class LeaseTable implements LeaseAttachmentListener {
     /** Clears the pending changes after their batch was written to the database. */
     public void clearPendingChanges() {
         changed.clear();
+        changedHolders.clear();
         withChangedKeys.clear();
     }
 

@@ -168,6 +168,7 @@ class AccessCommandsTest {
         assertThat(runKvctlExpectingSuccess("role grants reader" + token)).startsWith("read consul-key 'app/*'\n");
         assertThat(runKvctlExpectingSuccess("token list"))
                 .contains("ci, reader, , ")
+                .containsPattern("ci, reader, , .*, .*, \\d{4}-.*Z")
                 .doesNotContain(printed.strip());
         assertThat(runKvctl("new", "user passwd token:ci --interactive=false").err())
                 .contains("have no password");

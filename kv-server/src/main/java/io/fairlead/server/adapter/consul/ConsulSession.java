@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param ttlSeconds the session's TTL; 0 if it lasts until it is destroyed
  * @param lockDelayMillis how long its locks cannot be acquired after it has ended
  * @param deletes whether the keys that it holds are deleted when it ends
- * @param lease the lease of its record and its locks; 0 if it has no TTL
+ * @param lease the lease of its record and its locks; 0 if it has neither a TTL nor an API token
  * @param restLease the lock delay lease, which outlives {@code lease} by the delay; 0 if there is no TTL or no delay,
  *     and from feature level 3, where {@link LockDelayTimer} replaces it
  * @param revision the creation revision; 0 in the stored record

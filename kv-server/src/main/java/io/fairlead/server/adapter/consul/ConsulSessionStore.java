@@ -56,6 +56,9 @@ final class ConsulSessionStore {
     /** As in Consul, a session lives for twice its TTL: a client that renews at the last moment is not too late. */
     private static final int TTL_MULTIPLIER = 2;
 
+    /** A session without a TTL needs a lease to end with its API token. */
+    private static final long FOREVER_SECONDS = 100L * 365 * 24 * 3600;
+
     /** A lock attaches up to 4 keys to the session's lease, which an atomic write revokes only if it has at most 1,000. */
     private static final int BATCH_LOCKS = 200;
 
@@ -106,7 +109,8 @@ final class ConsulSessionStore {
                     "Checks, NodeChecks and ServiceChecks of a session need feature level 2; finish the upgrade of all members");
         }
         String id = new UUID(replica.randomId(), replica.randomId()).toString();
-        long lease = ttlSeconds == 0 ? 0 : replica.randomId();
+        ByteString holder = replica.tokenLeases().holderOf(caller);
+        long lease = ttlSeconds == 0 && holder.isEmpty() ? 0 : replica.randomId();
         long restLease = ttlSeconds == 0 || lockDelayMillis == 0 || replica.supports(Feature.CONSUL_TIMED_LOCK_DELAYS)
                 ? 0
                 : replica.randomId();
@@ -125,7 +129,8 @@ final class ConsulSessionStore {
                 hasBindings ? place.terms() : null,
                 false);
         AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder();
-        grant(write, lease, ttlSeconds * TTL_MULTIPLIER);
+        grant(write, lease, ttlSeconds == 0 ? FOREVER_SECONDS : ttlSeconds * TTL_MULTIPLIER);
+        write.getGrantsBuilderList().forEach(granted -> granted.setHolder(holder));
         grant(write, restLease, ttlSeconds * TTL_MULTIPLIER + session.lockDelaySeconds());
         TxnRequest.Builder txn = write.getTxnBuilder().addAllCompare(place.compares());
         txn.addSuccess(put(session.storeKey(), session.toStoredValue(), lease));
@@ -167,7 +172,8 @@ final class ConsulSessionStore {
                         return completedFuture(Optional.empty());
                     }
                     ConsulSession session = found.get();
-                    return renew(session.lease())
+                    return replica.tokenLeases()
+                            .holdAfter(caller, session.lease(), renew(session.lease()))
                             .thenCombine(renew(session.restLease()), Math::min)
                             .thenApply(seconds -> seconds > 0 ? Optional.of(session) : Optional.empty());
                 });

@@ -86,23 +86,40 @@ final class KvTxnExecutor {
                             ConsulLimits.KEY, operation.key().length()));
             memory.addKeys(operations);
             return replica.read(
-                    caller,
-                    requiredPermissions(operations),
-                    freshness,
-                    Length.LONG,
-                    store -> ConsulKvSnapshot.atNewest(store, layout, empty -> {
-                        Rights rights = replica.rights(caller);
-                        ConsulKvSnapshot found = empty.read(
-                                store, ConsulKvSnapshot.requiredRanges(layout, operations, rights), memory::addRecord);
-                        Set<String> foreign = operations.stream()
-                                .filter(KvOperation::needsSession)
-                                .map(KvOperation::session)
-                                .distinct()
-                                .filter(id -> !sessions.mayUse(store, found, id, rights))
-                                .collect(Collectors.toSet());
-                        return new Input(found.withoutSessions(foreign), rights);
-                    }));
+                            caller,
+                            requiredPermissions(operations),
+                            freshness,
+                            Length.LONG,
+                            store -> ConsulKvSnapshot.atNewest(store, layout, empty -> {
+                                Rights rights = replica.rights(caller);
+                                ConsulKvSnapshot found = empty.read(
+                                        store,
+                                        ConsulKvSnapshot.requiredRanges(layout, operations, rights),
+                                        memory::addRecord);
+                                Set<String> foreign = operations.stream()
+                                        .filter(KvOperation::needsSession)
+                                        .map(KvOperation::session)
+                                        .distinct()
+                                        .filter(id -> !sessions.mayUse(store, found, id, rights))
+                                        .collect(Collectors.toSet());
+                                return new Input(found.withoutSessions(foreign), rights);
+                            }))
+                    .thenCompose(input -> holdSessions(caller, operations, input));
         });
+    }
+
+    /** A session without a TTL is never renewed, so locking with it also makes the caller one of its holders. */
+    private CompletionStage<Input> holdSessions(Caller caller, List<KvOperation> operations, Input input) {
+        CompletionStage<Input> done = completedFuture(input);
+        for (KvOperation operation : operations) {
+            ConsulSession session =
+                    operation.verb().equals("lock") ? input.snapshot.session(operation.session()) : null;
+            if (session != null) {
+                done = done.thenCompose(any -> replica.tokenLeases().hold(caller, session.lease()))
+                        .thenApply(any -> input);
+            }
+        }
+        return done;
     }
 
     /**

@@ -41,6 +41,7 @@ final class LeaseOperations {
         LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
                 .setID(id == 0 ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : id)
                 .setTTL(Math.max(ttlSeconds, minTtlSeconds))
+                .setHolder(replica.tokenLeases().holderOf(caller))
                 .build();
         return replica.write(caller, KvCommand.Kind.LEASE_GRANT, request).thenCompose(result -> {
             if (id == 0 && result.isError() && result.error() == KvError.LEASE_EXISTS) {

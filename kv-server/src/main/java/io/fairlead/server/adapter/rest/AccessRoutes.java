@@ -224,7 +224,8 @@ final class AccessRoutes {
                     "",
                     scopeOf(body),
                     now,
-                    ttl == null ? null : now.plus(parseTtl(ttl)));
+                    ttl == null ? null : now.plus(parseTtl(ttl)),
+                    null);
             String imported = text(body, "token");
             String value = imported == null ? ApiTokens.generate() : imported;
             return explained(
@@ -267,9 +268,14 @@ final class AccessRoutes {
             json.put("namespace", token.scope().namespace())
                     .put("group", token.scope().group());
         }
+        if (token.lastUsed() != null) {
+            json.put("lastUsed", token.lastUsed().toString());
+        }
         return expires == null
                 ? json
-                : json.put("expires", expires.toString()).put("expired", !expires.isAfter(clock.instant()));
+                : json.put("expires", expires.toString())
+                        .put("expired", !expires.isAfter(clock.instant()))
+                        .put("expiresSoon", ApiTokens.expiresSoon(expires.toEpochMilli(), clock.millis()));
     }
 
     private CompletionStage<WebResponse> listAnonymous(WebRequest request) {

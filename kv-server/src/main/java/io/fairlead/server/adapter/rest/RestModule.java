@@ -18,6 +18,7 @@ import io.fairlead.server.service.environment.DocumentTransfer;
 import io.fairlead.server.service.environment.NamespaceStore;
 import io.fairlead.server.service.release.ReleaseService;
 import io.fairlead.server.service.review.ChangeRequests;
+import java.time.Duration;
 import java.util.List;
 
 /** The native HTTP API: registry, configuration, releases, cluster status, and its OpenAPI description. */
@@ -30,15 +31,32 @@ public final class RestModule implements AdapterModule {
             "When no quorum is reachable, serve documents to Spring Cloud Config and Nacos clients from this member's"
                     + " data, until it is this old. Such responses are marked with their age. 0 fails these reads.");
 
+    /** Applies to all adapters, through the replica. */
+    public static final Option TOKEN_MAX_STALENESS = Option.of(
+            "api-token-max-staleness",
+            ValueType.DURATION,
+            "0",
+            "Refuse local and stale reads with API tokens after this long without a quorum, because the member does not"
+                    + " learn of revocations. At least 3s, or 0 for no limit.");
+
     @Override
     public List<Option> options() {
-        return List.of(TrustedProxiesOption.OPTION, MAX_STALENESS, SessionRoutes.TTL, SessionCookie.DOMAIN);
+        return List.of(
+                TrustedProxiesOption.OPTION,
+                MAX_STALENESS,
+                TOKEN_MAX_STALENESS,
+                SessionRoutes.TTL,
+                SessionCookie.DOMAIN);
     }
 
     @Override
     public void validate(OptionValues values, List<String> problems) {
         TrustedProxiesOption.validate(values, problems);
         SessionRoutes.validate(values, problems);
+        Duration tokenAge = values.duration(TOKEN_MAX_STALENESS);
+        if (!tokenAge.isZero() && tokenAge.toSeconds() < 3) {
+            problems.add("--api-token-max-staleness must be at least 3s, or 0 for no limit");
+        }
     }
 
     @Override

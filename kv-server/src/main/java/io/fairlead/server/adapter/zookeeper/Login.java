@@ -47,6 +47,9 @@ record Login(String account, String fingerprint) {
                 && (fingerprint.isEmpty() || fingerprint.equals(fingerprintOf(record)))
                 && !replica.user(Owner.ofUser(account, ConnectionCredentials.CALL))
                         .isEmpty(); // A token can expire.
+        if (record != null && isValid && record.hasApiToken()) {
+            replica.tokenUses().record(record.getApiToken()); // An idle session depends on its token too.
+        }
         return record != null && isValid ? accounts.rights(ApiTokens.userOf(record)) : null;
     }
 

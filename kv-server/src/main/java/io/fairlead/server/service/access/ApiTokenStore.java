@@ -49,6 +49,7 @@ public final class ApiTokenStore {
      * @param scope the scope of Eureka and Consul requests that name none
      * @param created when it was created
      * @param expires when it expires; null if it does not
+     * @param lastUsed when a member last accepted it; null if no use is recorded
      */
     public record Token(
             String name,
@@ -57,7 +58,8 @@ public final class ApiTokenStore {
             String creator,
             RegistryScope scope,
             Instant created,
-            @Nullable Instant expires) {}
+            @Nullable Instant expires,
+            @Nullable Instant lastUsed) {}
 
     /** Stores the tokens in {@code replica}. */
     public ApiTokenStore(Replica replica) {
@@ -198,11 +200,12 @@ public final class ApiTokenStore {
         });
     }
 
-    private static Token describe(User record, Rights viewer) {
+    private Token describe(User record, Rights viewer) {
         String name = record.getName().toStringUtf8();
         String own = personalPrefix(viewer.user());
         boolean isOwn = !viewer.isRoot() && name.startsWith(own);
         ApiToken token = record.getApiToken();
+        long lastUsed = commands.replica().tokenUses().lastUsedMillis(token);
         return new Token(
                 name.substring((isOwn ? own : ApiTokens.USER_PREFIX).length()),
                 token.getUser(),
@@ -210,7 +213,8 @@ public final class ApiTokenStore {
                 token.getCreator(),
                 scopeOf(record),
                 Instant.ofEpochMilli(token.getCreatedMillis()),
-                token.getExpiresMillis() == 0 ? null : Instant.ofEpochMilli(token.getExpiresMillis()));
+                token.getExpiresMillis() == 0 ? null : Instant.ofEpochMilli(token.getExpiresMillis()),
+                lastUsed == 0 ? null : Instant.ofEpochMilli(lastUsed));
     }
 
     /** Returns the {@link Token#scope} in the record of a token. */

@@ -117,6 +117,12 @@ public final class InstanceChange {
         return isEmpty;
     }
 
+    /** Whether the change registers an instance that expires with a given lease. */
+    boolean registersWithTtl(long id) {
+        Instance after = after();
+        return kind == Kind.REGISTRATION && lease == id && after != null && after.ttlSeconds() > 0;
+    }
+
     /** Whether the change counts as a heartbeat for the lease that the instance has. */
     boolean renewsLease() {
         return after() != null && kind != Kind.CHANGE && lease != 0 && lease == before.lease();

@@ -6,6 +6,7 @@ import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
+import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.LimitExceededException;
@@ -253,6 +254,17 @@ final class InstanceWriter {
                 store -> StoredInstance.read(store, key));
     }
 
+    /** Combines changes into one write. The caller's API token holds the instances that it registers with a TTL. */
+    AtomicWriteRequest.Builder toWrite(Caller caller, List<InstanceChange> changes) {
+        AtomicWriteRequest.Builder write = InstanceChange.toWrite(changes);
+        for (LeaseGrantRequest.Builder grant : write.getGrantsBuilderList()) {
+            if (changes.stream().anyMatch(change -> change.registersWithTtl(grant.getID()))) {
+                grant.setHolder(replica.tokenLeases().holderOf(caller));
+            }
+        }
+        return write;
+    }
+
     /** The revision of the write; empty if it had no effect because the store or the term had changed. */
     CompletionStage<Optional<Long>> execute(
             Caller caller, @Nullable FencingToken fencingToken, AtomicWriteRequest.Builder write) {
@@ -283,7 +295,7 @@ final class InstanceWriter {
     /** If the heap is too full for the outputs of checks, their status is still recorded, with short outputs. */
     private CompletionStage<Optional<Long>> executeChange(
             Caller caller, Kind kind, @Nullable FencingToken fencingToken, List<InstanceChange> single) {
-        AtomicWriteRequest.Builder write = InstanceChange.toWrite(single);
+        AtomicWriteRequest.Builder write = toWrite(caller, single);
         CompletionStage<Optional<Long>> applied = execute(caller, fencingToken, write);
         InstanceChange full = single.get(0);
         Instance after = full.after();
@@ -298,7 +310,7 @@ final class InstanceWriter {
             return execute(
                     caller,
                     fencingToken,
-                    InstanceChange.toWrite(List.of(change(kind, full.before(), brief, full.permission()))));
+                    toWrite(caller, List.of(change(kind, full.before(), brief, full.permission()))));
         });
     }
 }

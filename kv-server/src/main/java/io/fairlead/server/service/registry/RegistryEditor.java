@@ -126,7 +126,7 @@ public final class RegistryEditor {
                 nodes.add(entry.stored.key().service());
             }
         }
-        AtomicWriteRequest.Builder write = InstanceChange.toWrite(changes);
+        AtomicWriteRequest.Builder write = writer.toWrite(caller, changes);
         write.getTxnBuilder().addAllCompare(reads);
         Prepared<T> prepared = new Prepared<>(draft.result, write.build(), nodes);
         return writer.prepare(caller, changes)

@@ -3977,6 +3977,16 @@ components:
           type: boolean
           description: >-
             Whether the token has expired. Absent if it does not expire.
+        expiresSoon:
+          type: boolean
+          description: >-
+            Whether the token is valid and expires within 7 days. Absent if it does not expire.
+        lastUsed:
+          type: string
+          format: date-time
+          description: >-
+            The time of the last use, which includes an open stream. Uses on other members can take about a minute to
+            appear. Absent if no use is recorded.
         token:
           type: string
           description: >-

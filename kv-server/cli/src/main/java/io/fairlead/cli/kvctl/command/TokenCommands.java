@@ -139,6 +139,7 @@ public final class TokenCommands {
         if (all.findValue("namespace") != null) {
             columns.addAll(List.of("namespace", "group"));
         }
+        columns.add("last used");
         api.printRows(
                 all,
                 all.path("tokens").valueStream().map(TokenCommands::tokenRow).toList(),
@@ -148,11 +149,12 @@ public final class TokenCommands {
     private static JsonNode tokenRow(JsonNode token) {
         String expires = token.path("expires").asText("never");
         return token.<ObjectNode>deepCopy()
+                .put("last used", token.path("lastUsed").asText("no recorded use"))
                 .put("expires", token.path("expired").asBoolean() ? expires + " (expired)" : expires);
     }
 
     @Command(
-            description = "Revokes an API token. Its requests are rejected and its watches end at once.",
+            description = "Revokes an API token. Its watches, leases, locks and instances with a TTL end with it.",
             footer = "  kvctl token revoke orders-prod")
     void revoke(
             @Parameters(paramLabel = "NAME", arity = "0..1", description = "The name of the token.") @Nullable
