@@ -2,7 +2,7 @@
 const assert = require('node:assert/strict');
 const { User, application, run } = require('./user.js');
 
-const [base] = process.argv.slice(2);
+const [base, pictures] = process.argv.slice(2);
 
 run(async (browser) => {
   const send = (method, body) => application(base)('POST', `/v3/auth/${method}`, body);
@@ -14,7 +14,7 @@ run(async (browser) => {
   await send('role/add', { name: 'billing' });
   await send('user/grant', { user: 'alice', role: 'leads' });
 
-  const user = await User.open(browser, `${base}/`, process.env.PICTURES);
+  const user = await User.open(browser, `${base}/`, pictures);
   const act = async (button, action, fields, within) => {
     await user.button(button, within).click();
     await user.confirm(action, fields);

@@ -118,7 +118,9 @@ class SelfServiceTest {
 
     @Test
     void administrator_has_no_power_outside_the_namespace() {
-        teams.addRole("mixed", "read namespace orders", "read znode /a").addRole("empty");
+        teams.addRole("mixed", "read namespace orders", "read znode /a")
+                .addRole("empty")
+                .addUser("taken");
         String roles = expect(lead, """
                 200 POST /v3/auth/role/add {'name':'own'}
                 403 POST /auth/v1/roles/own/grants {'access':'read','type':'namespace','name':'orders*'}
@@ -136,12 +138,13 @@ class SelfServiceTest {
                 403 POST /v3/auth/user/delete {'name':'billing'}
                 403 POST /v3/auth/user/get {'name':'root'}
                 403 POST /v3/auth/disable {}
+                200 POST /auth/v1/roles/taken/grants {'access':'read','type':'namespace','name':'orders'}
                 403 PUT /auth/v1/anonymous/http {'role':'own'}
                 403 GET /auth/v1/roles/billing/grants
                 200 POST /v3/auth/role/list {}""").body();
         assertThat(roles).contains("own", "mixed").doesNotContain("billing", "empty");
         assertThat(expect(lead, "200 GET /auth/v1/roles/mixed/grants").body()).doesNotContain("znode");
-        for (String role : List.of("root", "billing", "mixed", "empty", "lead")) {
+        for (String role : List.of("root", "billing", "mixed", "empty", "taken", "lead")) {
             expect(lead, """
                     403 POST /v3/auth/user/grant {'user':'lead','role':'ROLE'}
                     403 POST /v3/auth/user/revoke {'name':'billing','role':'ROLE'}
@@ -160,6 +163,7 @@ class SelfServiceTest {
                 400 POST /auth/v1/roles/app/grants {'access':'read','type':'namespace','name':'shared'}
                 200 POST /auth/v1/roles/app/grants {'access':'read','type':'namespace','name':'shared','delegate':true}""");
         expect(lead, """
+                409 POST /auth/v1/tokens {'name':'app'}
                 200 POST /v3/auth/user/grant {'user':'billing','role':'app'}
                 200 POST /v3/auth/user/revoke {'name':'billing','role':'app'}""");
         expect(app, """

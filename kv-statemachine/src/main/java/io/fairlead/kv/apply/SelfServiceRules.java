@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -128,7 +129,17 @@ public final class SelfServiceRules {
                     "the administrators of " + String.join(", ", owners)
                             + " manage this role and could pass the grant on; allow that with --delegate (\"delegate\": true), or use another role");
         }
-        return change.get();
+        boolean isUnclaimed = !caller.isRoot()
+                && !isFixed
+                && (role.getUnclaimed() || (role.getKeyPermissionCount() == 0 && isInUse(role)));
+        return amend(grant.getRole(), change, changed -> changed.setUnclaimed(isUnclaimed));
+    }
+
+    private boolean isInUse(Role role) {
+        String name = role.getName().toStringUtf8();
+        return role.getGroupsCount() > 0
+                || accounts.users().stream()
+                        .anyMatch(user -> user.getRolesList().contains(name));
     }
 
     private void checkMayGrant(SetGrant grant, @Nullable Role role, Rights caller) {
@@ -191,16 +202,21 @@ public final class SelfServiceRules {
     private void requireManaged(String name, Rights caller) {
         require(caller.isAdministrator());
         if (!Delegation.manages(caller, accounts.role(name))) {
-            throw denied("you manage only the roles that have read and write grants in your namespaces ("
-                    + String.join(", ", caller.administered()) + ") and no others");
+            throw denied("you manage only the roles that were created for your namespaces ("
+                    + String.join(", ", caller.administered())
+                    + "), or to which root has granted only read and write access in them");
         }
     }
 
     private KvResult fixNamespaces(String name, List<String> namespaces, Supplier<KvResult> change) {
+        return amend(name, change, role -> role.clearNamespaces().addAllNamespaces(namespaces));
+    }
+
+    private KvResult amend(String name, Supplier<KvResult> change, UnaryOperator<Role.Builder> amendment) {
         KvResult result = change.get();
         Role role = accounts.role(name);
-        if (!result.isError() && role != null && role.getNamespacesCount() == 0) {
-            store.auth().put(role.toBuilder().addAllNamespaces(namespaces).build());
+        if (!result.isError() && role != null) {
+            store.auth().put(amendment.apply(role.toBuilder()).build());
         }
         return result;
     }

@@ -41,7 +41,11 @@ public final class Delegation {
                 .distinct()
                 .sorted()
                 .toList();
-        return all.contains("") || role.getName().toStringUtf8().equals(Accounts.ROOT) ? List.of() : all;
+        return all.contains("")
+                        || role.getUnclaimed()
+                        || role.getName().toStringUtf8().equals(Accounts.ROOT)
+                ? List.of()
+                : all;
     }
 
     /** Returns whether a caller may give a role to users, groups and tokens, take it from them, and delete it. */

@@ -110,6 +110,19 @@ class AccessCommandsTest {
     }
 
     @Test
+    void enabling_authentication_warns_if_root_cannot_sign_in() throws IOException {
+        try (TestMember open = new TestMember()) {
+            Map<String, String> endpoint = Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + open.port());
+            CommandRun.runKvctl(endpoint, "", "user", "add", "root", "--no-password");
+
+            CommandRun run = CommandRun.runKvctl(endpoint, "", "auth", "enable");
+
+            assertThat(run.err()).contains("root has no password and no API token");
+            assertThat(run.out()).isEqualTo("Authentication Enabled\n");
+        }
+    }
+
+    @Test
     void grants_are_added_listed_and_revoked() {
         teams.addRole("a/b+c");
 

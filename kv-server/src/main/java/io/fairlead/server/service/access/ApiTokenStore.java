@@ -115,6 +115,10 @@ public final class ApiTokenStore {
         if (!rights.isRoot()) {
             commands.requireSelfService("creating a token without the root role");
             Accounts accounts = commands.replica().accounts();
+            String namesake = (isPersonal ? ApiTokens.USER_PREFIX : personalPrefix(rights.user())) + token.name();
+            if (Delegation.managesToken(rights, accounts.user(namesake), accounts)) {
+                throw RefusedException.of(KvError.USER_EXISTS); // The caller could not tell the two apart.
+            }
             if (isPersonal) {
                 makePersonal(record, token, rights.user(), ApiTokens.findLongLived(caller.token(), accounts));
             } else {

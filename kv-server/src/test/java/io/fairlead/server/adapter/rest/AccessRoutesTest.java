@@ -200,7 +200,8 @@ class AccessRoutesTest {
         String[] token = createRoleAndTokenHeader("self", "read consul-key a/");
 
         assertThat(http.send("GET", "/auth/v1/self", "", token).json())
-                .hasToString(("{'user':'token:self','root':false,'anonymous':false,'roles':['self'],"
+                .hasToString(("{'user':'token:self','root':false,'hasPassword':false,'rootLacksCredentials':false,"
+                                + "'anonymous':false,'roles':['self'],'administers':[],"
                                 + "'readable':[{'key':'YS8=','rangeEnd':'YTA='}],'writable':[]}")
                         .replace('\'', '"'));
         assertThat(sendAsRoot("GET", "/auth/v1/self", "").body())
