@@ -98,11 +98,14 @@ export default function Access({ identity, namespaces }) {
     <${Card} title=${t('Roles')} more=${isAdministrator(identity) && html`${!identity.root && button(GrantPermission, t('Share with another role'))} ${button(NewRole, t('New role'))}`}>
       <${Roles} roles=${roles} managed=${managed} identity=${identity} ask=${ask} /><//>
     <${Card} title=${t('API tokens')} more=${(isAdministrator(identity) || !(identity.anonymous || identity.user.startsWith('token:'))) && button(CreateToken, t('New token'))}>
-      <${Table} headings=${[t('Name'), t('Role'), t('User'), t('Expires'), '']} items=${tokens} empty=${t('There are no API tokens.')}
-        row=${({ name, role, user, creator, expires, expired }) => html`<tr key=${name}>
+      <${Table} headings=${[t('Name'), t('Role'), t('User'), t('Last used'), t('Expires'), '']} items=${tokens} empty=${t('There are no API tokens.')}
+        row=${({ name, role, user, creator, lastUsed, expires, expired, expiresSoon }) => html`<tr key=${name}>
           <td class="first"><b>${name}</b></td><td>${role}</td><td>${creator ? t('created by {0}', creator) : user}</td>
-          <td>${expires ? moment(Date.parse(expires)) : t('never')} ${expired && html`<${Badge} kind="bad">${t('expired')}<//>`}</td>
-          <td class="actions">${remove(t('Revoke'), t('Revoke {0}?', name), t('Requests with this token will be rejected immediately.'),
+          <td>${lastUsed ? moment(Date.parse(lastUsed)) : t('no recorded use')}</td>
+          <td>${expires ? moment(Date.parse(expires)) : t('never')} ${expired && html`<${Badge} kind="bad">${t('expired')}<//>`}
+            ${expiresSoon && html`<${Badge} kind="some">${t('expires soon')}<//>`}</td>
+          <td class="actions">${remove(t('Revoke'), t('Revoke {0}?', name),
+            t('Requests with this token will be rejected immediately. Its leases, locks and instances with a TTL will end.'),
             () => request('DELETE', auth(['tokens', name])))}</td></tr>`} /><//>
     ${identity.root && html`<${Card} title=${t('Anonymous roles')} more=${button(SetAnonymousRole, t('Set anonymous role'))}>
       <${Table} headings=${[t('Protocol'), t('Role'), '']} items=${anonymous} empty=${t('There are no anonymous roles.')}
