@@ -40,6 +40,15 @@ clusterDomain: cluster.local
 auth: { secret: "", key: password }
 # A secret with the keys for {cipher} values.
 encryption: { secret: "", key: keys }
+# Single sign-on. Other --oidc-* flags can be set like any flag.
+oidc:
+  issuer: ""
+  clientId: ""
+  secret: "" # a secret with the client secret, mounted at /etc/fairlead/oidc
+  key: client-secret
+  caKey: "" # the key of the provider's CA in that secret, if it is a private CA
+  redirectUrl: ""
+  groupsClaim: ""
 
 # Scheduled backups. Each of the first three values enables them.
 backup:

@@ -14,7 +14,7 @@ function fail(why) {
 class User {
   /** `pictures` is a folder for screenshots, if they are wanted. */
   static async open(browser, address, pictures) {
-    const context = await browser.newContext({ locale: 'en-GB', viewport: { width: 1280, height: 800 } });
+    const context = await browser.newContext({ locale: 'en-GB', ignoreHTTPSErrors: true, viewport: { width: 1280, height: 800 } });
     const page = await context.newPage();
     page.setDefaultTimeout(Number(process.env.WAIT_MILLIS ?? WAIT_MILLIS));
     page.on('pageerror', (error) => fail(`the page fails: ${error.stack}`));

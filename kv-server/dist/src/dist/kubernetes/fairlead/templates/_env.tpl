@@ -39,6 +39,21 @@ ETCD_INITIAL_ROOT_PASSWORD_FILE: {{ print "/etc/fairlead/auth/" (.Values.auth.ke
 {{- if (.Values.encryption).secret }}
 ETCD_ENCRYPT_KEY_FILE: {{ print "/etc/fairlead/encryption/" (.Values.encryption.key | default "keys") | quote }}
 {{- end }}
+{{- with .Values.oidc }}
+{{- if and (or .issuer .clientId .secret .redirectUrl .groupsClaim) (not (and .issuer .clientId)) }}{{ fail "oidc needs both oidc.issuer and oidc.clientId" }}{{ end }}
+{{- if and .caKey (not .secret) }}{{ fail "oidc.caKey needs oidc.secret" }}{{ end }}
+{{- range $name, $value := dict "ISSUER" .issuer "CLIENT_ID" .clientId "REDIRECT_URL" .redirectUrl "GROUPS_CLAIM" .groupsClaim }}
+{{- if $value }}
+ETCD_OIDC_{{ $name }}: {{ quote $value }}
+{{- end }}
+{{- end }}
+{{- if .secret }}
+ETCD_OIDC_CLIENT_SECRET_FILE: {{ print "/etc/fairlead/oidc/" (.key | default "client-secret") | quote }}
+{{- end }}
+{{- if .caKey }}
+ETCD_OIDC_CA_FILE: {{ print "/etc/fairlead/oidc/" .caKey | quote }}
+{{- end }}
+{{- end }}
 {{- with .Values.backup }}
 {{- if and .claim .size }}{{ fail "backup.claim and backup.size are both set: choose one" }}{{ end }}
 {{- if and .className (not .size) }}{{ fail "backup.className needs backup.size" }}{{ end }}

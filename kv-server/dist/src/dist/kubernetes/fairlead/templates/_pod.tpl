@@ -4,7 +4,7 @@
 {{- $restore := .Values.restore | default dict }}
 {{- /* A pod that has one claim as two volumes does not start. */}}
 {{- $sharesClaim := eq (toString $backup.claim) (toString $restore.claim) }}
-{{- $secrets := dict "clients" .Values.tls.clients "peers" .Values.tls.peers "auth" (.Values.auth).secret "encryption" (.Values.encryption).secret }}
+{{- $secrets := dict "clients" .Values.tls.clients "peers" .Values.tls.peers "auth" (.Values.auth).secret "encryption" (.Values.encryption).secret "oidc" (.Values.oidc).secret }}
 {{- $zones := .Values.zoneSpread | default "preferred" }}
 {{- $delay := hasKey .Values "preStopSeconds" | ternary .Values.preStopSeconds 5 | int -}}
 metadata:

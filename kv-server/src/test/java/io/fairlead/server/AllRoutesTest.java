@@ -51,6 +51,11 @@ class AllRoutesTest {
             "/readiness", // Readiness probes have no credentials.
             "/ns/operator/metrics", // Nacos clients check the server's health here before they authenticate.
             "/actuator/health",
+            "/auth/v1/oidc",
+            "/auth/v1/oidc/start",
+            "/auth/v1/oidc/finish",
+            "/auth/v1/oidc/device",
+            "/auth/v1/oidc/device/poll",
             "/auth/v1/session", // Signs in, or says why a session has ended.
             "/v1/cs/health",
             "/admin/core/state",

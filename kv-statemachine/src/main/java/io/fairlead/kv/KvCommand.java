@@ -105,7 +105,7 @@ public final class KvCommand {
         TOKEN_USES(50, TokenUsesRequest.parser()),
         /** A {@code LeaseHoldersRequest}: changes the API tokens that hold a lease, or ends the lease with them. */
         LEASE_HOLDERS(51, LeaseHoldersRequest.parser()),
-        /** A {@code SessionRequest}: starts, changes or ends sign-in sessions. */
+        /** A {@code SessionRequest}: starts or ends sign-in sessions. */
         SESSION(45, SessionRequest.parser());
 
         private static final Kind[] ALL = values();

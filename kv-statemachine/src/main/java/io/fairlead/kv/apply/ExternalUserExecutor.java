@@ -37,7 +37,7 @@ record ExternalUserExecutor(StoreWriter store, AuthExecutor auth) {
         return true;
     }
 
-    /** Returns whether the user's roles have changed. Nothing else needs a new auth revision, which invalidates all JWTs. */
+    /** Returns whether the user's roles have changed, which needs a new auth revision. */
     boolean confirm(ConfirmExternal request) {
         requireFeature();
         Accounts accounts = store.auth().accounts();

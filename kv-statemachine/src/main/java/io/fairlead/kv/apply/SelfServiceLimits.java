@@ -8,6 +8,7 @@ import io.fairlead.kv.auth.Delegation;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.limit.DefaultLimit;
 import io.fairlead.kv.limit.Limit.Kind;
+import io.fairlead.kv.proto.MapGroup;
 import io.fairlead.kv.proto.Permission;
 import io.fairlead.kv.proto.SetGrant;
 import io.fairlead.kv.proto.User;
@@ -24,6 +25,7 @@ record SelfServiceLimits(StoreWriter store) {
     private static final int TOKENS_PER_USER = 50;
     private static final int TOKENS_PER_TEAM = 1000;
     private static final int ROLES_PER_TEAM = 200;
+    private static final int MAPPINGS_PER_TEAM = 200;
     private static final int GRANT_BYTES_PER_NAMESPACE = 256 << 10;
 
     private Accounts accounts() {
@@ -65,6 +67,19 @@ record SelfServiceLimits(StoreWriter store) {
                     (long) TOKENS_PER_TEAM * caller.administered().size(),
                     "tokens in your namespaces, including expired ones; revoke one");
         }
+    }
+
+    void checkMapping(MapGroup mapping, Rights caller) {
+        long others = accounts().roles().stream()
+                .filter(role -> Delegation.manages(caller, role))
+                .flatMap(role -> role.getGroupsList().stream()
+                        .filter(group ->
+                                !role.getName().equals(mapping.getRoleBytes()) || !group.equals(mapping.getGroup())))
+                .count();
+        check(
+                others + 1,
+                (long) MAPPINGS_PER_TEAM * caller.administered().size(),
+                "group mappings in your namespaces; remove one");
     }
 
     void checkGrant(SetGrant grant, String namespace) {

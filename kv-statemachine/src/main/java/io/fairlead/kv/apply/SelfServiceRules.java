@@ -10,6 +10,7 @@ import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.ApiToken;
 import io.fairlead.kv.proto.ChangeAccessRequest;
 import io.fairlead.kv.proto.ChangeAuthRequest;
+import io.fairlead.kv.proto.MapGroup;
 import io.fairlead.kv.proto.Role;
 import io.fairlead.kv.proto.SetGrant;
 import io.fairlead.kv.proto.User;
@@ -61,7 +62,8 @@ public final class SelfServiceRules {
     /** Like {@link #execute(ChangeAuthRequest, String)}. */
     public KvResult execute(ChangeAccessRequest request, String user) {
         return execute(user, caller -> {
-            Supplier<KvResult> change = () -> executor.execute(request, !caller.isRoot());
+            Supplier<KvResult> change =
+                    () -> executor.execute(request, !caller.isRoot() || request.hasConfirmExternal());
             if (request.hasSetGrant()) {
                 return setGrant(request.getSetGrant(), caller, change);
             }
@@ -70,7 +72,9 @@ public final class SelfServiceRules {
                 return change.get();
             }
 
-            return createToken(request.getPutUser(), caller, change);
+            return request.hasMapGroup()
+                    ? mapGroup(request.getMapGroup(), caller, change)
+                    : createToken(request.getPutUser(), caller, change);
         });
     }
 
@@ -191,6 +195,15 @@ public final class SelfServiceRules {
         limits.checkNewToken(record, caller);
         limits.checkReserve();
         return change.get();
+    }
+
+    private KvResult mapGroup(MapGroup mapping, Rights caller, Supplier<KvResult> change) {
+        requireManaged(mapping.getRole(), caller);
+        if (mapping.getRemove()) {
+            return change.get();
+        }
+        limits.checkMapping(mapping, caller);
+        return giveOut(mapping.getRole(), caller, change);
     }
 
     private KvResult giveOut(String role, Rights caller, Supplier<KvResult> change) {

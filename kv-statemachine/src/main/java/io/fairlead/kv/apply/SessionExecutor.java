@@ -5,7 +5,6 @@ import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.proto.ApiToken;
-import io.fairlead.kv.proto.Session;
 import io.fairlead.kv.proto.Session.EndReason;
 import io.fairlead.kv.proto.SessionRequest;
 import io.fairlead.kv.proto.User;
@@ -15,7 +14,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -44,7 +42,6 @@ public final class SessionExecutor {
         return switch (request.getChangeCase()) {
             case OPEN -> open(request.getOpen().getRecord(), request.getOpen().getPasswordHash());
             case END -> end(request.getUser(), request.getHash(), request.getEnd());
-            case REPLACE_PROVIDER_DATA -> replace(request.getHash(), request.getReplaceProviderData());
             case CHANGE_NOT_SET -> KvResult.failed(KvError.MALFORMED_COMMAND);
         };
     }
@@ -100,20 +97,6 @@ public final class SessionExecutor {
                 token -> token.getUser().equals(user)
                         && (hash.isEmpty() || token.getHash().equals(hash)),
                 reason);
-        return success();
-    }
-
-    private KvResult replace(ByteString hash, SessionRequest.ReplaceProviderData change) {
-        User record = Objects.requireNonNullElse(accounts.apiToken(hash), User.getDefaultInstance());
-        Session session = record.getApiToken().getSession();
-        if (!record.getApiToken().hasSession()
-                || session.getEndReason() != EndReason.NOT_ENDED
-                || !session.getProviderData().equals(change.getExpected())) {
-            return KvResult.failed(KvError.INVALID_AUTH_TOKEN);
-        }
-        User.Builder changed = record.toBuilder();
-        changed.getApiTokenBuilder().getSessionBuilder().setProviderData(change.getData());
-        table.putSession(changed.build());
         return success();
     }
 

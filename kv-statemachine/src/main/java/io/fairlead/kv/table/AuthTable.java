@@ -117,8 +117,7 @@ public final class AuthTable {
                 ended.getApiTokenBuilder()
                         .setExpiresMillis(1)
                         .getSessionBuilder()
-                        .setEndReason(reason)
-                        .clearProviderData();
+                        .setEndReason(reason);
                 putSession(ended.build());
             }
         }

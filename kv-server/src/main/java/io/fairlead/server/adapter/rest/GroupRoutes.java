@@ -44,7 +44,8 @@ final class GroupRoutes {
 
     /** The store checks the permission again; this check comes before the request is parsed. */
     private WebHandler authorized(WebHandler handler) {
-        return request -> replica.require(request.caller(), Need.ROOT).thenCompose(allowed -> handler.handle(request));
+        return request ->
+                replica.require(request.caller(), Need.ADMINISTRATOR).thenCompose(allowed -> handler.handle(request));
     }
 
     private CompletionStage<WebResponse> list(WebRequest request) {

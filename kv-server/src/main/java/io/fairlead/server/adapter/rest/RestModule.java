@@ -18,8 +18,10 @@ import io.fairlead.server.service.environment.DocumentTransfer;
 import io.fairlead.server.service.environment.NamespaceStore;
 import io.fairlead.server.service.release.ReleaseService;
 import io.fairlead.server.service.review.ChangeRequests;
+import io.fairlead.server.service.sso.SsoOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The native HTTP API: registry, configuration, releases, cluster status, and its OpenAPI description. */
 public final class RestModule implements AdapterModule {
@@ -41,12 +43,15 @@ public final class RestModule implements AdapterModule {
 
     @Override
     public List<Option> options() {
-        return List.of(
-                TrustedProxiesOption.OPTION,
-                MAX_STALENESS,
-                TOKEN_MAX_STALENESS,
-                SessionRoutes.TTL,
-                SessionCookie.DOMAIN);
+        return Stream.concat(
+                        Stream.of(
+                                TrustedProxiesOption.OPTION,
+                                MAX_STALENESS,
+                                TOKEN_MAX_STALENESS,
+                                SessionRoutes.TTL,
+                                SessionCookie.DOMAIN),
+                        Stream.of(SsoOption.values()))
+                .toList();
     }
 
     @Override
@@ -57,6 +62,7 @@ public final class RestModule implements AdapterModule {
         if (!tokenAge.isZero() && tokenAge.toSeconds() < 3) {
             problems.add("--api-token-max-staleness must be at least 3s, or 0 for no limit");
         }
+        SsoOption.validate(values, problems);
     }
 
     @Override
@@ -122,6 +128,7 @@ public final class RestModule implements AdapterModule {
                 .addTo(routes);
         SessionRoutes sessionRoutes = new SessionRoutes(context);
         sessionRoutes.addTo(routes);
+        new OidcRoutes(context, sessionRoutes).addTo(routes);
         OpenApiRoutes.addTo(routes);
     }
 }

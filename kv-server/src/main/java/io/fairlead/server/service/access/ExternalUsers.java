@@ -2,6 +2,7 @@ package io.fairlead.server.service.access;
 
 import io.fairlead.kv.Feature;
 import io.fairlead.kv.auth.Accounts;
+import io.fairlead.kv.auth.Delegation;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.ChangeAccessRequest;
 import io.fairlead.kv.proto.ConfirmExternal;
@@ -109,12 +110,13 @@ public final class ExternalUsers {
         return change(caller, ChangeAccessRequest.newBuilder().setMapGroup(request));
     }
 
-    /** Lists the mappings by role. */
+    /** Lists the mappings of the roles that the caller manages. */
     public CompletionStage<List<Mapping>> mappings(Caller caller) {
         return commands.read(
                 caller,
-                Need.ROOT,
+                Need.ADMINISTRATOR,
                 accounts -> accounts.roles().stream()
+                        .filter(role -> Delegation.manages(replica.rights(caller), role))
                         .flatMap(role -> role.getGroupsList().stream()
                                 .map(group -> new Mapping(group, role.getName().toStringUtf8())))
                         .toList());

@@ -52,10 +52,8 @@ public final class Sessions {
      * @param value the secret of the session, from {@link ApiTokens#generate}
      * @return a stage with the record of the session
      */
-    public CompletionStage<User> open(Caller caller, String user, String value, ByteString providerData) {
-        ApiToken.Builder token = newToken(caller, user, value);
-        token.getSessionBuilder().setProviderData(providerData);
-        return store(token, ByteString.EMPTY);
+    public CompletionStage<User> open(Caller caller, String user, String value) {
+        return store(newToken(caller, user, value), ByteString.EMPTY);
     }
 
     /** Starts a session for the record of a user or an API token, as it was when its secret was verified. */
@@ -111,19 +109,6 @@ public final class Sessions {
     public CompletionStage<?> endAll(Caller caller, String user, EndReason reason) {
         return write(caller, SessionRequest.newBuilder().setUser(user).setEnd(reason))
                 .thenApply(RefusedException::throwIfError);
-    }
-
-    /** Replaces the provider data. Completes with false if it is no longer that of {@code session}, or the session has ended. */
-    public CompletionStage<Boolean> replaceProviderData(User session, ByteString data) {
-        return write(
-                        Caller.SERVER,
-                        about(session)
-                                .setReplaceProviderData(SessionRequest.ReplaceProviderData.newBuilder()
-                                        .setExpected(session.getApiToken()
-                                                .getSession()
-                                                .getProviderData())
-                                        .setData(data)))
-                .thenApply(result -> !result.isError());
     }
 
     /** Lists the active sessions of a user, oldest first. The caller needs the root role. */

@@ -52,7 +52,7 @@ final class IdTokens {
         try {
             keys = new Keys(JWKSet.parse(http.get(provider.getJWKSetURI())), System.nanoTime());
         } catch (ParseException e) {
-            throw new WebException(502, "the identity provider's keys are invalid: " + e.getMessage());
+            throw ProviderHttp.failure("the identity provider's keys are invalid: " + e.getMessage());
         }
         cached = keys;
         return validateWith(keys, provider, client, token, nonce);

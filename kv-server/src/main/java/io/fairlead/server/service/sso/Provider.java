@@ -69,8 +69,7 @@ final class Provider {
         URI uri = URI.create(issuer().replaceFirst("/$", "") + "/.well-known/openid-configuration");
         OIDCProviderMetadata found = parse(() -> OIDCProviderMetadata.parse(http.get(uri)));
         if (!found.getIssuer().getValue().equals(issuer())) {
-            throw new WebException(
-                    502,
+            throw ProviderHttp.failure(
                     "the identity provider's issuer is " + found.getIssuer() + ", but --oidc-issuer is " + issuer());
         }
         requireSecure(found.getTokenEndpointURI(), "token_endpoint");
@@ -136,8 +135,7 @@ final class Provider {
         if (!clientId(Flow.DEVICE).equals(clientId(Flow.BROWSER))
                 && !metadata().getSubjectTypes().contains(SubjectType.PUBLIC)) {
             // One person would become two users, who could approve each other's change requests.
-            throw new WebException(
-                    502,
+            throw ProviderHttp.failure(
                     "the identity provider has different subjects for each client: set --oidc-device-client-id to the value of --oidc-client-id");
         }
         // Some providers need the client ID in the form even if the header has it.
@@ -196,7 +194,7 @@ final class Provider {
         if (tokens.getIDToken() != null) {
             values.putAll(idTokens.validate(metadata(), clientId(flow), tokens.getIDToken(), nonce));
         } else if (subject == null || userInfoUrl == null) {
-            throw new WebException(502, "the identity provider sent no ID token");
+            throw ProviderHttp.failure("the identity provider sent no ID token");
         }
         String expected = subject == null ? String.valueOf(values.get("sub")) : subject;
         requireSubject(expected, values.getOrDefault("sub", expected));
@@ -218,8 +216,8 @@ final class Provider {
     private Map<String, Object> userInfo(URI endpoint, OIDCTokens tokens) {
         HTTPResponse response = http.send(new UserInfoRequest(endpoint, tokens.getAccessToken()).toHTTPRequest());
         if (!response.indicatesSuccess()) {
-            throw new WebException(
-                    502, "the identity provider's UserInfo endpoint returned status " + response.getStatusCode());
+            throw ProviderHttp.failure(
+                    "the identity provider's UserInfo endpoint returned status " + response.getStatusCode());
         }
         return parse(response::getBodyAsJSONObject);
     }
@@ -267,7 +265,7 @@ final class Provider {
 
     private static URI requireSecure(@Nullable URI endpoint, String name) {
         if (endpoint == null || !SsoOption.isSecure(endpoint.toString())) {
-            throw new WebException(502, "the identity provider has no " + name + " with https");
+            throw ProviderHttp.failure("the identity provider has no " + name + " with https");
         }
         return endpoint;
     }
@@ -288,7 +286,7 @@ final class Provider {
         try {
             return parser.parse();
         } catch (ParseException e) {
-            throw new WebException(502, "the identity provider's response is invalid: " + e.getMessage());
+            throw ProviderHttp.failure("the identity provider's response is invalid: " + e.getMessage());
         }
     }
 }

@@ -99,6 +99,11 @@ final class ProviderHttp {
     }
 
     private static WebException unavailable(URI uri, String cause) {
-        return new WebException(502, "the identity provider is unavailable at " + uri + ": " + cause);
+        return failure("the identity provider is unavailable at " + uri + ": " + cause);
+    }
+
+    /** The status is not 5xx, for which clients and load balancers would blame this member and try the others. */
+    static WebException failure(String message) {
+        return new WebException(424, message);
     }
 }

@@ -110,6 +110,11 @@ export function CreateToken({ identity, users, roles, onChanged, onClose }) {
       <${Choice} label=${t('Expires')} name="ttl" options=${[...[90, 7, 30, 365].map((days) => [`${days}d`, t('after {0} days', days)]), ['', t('never')]]} /><//>`;
 }
 
+export const MapGroup = ({ roles, ...form }) => html`<${Form} ...${form} title=${t('Map group')} action=${t('Map group')}
+  run=${({ group, role }) => request('POST', auth(['groups']), { body: JSON.stringify({ group, role }) })}>
+  <${Field} label=${t('Group')} name="group" required hint=${t('Exactly as the identity provider names it.')} />
+  <${Choice} label=${t('Role')} name="role" required options=${optionsOf(roles)} /><//>`;
+
 export const SetAnonymousRole = ({ roles, ...form }) => html`<${Form} ...${form} title=${t('Set anonymous role')} action=${t('Save')}
   run=${({ protocol, role }) => request('PUT', auth(['anonymous', protocol]), { body: JSON.stringify({ role }) })}>
   <p>${t('Clients of this protocol that send no credentials get the permissions of this role.')}</p>

@@ -5,6 +5,7 @@ import { grantedNamespaces, loadIdentity } from './identity.js';
 import { Choice, Dialog, Failure, NamespaceLabels, sortedBy, useData, useEvery } from './parts.js';
 import { chooseNamespace, here, link, onNavigation } from './route.js';
 import { SignIn, SignOut } from './sign-in.js';
+import { resumeSingleSignOn } from './sso.js';
 import { Banner, useClusterState } from './status.js';
 import { language, languages, setLanguage, t } from './text.js';
 
@@ -112,7 +113,7 @@ function Frame() {
   useEvery(SESSION_PERIOD_MILLIS, () => (asksForName || identity?.user) && checkSession());
   // The pages stay while the user signs in again, so an expired token loses no unsaved text.
   return html`
-    ${asksForName && html`<${SignIn} reason=${endReason ?? earlierEndReason()} onDone=${() => enter(false)}
+    ${asksForName && html`<${SignIn} keepsPage=${identity && !identity.anonymous} reason=${endReason ?? earlierEndReason()} onDone=${() => enter(false)}
       onSkip=${identity?.anonymous && !problem && (() => enter(true))} />`}
     ${identity
       ? html`<${Pages} key=${identity.user} place=${place} identity=${identity} isActive=${!asksForName} onSignIn=${() => setGuest(false)} />`
@@ -121,5 +122,6 @@ function Frame() {
       onClose=${() => setLeaving()}><p>${t('Your changes are lost if you leave this page.')}</p><//>`}`;
 }
 
+await resumeSingleSignOn();
 render(html`<${Frame} />`, document.getElementById('app'));
 document.documentElement.lang = language();

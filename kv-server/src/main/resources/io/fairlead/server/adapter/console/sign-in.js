@@ -2,6 +2,7 @@
 import { html, useEffect, useState } from 'htm/preact';
 import { signIn, signOut } from './api.js';
 import { Dialog, Failure, Field } from './parts.js';
+import { SingleSignOn } from './sso.js';
 import { t } from './text.js';
 
 const END_REASONS = {
@@ -19,7 +20,7 @@ const END_REASONS = {
 };
 
 /** `onSkip` is set if callers without credentials have a role. */
-export function SignIn({ reason, onDone, onSkip }) {
+export function SignIn({ reason, keepsPage, onDone, onSkip }) {
   const [problem, setProblem] = useState();
   // A dialog of the hidden page would block all input.
   useEffect(() => document.querySelectorAll('dialog[open]').forEach((dialog) => dialog.close()), []);
@@ -37,6 +38,7 @@ export function SignIn({ reason, onDone, onSkip }) {
     <img src="./icon.svg" alt="" width="40" height="40" />
     <h1>Fairlead</h1>
     ${END_REASONS[reason] && html`<p class="notice some" role="status">${END_REASONS[reason]()}</p>`}
+    <${SingleSignOn} keepsPage=${keepsPage} />
     <${Field} label=${t('Name')} name="name" autocomplete="username" autofocus />
     <${Field} label=${t('Password')} name="password" type="password" autocomplete="current-password"
       hint=${t('You can enter an API token as the password, and leave the name empty.')} />

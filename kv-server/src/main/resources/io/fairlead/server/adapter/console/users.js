@@ -1,6 +1,6 @@
 // Users, roles and their grants, API tokens and anonymous roles.
 import { html, useState } from 'htm/preact';
-import { ChangeOwnPassword, Confirm, CreateToken, GrantPermission, GrantRole, NewRole, NewUser, SetAnonymousRole, SetPassword, SwitchAuthentication, auth } from './access-changes.js';
+import { ChangeOwnPassword, Confirm, CreateToken, GrantPermission, GrantRole, MapGroup, NewRole, NewUser, SetAnonymousRole, SetPassword, SwitchAuthentication, auth } from './access-changes.js';
 import { base64, bytesOf, endOf, etcd, json, request } from './api.js';
 import { Badge, Card, Failure, Table, useData } from './parts.js';
 import { moment, t } from './text.js';
@@ -13,21 +13,24 @@ const isAdministrator = ({ root, administers }) => root || administers.length > 
 
 /** The server limits each list to what the user manages. */
 async function loadAccess(identity) {
-  const [{ enabled = false }, { users = [] }, { roles = [] }, { tokens = [] }, { roles: anonymous = {} }] = await Promise.all([
+  const [{ enabled = false }, { users = [] }, { roles = [] }, { tokens = [] }, { roles: anonymous = {} }, { mappings = [] }, { users: people = [] }] = await Promise.all([
     identity.root ? etcd('auth/status') : { enabled: true },
     isAdministrator(identity) ? etcd('auth/user/list') : {},
     isAdministrator(identity) ? etcd('auth/role/list') : identity,
     identity.anonymous ? {} : json('GET', auth(['tokens'])),
-    identity.root ? json('GET', auth(['anonymous'])) : {}]);
+    identity.root ? json('GET', auth(['anonymous'])) : {},
+    isAdministrator(identity) ? json('GET', auth(['groups'])) : {},
+    identity.root ? json('GET', auth(['external-users'])) : {}]);
   // The etcd API lists tokens and anonymous roles as users.
   const others = new Set([...tokens.map(({ name }) => `token:${name}`), ...Object.keys(anonymous).map((name) => `anonymous:${name}`)]);
   return {
     isEnabled: enabled,
     users: await Promise.all(users.filter((name) => !others.has(name) && (identity.root || !name.startsWith('anonymous:')))
-      .map(async (name) => ({ name, roles: (await etcd('auth/user/get', { name })).roles ?? [] }))),
+      .map(async (name) => ({ name, person: people.find((one) => one.name === name), roles: (await etcd('auth/user/get', { name })).roles ?? [] }))),
     roles: await withGrants(roles),
     tokens,
     anonymous: Object.entries(anonymous),
+    mappings,
   };
 }
 
@@ -87,16 +90,22 @@ export default function Access({ identity, namespaces }) {
     <${Failure} problem=${problem} />
     ${identity.administers.length > 0 && html`<p class="summary">${t('You administer these namespaces: {0}.', identity.administers.join(', '))}</p>`}
     ${isAdministrator(identity) && html`<${Card} title=${t('Users')} more=${identity.root ? button(NewUser, t('New user')) : button(GrantRole, t('Add a user to a role'))}>
-      <${Table} headings=${[t('User'), t('Roles'), '']} items=${users} empty=${t('There are no users.')} row=${({ name, roles: own }) => html`<tr key=${name}>
+      <${Table} headings=${[t('User'), t('Roles'), '']} items=${users} empty=${t('There are no users.')} row=${({ name, person, roles: own }) => html`<tr key=${name}>
         <td class="first"><b>${name}</b></td>
         <td>${own.map((role) => html`<span class="chip">${role}${(identity.root || managed.includes(role)) && html`<${Revoke} name=${role} onClick=${ask(Confirm,
-          { title: t('Revoke {0} from {1}?', role, name), action: t('Revoke'), run: () => etcd('auth/user/revoke', { name, role }) })} />`}</span>`)}</td>
+          { title: t('Revoke {0} from {1}?', role, name), action: t('Revoke'), run: () => etcd('auth/user/revoke', { name, role }) })} />`}</span>`)}
+          ${person?.roles.filter((role) => !own.includes(role)).map((role) => html`<span class="chip">${t('{0} (from a group)', role)}</span>`)}</td>
         <td class="actions"><button onClick=${ask(GrantRole, { name })}>${t('Grant role')}</button>
-          ${identity.root && html`<button onClick=${ask(SetPassword, { name })}>${t('Change password')}</button>`}
+          ${identity.root && !person && html`<button onClick=${ask(SetPassword, { name })}>${t('Change password')}</button>`}
           ${identity.root && !(isEnabled && name === 'root') && remove(t('Delete'), t('Delete {0}?', name), t('The tokens of this user become invalid immediately.'),
             () => etcd('auth/user/delete', { name }))}</td></tr>`} /><//>`}
     <${Card} title=${t('Roles')} more=${isAdministrator(identity) && html`${!identity.root && button(GrantPermission, t('Share with another role'))} ${button(NewRole, t('New role'))}`}>
       <${Roles} roles=${roles} managed=${managed} identity=${identity} ask=${ask} /><//>
+    ${isAdministrator(identity) && html`<${Card} title=${t('Single sign-on groups')} more=${button(MapGroup, t('Map group'))}>
+      <${Table} headings=${[t('Group'), t('Role'), '']} items=${data.mappings} empty=${t('No group has a role.')}
+        row=${({ group, role }) => html`<tr><td class="first"><b>${group}</b></td><td>${role}</td>
+          <td class="actions">${remove(t('Remove'), t('Revoke {0} from {1}?', role, group), t('This also applies to people who are signed in.'),
+            () => request('DELETE', auth(['groups'], { group, role })))}</td></tr>`} /><//>`}
     <${Card} title=${t('API tokens')} more=${(isAdministrator(identity) || !(identity.anonymous || identity.user.startsWith('token:'))) && button(CreateToken, t('New token'))}>
       <${Table} headings=${[t('Name'), t('Role'), t('User'), t('Last used'), t('Expires'), '']} items=${tokens} empty=${t('There are no API tokens.')}
         row=${({ name, role, user, creator, lastUsed, expires, expired, expiresSoon }) => html`<tr key=${name}>

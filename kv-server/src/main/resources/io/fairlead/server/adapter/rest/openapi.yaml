@@ -2344,6 +2344,79 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/ExternalUsers'}}}
         default:
           $ref: '#/components/responses/Problem'
+  /auth/v1/oidc:
+    get:
+      tags: [Access control]
+      summary: Check whether single sign-on is configured
+      operationId: getSsoSettings
+      responses:
+        '200':
+          description: The settings.
+          content: {application/json: {schema: {$ref: '#/components/schemas/SsoSettings'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+  /auth/v1/oidc/start:
+    post:
+      tags: [Access control]
+      summary: Start the console's single sign-on
+      operationId: startSso
+      description: >-
+        Needs no credentials. Status 424 means that the identity provider has failed.
+      requestBody:
+        required: true
+        description: The attempt, without `response`.
+        content: {application/json: {schema: {$ref: '#/components/schemas/SsoAttempt'}}}
+      responses:
+        '200':
+          description: Where the browser signs in.
+          content: {application/json: {schema: {$ref: '#/components/schemas/SsoRedirect'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+  /auth/v1/oidc/finish:
+    post:
+      tags: [Access control]
+      summary: Finish the console's single sign-on
+      operationId: finishSso
+      requestBody:
+        required: true
+        description: The attempt, with `response`.
+        content: {application/json: {schema: {$ref: '#/components/schemas/SsoAttempt'}}}
+      responses:
+        '200':
+          description: The new session.
+          content: {application/json: {schema: {$ref: '#/components/schemas/SignInSession'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+  /auth/v1/oidc/device:
+    post:
+      tags: [Access control]
+      summary: Start single sign-on for a device
+      operationId: startDeviceLogin
+      description: >-
+        Needs no credentials. Status 424 means that the identity provider has failed.
+      responses:
+        '200':
+          description: What to show to the person.
+          content: {application/json: {schema: {$ref: '#/components/schemas/DevicePrompt'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+  /auth/v1/oidc/device/poll:
+    post:
+      tags: [Access control]
+      summary: Check whether a device was approved
+      operationId: pollDeviceLogin
+      description: >-
+        Repeat it while `state` is `authorization_pending`. After `slow_down`, add 5 seconds to the interval.
+      requestBody:
+        required: true
+        description: The device code.
+        content: {application/json: {schema: {$ref: '#/components/schemas/DevicePoll'}}}
+      responses:
+        '200':
+          description: The new session, or only a state.
+          content: {application/json: {schema: {$ref: '#/components/schemas/SignInSession'}}}
+        default:
+          $ref: '#/components/responses/Problem'
 components:
   securitySchemes:
     bearer:
@@ -4680,6 +4753,43 @@ components:
           description: Oldest first.
           items:
             $ref: '#/components/schemas/SignInSession'
+    SsoSettings:
+      type: object
+      description: The single sign-on settings of a member.
+      required: [enabled, redirectUrl]
+      properties:
+        enabled: {type: boolean, description: "Whether a provider is configured."}
+        redirectUrl: {type: string, description: "The value of `--oidc-redirect-url`."}
+    SsoAttempt:
+      type: object
+      description: One sign-in of a browser tab.
+      required: [secret, consoleUrl]
+      properties:
+        secret: {type: string, description: "At least 32 random characters that only the tab knows."}
+        consoleUrl: {type: string, description: "The console's URL."}
+        response: {type: string, description: "The query with which the provider returned the browser."}
+    SsoRedirect:
+      type: object
+      description: An authorization request.
+      required: [url]
+      properties:
+        url: {type: string, description: "Its URL at the provider."}
+    DevicePrompt:
+      type: object
+      description: A started device flow.
+      required: [deviceCode, userCode, url, expiresSeconds, intervalSeconds]
+      properties:
+        deviceCode: {type: string, description: "The secret for polling."}
+        userCode: {type: string, description: "The code that the person confirms."}
+        url: {type: string, description: "The page that the person opens."}
+        expiresSeconds: {type: integer, description: "The lifetime of the codes."}
+        intervalSeconds: {type: integer, description: "The time between polls."}
+    DevicePoll:
+      type: object
+      description: A poll of the device flow.
+      required: [deviceCode]
+      properties:
+        deviceCode: {type: string, description: "The code from the start of the flow."}
     AnonymousRoles:
       type: object
       description: The roles of callers without credentials.

@@ -123,6 +123,11 @@ class OpenApiResponsesTest {
             200 listGroupMappings
             204 unmapGroup?group=g&role=1
             200 listExternalUsers
+            200 getSsoSettings
+            409 startSso
+            409 finishSso
+            409 startDeviceLogin
+            409 pollDeviceLogin
             204 removeAnonymousRole
             200 getApiDescription
             204 changePassword {'currentPassword':'root','password':'root'}

@@ -38,9 +38,12 @@ public final class LoginCommands {
             description =
                     "Signs in, and saves the session in ~/.config/fairlead/sessions. Later commands for this cluster"
                             + " use it unless --user or --token is set.",
-            footer = {"  kvctl login alice", "  kvctl login alice < password.txt"})
+            footer = {"  kvctl login", "  kvctl login alice", "  kvctl login alice < password.txt"})
     public final class Login implements Runnable {
-        @Parameters(arity = "0..1", paramLabel = "NAME", description = "The user to sign in as, with a password.")
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "NAME",
+                description = "The user to sign in as, with a password. Omit it for single sign-on.")
         @Nullable String name;
 
         @Override
@@ -74,7 +77,7 @@ public final class LoginCommands {
     private JsonNode signIn(ClusterClient.Config given, HttpApiClient http) {
         ClusterClient.Credentials user = given.user();
         if (user == null && given.apiToken() == null) {
-            throw new CommandException(CommandException.BAD_ARGUMENTS, "name the user: kvctl login NAME");
+            return DeviceLogin.signIn(http, context.terminal());
         }
         return http.send(
                 "POST",
