@@ -247,6 +247,7 @@ final class CommandDispatcher {
             throw new UnsupportedFeatureException("cluster feature level " + Integer.toUnsignedString(level));
         }
         store.featureLevel().raise(level);
+        store.limits().startCountingNamespaces(store.mvccWriter());
         return KvResult.of(store.mvccWriter().revision());
     }
 

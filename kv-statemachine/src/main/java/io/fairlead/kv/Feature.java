@@ -97,6 +97,8 @@ public enum Feature {
     SINGLE_SIGN_ON(3),
     /** API tokens record their last use, and their leases end with them. At lower levels, the leases expire. */
     TOKEN_TRACKING(3),
+    /** Namespaces have quotas and a stored usage, and some leases are reserved for registrations. */
+    NAMESPACE_QUOTAS(3),
     /** Enables {@link KvCommand.Kind#SESSION}. At lower levels, each tab of the console keeps a login token. */
     SESSIONS(3),
     /** An API token can have a namespace and group, and ZooKeeper clients get a chroot for each. */

@@ -6,6 +6,7 @@ import io.fairlead.kv.apply.ComparisonExecutor;
 import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.limit.Limits;
+import io.fairlead.kv.limit.NamespaceUsage;
 import io.fairlead.kv.limit.ProposalCheck;
 import io.fairlead.kv.mvcc.ChangeReader;
 import io.fairlead.kv.mvcc.Compactor;
@@ -36,12 +37,15 @@ import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.rocks.SnapshotManifest;
 import io.fairlead.kv.table.LeaseReader;
 import io.fairlead.kv.table.NamedMembers;
+import io.fairlead.kv.table.NamespaceUsageTable;
 import io.fairlead.kv.table.RaisedAlarms;
 import io.fairlead.kv.table.TableHash;
 import io.fairlead.kv.txn.Txns;
 import io.fairlead.kv.wire.ProtoWriter;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -563,6 +567,26 @@ public final class KvStore {
         StoredVersion found = new StoredVersion();
         return withKeySpace(
                 keys -> keys.get(key.toByteArray(), 0, true, found) ? (long) key.size() + found.valueLength() : 0L);
+    }
+
+    /** Returns what a namespace stores; nothing below feature level 3. It can be slightly ahead of what reads see. */
+    public NamespaceUsage namespaceUsage(String namespace) {
+        return withCurrentView(view -> NamespaceUsageTable.read(view.database(), namespace));
+    }
+
+    /** Returns up to {@code max} matching namespaces, sorted, that have a quota or a usage. Those with a quota are preferred. */
+    public List<String> namespaces(Predicate<String> filter, int max) {
+        Set<String> names = new TreeSet<>();
+        limits.quotas().keySet().stream().filter(filter).sorted().limit(max).forEach(names::add);
+        return withCurrentView(view -> {
+            NamespaceUsageTable.scan(view.database(), name -> {
+                if (names.size() < max && filter.test(name)) {
+                    names.add(name);
+                }
+                return names.size() < max;
+            });
+            return List.copyOf(names);
+        });
     }
 
     void onSnapshotRestored(Accounts restoredAccounts, Limits restoredLimits) {

@@ -148,7 +148,7 @@ class LimitTest {
                     @sys/limits/prefix/a | keys=1 bytes   | expected a value such as 'keys=1000 bytes=1000 requests=1000 watches=1000 item=1000'
                     @sys/limits/prefix/a | leases=1       | 'leases' is not a valid limit for this key; use one of: keys, bytes, requests, watches, item
                     @sys/limits/user/ann | bytes=5        | 'bytes' is not a valid limit for this key; use one of: requests, watches, leases
-                    @sys/limits/users    | keys=5         | the key must be @sys/limits/prefix/PREFIX, @sys/limits/user/NAME, @sys/limits/auth or @sys/limits/cluster
+                    @sys/limits/users    | keys=5         | the key must be @sys/limits/prefix/PREFIX, @sys/limits/user/NAME, @sys/limits/namespace/NAME, @sys/limits/auth or @sys/limits/cluster
                     """)
     void malformed_limit_is_rejected_with_a_reason(String key, String text, String reason) {
         assertThat(put(key, text)).isEqualTo("etcdserver: malformed limit: " + reason);

@@ -5,6 +5,7 @@ import io.fairlead.kv.Feature;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
+import io.fairlead.kv.limit.NamespaceGrowth;
 import io.fairlead.kv.mvcc.MvccWriter;
 import io.fairlead.kv.mvcc.StoredVersion;
 import io.fairlead.kv.proto.AtomicWriteRequest;
@@ -84,10 +85,11 @@ public final class AtomicWriteExecutor {
         Map<Long, List<byte[]>> revoked = collectKeysOfRevocableLeases(write.getRevokesList());
         Map<Long, List<byte[]>> released = collectKeysOfRevocableLeases(releases);
         Exemption exemption = limitExemptionOf(write);
+        boolean isForInstance = write.getGrantsCount() > 0 && NamespaceGrowth.putsInstance(write);
         List<Long> granted = new ArrayList<>();
         for (LeaseGrantRequest grant : write.getGrantsList()) {
-            KvResult result =
-                    leaseExecutor.grant(grant, user, exemption, granted.size() < revoked.size() + released.size());
+            KvResult result = leaseExecutor.grant(
+                    grant, user, exemption, granted.size() < revoked.size() + released.size(), isForInstance);
             if (result.isError()) {
                 granted.forEach(leases::remove);
                 return result;

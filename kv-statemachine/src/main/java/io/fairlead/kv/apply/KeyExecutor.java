@@ -1,6 +1,7 @@
 package io.fairlead.kv.apply;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvRequests;
 import io.fairlead.kv.KvResult;
@@ -54,10 +55,18 @@ public final class KeyExecutor {
         if (error.isPresent()) {
             return store.limits().rejectionResult(error.get());
         }
+        Optional<KvResult> overQuota = quotaRefusal(put);
+        if (overQuota.isPresent()) {
+            return overQuota.get();
+        }
         out.clear(maxResponseBytes);
         keys.beginWrite();
         writeOps.put(put, out);
         return buildResultFromOutput(keys.endWrite());
+    }
+
+    private Optional<KvResult> quotaRefusal(MessageLite write) {
+        return store.limits().quotaRefusal(keys, write, txn -> Txns.comparesSucceed(keys, txn));
     }
 
     /** Adds to a counter. The body of the result is the new value, or empty if the sum would overflow. */
@@ -103,6 +112,10 @@ public final class KeyExecutor {
         Optional<KvError> error = KvRequests.validate(txn, Integer.MAX_VALUE);
         if (error.isPresent()) {
             return KvResult.failed(error.get());
+        }
+        Optional<KvResult> overQuota = exemption == Exemption.NONE ? quotaRefusal(txn) : Optional.empty();
+        if (overQuota.isPresent()) {
+            return overQuota.get();
         }
         keys.counters().add(StoreCounters.Kind.TXNS, 1);
         if (Txns.readsPastRevision(txn) && store.hasPendingChanges()) {

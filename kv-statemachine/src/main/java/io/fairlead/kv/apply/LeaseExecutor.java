@@ -7,8 +7,10 @@ import io.fairlead.kv.KvResult;
 import io.fairlead.kv.Lease;
 import io.fairlead.kv.StoreCounters;
 import io.fairlead.kv.auth.Accounts;
+import io.fairlead.kv.limit.DefaultLimit;
 import io.fairlead.kv.limit.Limit;
 import io.fairlead.kv.limit.Limit.Kind;
+import io.fairlead.kv.limit.Limits;
 import io.fairlead.kv.mvcc.MvccWriter;
 import io.fairlead.kv.proto.CheckpointLeasesRequest;
 import io.fairlead.kv.proto.ExpireLeasesRequest;
@@ -90,14 +92,15 @@ public final class LeaseExecutor {
      * Grants a lease with the ID and TTL that the proposer chose. {@code user} is empty if authentication is disabled.
      */
     public KvResult grant(LeaseGrantRequest request, String user) {
-        return grant(request, user, Exemption.NONE, false);
+        return grant(request, user, Exemption.NONE, false, false);
     }
 
     /**
      * Grants a lease. The cluster's lease limit does not apply if the write has any exemption, or if the lease
      * replaces another.
      */
-    KvResult grant(LeaseGrantRequest request, String user, Exemption exemption, boolean isReplacement) {
+    KvResult grant(
+            LeaseGrantRequest request, String user, Exemption exemption, boolean isReplacement, boolean isForInstance) {
         long id = request.getID();
         long seconds = request.getTTL();
         if (id == 0) {
@@ -113,7 +116,7 @@ public final class LeaseExecutor {
         if (limit != null && limit.isOf(Kind.LEASES) && leases.countOwnedBy(user) >= limit.most(Kind.LEASES)) {
             return KvResult.failed(KvError.LIMIT_EXCEEDED, limit.exceeded(Kind.LEASES));
         }
-        Optional<KvResult> rejection = limits.limits().leaseRefusal();
+        Optional<KvResult> rejection = limits.limits().leaseRefusal().or(() -> shareRefusal(user, isForInstance));
         if (rejection.isPresent() && limits.enforcesDefaultLimits() && exemption == Exemption.NONE && !isReplacement) {
             return rejection.get();
         }
@@ -158,6 +161,19 @@ public final class LeaseExecutor {
 
     private boolean isToken(ByteString hash) {
         return hash.size() == LeaseTable.HOLDER_BYTES && accounts.apiToken(hash) != null;
+    }
+
+    /** Keeps leases free for other users, and for registrations however many users take part. */
+    private Optional<KvResult> shareRefusal(String user, boolean isForInstance) {
+        if (!limits.enforcesQuotas()) {
+            return Optional.empty();
+        }
+        Limits all = limits.limits();
+        Optional<KvResult> ofUser = user.isEmpty() || leases.countOwnedBy(user) == 0
+                ? Optional.empty()
+                : all.leaseShareRefusal(
+                        user, all.effective(DefaultLimit.CLUSTER).most(Kind.LEASES));
+        return isForInstance ? ofUser : ofUser.or(all::leaseReserveRefusal);
     }
 
     /** Ends a lease and deletes its keys. */

@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The rate limits and quotas of one user or one key prefix. The text form is, for example, {@code keys=1000
+ * The rate limits and quotas of one user, namespace or key prefix. The text form is, for example, {@code keys=1000
  * bytes=10MiB}. The equivalent JSON object is also accepted. Immutable.
  */
 public final class Limit {
@@ -32,7 +32,11 @@ public final class Limit {
         /** The number of roles. */
         ROLES("roles"),
         /** The number of permissions that are granted to roles, plus the number of roles that are granted to users. */
-        PERMISSIONS("permissions");
+        PERMISSIONS("permissions"),
+        /** The number of service instances in a namespace. */
+        INSTANCES("instances"),
+        /** The number of config documents in a namespace. */
+        DOCUMENTS("documents");
 
         private final String title;
 
@@ -46,6 +50,9 @@ public final class Limit {
         }
     }
 
+    /** The fields of a namespace's quota. */
+    public static final List<Kind> OF_NAMESPACE = List.of(Kind.INSTANCES, Kind.DOCUMENTS, Kind.BYTES);
+
     private static final List<Kind> OF_PREFIX = List.of(Kind.KEYS, Kind.BYTES, Kind.REQUESTS, Kind.WATCHES, Kind.ITEM);
     private static final List<Kind> OF_AUTH = List.of(Kind.USERS, Kind.ROLES, Kind.PERMISSIONS, Kind.BYTES, Kind.ITEM);
     private static final KeyRange NO_KEYS = KeyRange.between(new byte[0], new byte[0]);
@@ -58,6 +65,10 @@ public final class Limit {
     private static final String UNITS = " KMG";
     private static final Pattern PART =
             Pattern.compile("\\G[\\s,{]*\"?([A-Za-z]+)\"?\\s*[=:]\\s*\"?(\\d{1,9})([KMG])?(?:i?B)?\"?(?=[\\s,}]|$)");
+    /** Also takes a long number without a unit, which earlier releases reject in the limits that they know. */
+    private static final Pattern LONG_PART =
+            Pattern.compile(PART.pattern().replace("\\d{1,9}", "\\d{1,9}|\\d{10,18}(?![KMG])"));
+
     private static final Pattern REST = Pattern.compile("[\\s,}]*");
 
     private final String subject;
@@ -78,6 +89,14 @@ public final class Limit {
     /** Parses the limit of a user. Its key range is empty. */
     static Limit ofUser(String name, String text) {
         return new Limit("of user " + name, NO_KEYS, parse(text, OF_USER));
+    }
+
+    /** Parses the quota of a namespace. Its key range is empty. */
+    static Limit ofNamespace(String name, String text) {
+        if (name.isBlank() || name.endsWith("*")) {
+            throw new IllegalArgumentException("a quota needs the name of one namespace, without a wildcard");
+        }
+        return new Limit("in namespace " + name, NO_KEYS, parse(text, OF_NAMESPACE));
     }
 
     /** Parses the limit of all users and roles. */
@@ -104,7 +123,7 @@ public final class Limit {
 
     private static Map<Kind, Long> parse(String text, List<Kind> allowed) {
         Map<Kind, Long> maximums = new EnumMap<>(Kind.class);
-        Matcher part = PART.matcher(text);
+        Matcher part = (allowed.equals(OF_NAMESPACE) ? LONG_PART : PART).matcher(text);
         int end = 0;
         while (part.find()) {
             end = part.end();

@@ -9,6 +9,7 @@ import io.fairlead.kv.limit.Limit.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,10 @@ public final class Limits {
     /** How much a status update may add to an item that is at its size limit. */
     public static final int STATUS_BYTES = 64 << 10;
 
+    /** The key of a namespace's quota is this prefix and the name. */
+    public static final String QUOTA_PREFIX = "@sys/limits/namespace/";
+
+    private static final byte[] NAMESPACE = toUtf8(QUOTA_PREFIX);
     private static final byte[] ALL = toUtf8("@sys/limits/");
     private static final ByteString ALL_BYTES = ByteString.copyFrom(ALL);
     private static final byte[] PREFIX = toUtf8("@sys/limits/prefix/");
@@ -48,6 +53,9 @@ public final class Limits {
     private volatile boolean hasMemberLimits;
     private final Map<DefaultLimit, Limit> overridden = new ConcurrentHashMap<>();
     private final Map<DefaultLimit, Usage> usage = new ConcurrentHashMap<>();
+
+    private final Map<String, Limit> quotas = new ConcurrentHashMap<>();
+    private final Map<String, Long> leasesByOwner = new ConcurrentHashMap<>();
 
     private static byte[] toUtf8(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
@@ -68,6 +76,15 @@ public final class Limits {
         return key.startsWith(ALL_BYTES);
     }
 
+    /** Returns whether a key stores the quota of a namespace. */
+    public static boolean isQuota(byte[] key) {
+        return startsWith(key, NAMESPACE) && ByteString.copyFrom(key).isValidUtf8();
+    }
+
+    private static String namespaceOf(byte[] quotaKey) {
+        return new String(quotaKey, StandardCharsets.UTF_8).substring(QUOTA_PREFIX.length());
+    }
+
     private static boolean startsWith(byte[] key, byte[] prefix) {
         return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
     }
@@ -86,6 +103,9 @@ public final class Limits {
         if (startsWith(key, USER)) {
             return Limit.ofUser(new String(key, USER.length, key.length - USER.length, StandardCharsets.UTF_8), text);
         }
+        if (isQuota(key)) {
+            return Limit.ofNamespace(namespaceOf(key), text);
+        }
         if (Arrays.equals(key, AUTH)) {
             return Limit.ofAuth(text);
         }
@@ -93,7 +113,7 @@ public final class Limits {
             return Limit.ofCluster(text);
         }
         throw new IllegalArgumentException("the key must be @sys/limits/prefix/PREFIX, @sys/limits/user/NAME, "
-                + DefaultLimit.AUTH.key() + " or " + DefaultLimit.CLUSTER.key());
+                + QUOTA_PREFIX + "NAME, " + DefaultLimit.AUTH.key() + " or " + DefaultLimit.CLUSTER.key());
     }
 
     /** Sets a limit. Returns the previous limit, or null if there was none. */
@@ -113,6 +133,9 @@ public final class Limits {
     private void onLimitChanged(byte[] key, @Nullable Limit before, @Nullable Limit after) {
         memberLimits += (isEnforcedPerMember(after) ? 1 : 0) - (isEnforcedPerMember(before) ? 1 : 0);
         hasMemberLimits = memberLimits > 0;
+        if (isQuota(key)) {
+            quotas.compute(namespaceOf(key), (any, old) -> after);
+        }
         if (startsWith(key, PREFIX) && (before == null) != (after == null)) {
             prefixesByLength.merge(
                     key.length - PREFIX.length, after == null ? -1 : 1, (a, b) -> a + b == 0 ? null : a + b);
@@ -170,14 +193,62 @@ public final class Limits {
                 : Optional.empty();
     }
 
+    /** Returns the quotas by namespace. */
+    public Map<String, Limit> quotas() {
+        return Collections.unmodifiableMap(quotas);
+    }
+
+    /** Returns the number of a user's leases; 0 until a grant to any user has made this member count them. */
+    public long leasesOf(String user) {
+        return leasesByOwner.getOrDefault(user, 0L);
+    }
+
+    /** Counts a user's lease that was granted (1) or has ended (-1). */
+    public void countLease(String user, long change) {
+        leasesByOwner.merge(user, change, (a, b) -> a + b == 0 ? null : a + b);
+    }
+
+    /** Returns the error for another lease if a user without a lease limit holds 75% of {@code maxLeases}. */
+    public Optional<KvResult> leaseShareRefusal(String user, long maxLeases) {
+        long share = maxLeases - maxLeases / 4;
+        Limit own = ofUser(user);
+        return user.isEmpty() || leasesOf(user) < share || (own != null && own.isOf(Kind.LEASES))
+                ? Optional.empty()
+                : Optional.of(capacityExceeded(
+                        "user_lease_share",
+                        share + " leases of user " + user
+                                + ", which is 75% of all; to allow more, set 'leases=NUMBER' in the key @sys/limits/user/"
+                                + user));
+    }
+
+    /** Returns the error for a lease that serves no registration, if only 10% of the cluster's leases are left. */
+    public Optional<KvResult> leaseReserveRefusal() {
+        long max = effective(DefaultLimit.CLUSTER).most(Kind.LEASES);
+        return usage(DefaultLimit.CLUSTER).keys() < max - max / 10
+                ? Optional.empty()
+                : Optional.of(capacityExceeded(
+                        DefaultLimit.CLUSTER.nameOf(Kind.LEASES),
+                        max
+                                + " leases in the cluster (cluster_leases), of which the last 10% are reserved for registrations;"
+                                + " to raise the limit, set 'leases=NUMBER' in the key " + DefaultLimit.CLUSTER.key()));
+    }
+
+    /** Returns the error for a total that is reached. {@code name} identifies the limit in metrics. */
+    public static KvResult capacityExceeded(String name, String details) {
+        return failure(KvError.CAPACITY_EXCEEDED, name, details);
+    }
+
+    private static KvResult failure(KvError error, String name, String details) {
+        KvResult failed = KvResult.failed(error, details);
+        return failed.withExceededLimits(List.of(new ExceededLimit(name, error, failed.errorMessage())));
+    }
+
     /** Returns the error for a request that exceeds a default limit. It names the limit and says how to raise it. */
     public KvResult exceeded(DefaultLimit limit, Kind kind) {
         String details = effective(limit).exceeded(kind) + " (" + limit.nameOf(kind) + "); to raise the limit, set '"
                 + kind.word() + "=NUMBER' in the key " + limit.key();
-        KvResult failed =
-                KvResult.failed(kind == Kind.ITEM ? KvError.ITEM_TOO_LARGE : KvError.CAPACITY_EXCEEDED, details);
-        return failed.withExceededLimits(
-                List.of(new ExceededLimit(limit.nameOf(kind), failed.error(), failed.errorMessage())));
+        return failure(
+                kind == Kind.ITEM ? KvError.ITEM_TOO_LARGE : KvError.CAPACITY_EXCEEDED, limit.nameOf(kind), details);
     }
 
     /** Returns whether no limits are stored. */

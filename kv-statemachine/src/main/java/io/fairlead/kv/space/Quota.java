@@ -67,6 +67,8 @@ public final class Quota implements AutoCloseable {
     private final long bytes;
     private final long limit;
     private final QuotaAlarm alarm;
+    private final Reserve reserve;
+    private final AtomicLong bytesAwaitingReserve = new AtomicLong();
     private final @Nullable QuotaCompaction compaction;
     private final AtomicLong used = new AtomicLong();
     private final AtomicLong waitingBytes = new AtomicLong();
@@ -93,6 +95,7 @@ public final class Quota implements AutoCloseable {
         this.bytes = bytes == 0 ? DEFAULT_BYTES : bytes;
         limit = bytes < 0 ? UNLIMITED : Math.min(this.bytes, UNLIMITED);
         alarm = new QuotaAlarm(group, store, limit);
+        reserve = new Reserve(limit);
         worker = workers.start("quota");
         compaction = compactsHistory ? new QuotaCompaction(group, store, worker, limit, this::requestUsageCheck) : null;
         used.set(store.dbSizeInUseBytes());
@@ -165,6 +168,34 @@ public final class Quota implements AutoCloseable {
         return outcome;
     }
 
+    /**
+     * Waits until a write leaves 10% of the quota free, or until it is clear that it will not. It still needs
+     * {@link #tryAdmit}.
+     *
+     * @param done completes when the write is applied or has failed
+     */
+    public CompletionStage<Outcome> awaitSpaceBelowReserve(long cost, CompletionStage<?> done) {
+        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        Reserve.Request request = new Reserve.Request(cost + RECORD_BYTES, done, outcome);
+        if (reserve.tryAdmit(request, store::dbSizeInUseBytes)) {
+            return outcome;
+        }
+        if (compaction == null) {
+            return CompletableFuture.completedFuture(Outcome.FULL);
+        }
+        if (bytesAwaitingReserve.getAndAdd(cost) > MAX_WAITING_BYTES) {
+            outcome.complete(Outcome.OVERLOADED);
+        } else {
+            worker.execute(() -> {
+                Worker.Timer timeout = worker.schedule(MAX_WAIT_NANOS, () -> outcome.complete(Outcome.OVERLOADED));
+                var unused = outcome.thenRun(timeout::cancel);
+                reserve.enqueue(request);
+                requestUsageCheck();
+            });
+        }
+        return outcome.whenComplete((any, failure) -> bytesAwaitingReserve.addAndGet(-cost));
+    }
+
     private void completeFirstWaiter(Outcome outcome) {
         Waiter first = waiters.remove();
         first.timeout.cancel();
@@ -230,13 +261,16 @@ public final class Quota implements AutoCloseable {
                 nextCheck.cancel();
             }
             nextCheck = worker.schedule(
-                    waiters.isEmpty() && !alarm.isReplayingLog() ? PAUSE_NANOS : SHORT_PAUSE_NANOS,
+                    waiters.isEmpty() && !alarm.isReplayingLog() && !reserve.hasWaiters()
+                            ? PAUSE_NANOS
+                            : SHORT_PAUSE_NANOS,
                     this::measureAndEnforce);
         }
     }
 
     private void freeSpaceAndAdmitWaiters(QuotaCompaction compaction, long usedBytes, long missingForAlarm) {
         if (store.hasAlarm(AlarmType.CORRUPT)) { // Compaction is impossible; let writes fail with CORRUPT.
+            reserve.rejectWaiters(Outcome.FULL);
             while (!waiters.isEmpty()) {
                 completeFirstWaiter(Outcome.ADMITTED);
             }
@@ -250,7 +284,11 @@ public final class Quota implements AutoCloseable {
                 completeFirstWaiter(Outcome.ADMITTED);
             }
         }
-        Progress progress = compaction.startNextStepIfDue(usedBytes, missing);
+        long missingBelowReserve = reserve.admitWaiters(store::dbSizeInUseBytes);
+        Progress progress = compaction.startNextStepIfDue(usedBytes, missing > 0 ? missing : missingBelowReserve);
+        if (progress == Progress.IDLE && missingBelowReserve > 0) {
+            reserve.rejectWaiters(Outcome.FULL);
+        }
         if (progress == Progress.MEASURING) {
             requestUsageCheck();
         }
@@ -262,6 +300,7 @@ public final class Quota implements AutoCloseable {
     @Override
     public void close() {
         worker.close();
+        reserve.rejectWaiters(Outcome.OVERLOADED);
         waiters.forEach(waiter -> waiter.outcome.complete(Outcome.OVERLOADED));
     }
 }

@@ -37,7 +37,7 @@ public final class LeaseTable implements LeaseAttachmentListener {
     private final Map<Long, Optional<Lease>> changed = new HashMap<>();
     private final Map<Long, List<ByteString>> changedHolders = new HashMap<>();
     private final Set<Long> withChangedKeys = new HashSet<>();
-    private final Map<String, Long> countsByOwner = new HashMap<>();
+    private boolean countsOwners;
     private List<LeaseChange> leaseChanges = new ArrayList<>();
     /** The lease whose keys are being deleted in parts. The next scan of its keys starts at {@code resumeKey}. */
     private long resumeLease;
@@ -64,7 +64,9 @@ public final class LeaseTable implements LeaseAttachmentListener {
         leaseChanges.add(new LeaseChange(id, seconds));
         put(new Lease(id, seconds, 0, owner), holders);
         limits.adjustLeaseCount(1);
-        countsByOwner.computeIfPresent(owner, (any, count) -> count + 1);
+        if (countsOwners) {
+            limits.limits().countLease(owner, 1);
+        }
     }
 
     /** Counts the leases in RocksDB by reading all of them. Pending changes are not included. */
@@ -78,21 +80,22 @@ public final class LeaseTable implements LeaseAttachmentListener {
     }
 
     /**
-     * Returns the number of leases that a user owns. The first call scans all leases, and the count is then maintained
+     * Returns the number of leases that a user owns. The first call scans all leases, and the counts of all users are then maintained
      * in memory.
      */
     public long countOwnedBy(String user) {
-        return countsByOwner.computeIfAbsent(user, any -> {
-            long[] count = {0};
+        if (!countsOwners) {
+            countsOwners = true;
             storedLeases.scan(Long.MIN_VALUE, lease -> {
-                count[0] += lease.owner().equals(user) && !changed.containsKey(lease.id()) ? 1 : 0;
+                if (!changed.containsKey(lease.id())) {
+                    limits.limits().countLease(lease.owner(), 1);
+                }
                 return true;
             });
             changed.values()
-                    .forEach(lease ->
-                            count[0] += lease.isPresent() && lease.get().owner().equals(user) ? 1 : 0);
-            return count[0];
-        });
+                    .forEach(change -> change.ifPresent(lease -> limits.limits().countLease(lease.owner(), 1)));
+        }
+        return limits.limits().leasesOf(user);
     }
 
     /** Returns the hashes of the API tokens that hold an existing lease. */
@@ -115,9 +118,9 @@ public final class LeaseTable implements LeaseAttachmentListener {
 
     /** Removes a lease, whose keys must already be deleted. */
     public void remove(long id) {
-        Lease ended = countsByOwner.isEmpty() ? null : find(id);
+        Lease ended = countsOwners ? find(id) : null;
         if (ended != null) {
-            countsByOwner.computeIfPresent(ended.owner(), (any, count) -> count - 1);
+            limits.limits().countLease(ended.owner(), -1);
         }
         leaseChanges.add(new LeaseChange(id, 0));
         limits.adjustLeaseCount(-1);

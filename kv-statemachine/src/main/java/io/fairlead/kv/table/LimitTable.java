@@ -1,6 +1,7 @@
 package io.fairlead.kv.table;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.fairlead.kv.Feature;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
@@ -9,10 +10,13 @@ import io.fairlead.kv.limit.DefaultLimit;
 import io.fairlead.kv.limit.Limit;
 import io.fairlead.kv.limit.Limit.Kind;
 import io.fairlead.kv.limit.Limits;
+import io.fairlead.kv.limit.NamespaceGrowth;
+import io.fairlead.kv.limit.NamespaceUsage;
 import io.fairlead.kv.limit.Usage;
 import io.fairlead.kv.mvcc.KeySpace;
 import io.fairlead.kv.mvcc.KeyUsageTracker;
 import io.fairlead.kv.mvcc.StoredVersion;
+import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.rocks.BatchBuffer;
 import io.fairlead.kv.rocks.KvDatabase;
 import java.util.HashMap;
@@ -20,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +37,7 @@ public final class LimitTable implements KeyUsageTracker {
     private final Limits limits = new Limits();
     private final FeatureLevelTable featureLevel;
     private final UsageTable defaultUsage;
+    private final NamespaceUsageTable namespaceUsage;
     private final Map<Limit, Usage> storedUsage = new HashMap<>();
     /** The usage that the puts checked since {@link #beginWrite} would add to each limit. */
     private final Map<Limit, Usage> growth = new HashMap<>();
@@ -58,6 +64,7 @@ public final class LimitTable implements KeyUsageTracker {
     public LimitTable(KvDatabase db, BatchBuffer batch, FeatureLevelTable featureLevel) {
         this.featureLevel = featureLevel;
         defaultUsage = new UsageTable(db, batch, limits);
+        namespaceUsage = new NamespaceUsageTable(db, batch);
     }
 
     /** Reads the stored limits and the usage of the default limits. */
@@ -69,10 +76,57 @@ public final class LimitTable implements KeyUsageTracker {
         defaultUsage.load(limit -> limit == DefaultLimit.CLUSTER
                 ? new Usage(countLeases.getAsLong(), 0)
                 : countUsage(keys, limit.builtIn(), true));
+        startCountingNamespaces(keys);
+    }
+
+    /** Starts to count the usage of namespaces, if the feature level allows it. */
+    public void startCountingNamespaces(KeySpace keys) {
+        if (enforcesQuotas()) {
+            namespaceUsage.start(keys);
+        }
+    }
+
+    /** Returns whether the feature level enables the quotas of namespaces and the shares of leases. */
+    public boolean enforcesQuotas() {
+        return featureLevel.supports(Feature.NAMESPACE_QUOTAS);
+    }
+
+    /**
+     * Returns the error if a put or transaction would exceed the quota of a namespace.
+     *
+     * @param holds evaluates the comparisons of a transaction
+     */
+    public Optional<KvResult> quotaRefusal(KeySpace keys, MessageLite write, Predicate<TxnRequest> holds) {
+        Map<String, Limit> quotas = limits.quotas();
+        if (quotas.isEmpty()
+                || !enforcesQuotas()
+                || NamespaceGrowth.atMost(write).keySet().stream().noneMatch(quotas::containsKey)) {
+            return Optional.empty();
+        }
+        for (var added : NamespaceGrowth.of(write, holds, key -> storedSize(keys, key.toByteArray()))
+                .entrySet()) {
+            Limit quota = quotas.get(added.getKey());
+            if (quota != null) {
+                NamespaceUsage used = namespaceUsage.current(added.getKey());
+                for (Kind kind : Limit.OF_NAMESPACE) {
+                    Optional<KvResult> refusal = used.refusal(quota, kind, added.getValue());
+                    if (refusal.isPresent()) {
+                        return refusal;
+                    }
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static long storedSize(KeySpace keys, byte[] key) {
+        StoredVersion found = new StoredVersion();
+        return keys.get(key, 0, true, found) ? (long) key.length + found.valueLength() : 0;
     }
 
     /** Adds the changed usage counts to the batch that is about to be written to RocksDB. */
     public void writeUsage() {
+        namespaceUsage.writeChanges();
         defaultUsage.writeChangedUsage(featureLevel.current().number());
     }
 
@@ -143,8 +197,7 @@ public final class LimitTable implements KeyUsageTracker {
         if (exemption == Exemption.HEALTH || (covering == null && stored.isEmpty())) {
             return null;
         }
-        StoredVersion version = new StoredVersion();
-        long before = keys.get(key, 0, true, version) ? (long) key.length + version.valueLength() : 0;
+        long before = storedSize(keys, key);
         if (covering != null) {
             Kind exceeded = reserveUnderDefaultLimit(covering, before, size);
             if (exceeded != null) {
@@ -206,6 +259,9 @@ public final class LimitTable implements KeyUsageTracker {
     }
 
     private @Nullable KvResult validateLimit(byte[] key, ByteString value) {
+        if (Limits.isQuota(key) && !enforcesQuotas()) {
+            return KvResult.failed(KvError.MALFORMED_LIMIT, "this limit needs feature level 3; upgrade all members");
+        }
         try {
             return Limits.parse(key, value.toByteArray()).needsDefaultLimits() && !enforcesDefaultLimits()
                     ? KvResult.failed(KvError.MALFORMED_LIMIT, "this limit needs feature level 2; upgrade all members")
@@ -267,6 +323,7 @@ public final class LimitTable implements KeyUsageTracker {
         DefaultLimit covering = DefaultLimit.covering(key);
         if (covering != null) {
             defaultUsage.add(covering, keys, bytes);
+            namespaceUsage.add(key, keys, bytes);
         }
         if (!storedUsage.isEmpty()) {
             for (Limit limit : limits.around(KeyRange.of(key))) {
