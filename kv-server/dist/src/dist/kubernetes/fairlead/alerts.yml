@@ -52,6 +52,23 @@ groups:
         annotations:
           summary: "The store of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota"
           description: A full store rejects writes (NOSPACE). Delete keys and compact the history, or increase --quota-backend-bytes and the free disk space.
+      - alert: FairleadQuotaNearlyFull
+        # The part after "or" is for a port that hides the names of namespaces.
+        expr: >-
+          max by (job, service_namespace, resource) (fairlead_namespace_usage{job="fairlead"} / fairlead_namespace_quota) >= 0.9
+          or (max by (job) (fairlead_quotas_nearly_full{job="fairlead"}) > 0 unless on (job) fairlead_namespace_quota)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with $labels.service_namespace }}The namespace {{ . }}{{ else }}A namespace{{ end }} uses 90% or more of its quota"
+          description: Writes that exceed a quota are rejected. See 'kvctl quota list'. Delete data, or raise the quota with 'kvctl quota set'.
+      - alert: FairleadDefaultShareExceeded
+        expr: sum by (job, limit) (increase(fairlead_limit_exceeded_total{job="fairlead",limit=~"namespace_store_share|store_bytes_for_documents|user_lease_share"}[10m])) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Writes are rejected at the limit {{ $labels.limit }}"
+          description: A namespace or a user has used up its default share of the store or the leases. See 'kvctl quota list' and the log.
       - alert: FairleadFallsBehind
         expr: max by (job) (fairlead_raft_commit_index{job="fairlead"}) - on (job) group_right () fairlead_raft_applied_index{job="fairlead"} > 100000
         for: 5m

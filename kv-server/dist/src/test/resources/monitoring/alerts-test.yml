@@ -107,6 +107,33 @@ tests:
             exp_annotations:
               summary: The CORRUPT alarm is active
               description: The cluster rejects all writes, because the data of its members differs. Run kvctl explain for the remedy.
+  - name: FairleadQuotaNearlyFull fires only after its condition has begun
+    interval: 1m
+    input_series:
+      - {series: 'fairlead_namespace_usage{job="fairlead",service_namespace="orders",resource="bytes"}', values: '5x10 9x20'}
+      - {series: 'fairlead_namespace_quota{job="fairlead",service_namespace="orders",resource="bytes"}', values: '10x30'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: FairleadQuotaNearlyFull}
+      - eval_time: 25m
+        alertname: FairleadQuotaNearlyFull
+        exp_alerts:
+          - exp_labels: {severity: warning, job: fairlead, service_namespace: orders, resource: bytes}
+            exp_annotations:
+              summary: The namespace orders uses 90% or more of its quota
+              description: Writes that exceed a quota are rejected. See 'kvctl quota list'. Delete data, or raise the quota with 'kvctl quota set'.
+  - name: FairleadDefaultShareExceeded fires only after its condition has begun
+    interval: 1m
+    input_series:
+      - {series: 'fairlead_limit_exceeded_total{job="fairlead",limit="user_lease_share"}', values: '0x10 1+1x20'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: FairleadDefaultShareExceeded}
+      - eval_time: 25m
+        alertname: FairleadDefaultShareExceeded
+        exp_alerts:
+          - exp_labels: {severity: warning, job: fairlead, limit: user_lease_share}
+            exp_annotations:
+              summary: Writes are rejected at the limit user_lease_share
+              description: A namespace or a user has used up its default share of the store or the leases. See 'kvctl quota list' and the log.
   - name: FairleadCertificateExpiresSoon fires only after its condition has begun
     interval: 1m
     input_series:

@@ -189,6 +189,18 @@ async function maskSecrets({ bob }) {
   }
 }
 
+async function setQuota({ root, bob }) {
+  await root.go('Quotas');
+  await root.button('Edit').click();
+  await root.page.getByRole('spinbutton', { name: 'Documents' }).fill('1');
+  await root.page.getByRole('spinbutton', { name: 'Size (MiB)' }).fill('1.5');
+  await root.button('Save').click();
+  await root.page.getByRole('cell', { name: /of 1.5 M/ }).waitFor();
+  await bob.go('Quotas');
+  await bob.page.getByRole('cell', { name: /of 1 Full/ }).waitFor();
+  assert.equal(await bob.button('Edit').count(), 0);
+}
+
 run(async (browser) => {
   await publish('old', 10);
   await send('PUT', address('limits.yml'), 'limit: 1\n');
@@ -199,7 +211,7 @@ run(async (browser) => {
     users[name] = await User.open(browser, `${base}/ui/#/requests?namespace=prod`, pictures);
     await users[name].signIn(name, name);
   }
-  for (const task of [maskSecrets, mergeEdits, mergeCanaries, findAndEncrypt, propose, review, overrideAndClose]) {
+  for (const task of [maskSecrets, mergeEdits, mergeCanaries, findAndEncrypt, propose, review, overrideAndClose, setQuota]) {
     await task(users);
     console.log(task.name);
   }

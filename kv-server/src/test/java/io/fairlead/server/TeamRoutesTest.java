@@ -44,6 +44,7 @@ class TeamRoutesTest {
     /** Query strings for the routes that reject unknown parameters. */
     private static final Map<String, String> QUERIES = Map.ofEntries(
             Map.entry("GET /config/v1/export", ""),
+            Map.entry("GET /config/v1/quotas", ""),
             Map.entry("PUT /config/v1/protection", ""),
             Map.entry("DELETE /config/v1/protection", ""),
             Map.entry("GET /config/v1/change-requests", ""),
@@ -69,7 +70,7 @@ class TeamRoutesTest {
             "(GET|POST|PUT|DELETE) /auth/v1/(tokens|anonymous|groups|external-users|users).*"
                     + "|(POST|DELETE) /auth/v1/roles/.*|DELETE /registry/v1/brake|GET .*/new-member|PUT .*/ns/.*/log"
                     + "|.* /znodes/import/.*|GET /v1/operator/.*|PUT /v1/agent/maintenance|(POST|PUT|DELETE) .*/((console|core)/namespaces?|namespaces/.*)"
-                    + "|.*/v[13]/auth/(user|role|permission).*|(PUT|DELETE) /config/v1/protection";
+                    + "|.*/v[13]/auth/(user|role|permission).*|(PUT|DELETE) /config/v1/(protection|quotas/.*)";
 
     /**
      * Matches the routes that this test skips. Logins and console files access no team's objects. Streaming routes

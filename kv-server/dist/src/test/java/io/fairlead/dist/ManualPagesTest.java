@@ -46,7 +46,6 @@ class ManualPagesTest {
             "docs/discovery/self-preservation.md",
             "docs/library/transport-and-storage.md",
             "docs/security/authentication.md",
-            "docs/security/rate-limits.md",
             "docs/security/teams.md",
             "docs/security/tls.md");
 

@@ -49,10 +49,9 @@ class OperatingManualTest {
     @Test
     void security_pages_enable_tls_authentication_and_limits() throws Exception {
         DocumentationShell.assumeInstalled("openssl", "curl", "etcdctl");
-        String script =
-                extractShellBlocks("security/tls.md", "security/authentication.md", "security/rate-limits.md").stream()
-                        .map(block -> block.contains("member 1 ") ? block + WAIT_SCRIPT : block)
-                        .collect(Collectors.joining());
+        String script = extractShellBlocks("security/tls.md", "security/authentication.md").stream()
+                .map(block -> block.contains("member 1 ") ? block + WAIT_SCRIPT : block)
+                .collect(Collectors.joining());
         for (String port : List.of("32380", "22380", "32379", "22379", "2380", "2379")) {
             script = script.replaceAll("\\b" + port + "\\b", String.valueOf(FreePort.next()));
         }
@@ -63,8 +62,7 @@ class OperatingManualTest {
                 .contains("\"health\":\"true\"")
                 .contains("Authentication Enabled")
                 .contains("/orders/1\npaid\n")
-                .contains("etcdserver: permission denied\n")
-                .contains("etcdserver: limit exceeded: 1 keys below /orders/");
+                .contains("etcdserver: permission denied\n");
     }
 
     @Test

@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.limit.DefaultLimit;
+import io.fairlead.kv.limit.NamespaceGrowth;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.PutRequest;
@@ -73,6 +74,17 @@ final class IndexAdmission {
             boolean hasChanged = failure == null && !result.isError() && WriteEffects.mayHaveChanged(request, result);
             finish(index, hasChanged ? result.revision() : 0, bytes);
         });
+    }
+
+    /** Keeps one user from taking all the leases that fit into the heap, which other users' clients register with. */
+    void checkLeaseShare(String user, MessageLite request) {
+        if (request instanceof LeaseGrantRequest
+                || (request instanceof AtomicWriteRequest write
+                        && write.getGrantsCount() > 0
+                        && !write.getIgnoresQuota()
+                        && !NamespaceGrowth.putsInstance(write))) {
+            store.limits().leaseShareRefusal(user, maxLeases).ifPresent(RefusedException::throwIfError);
+        }
     }
 
     /** Throws unless a request fits in addition to {@code plannedBytes}, and returns what it adds. Reserves nothing. */

@@ -196,6 +196,12 @@ public final class Replica implements AutoCloseable {
         return authorizer.isRateLimited(caller) ? WritePlan.counted(caller) : caller;
     }
 
+    /** Sets what may be deleted to make space in a full namespace. */
+    @Internal
+    public void setOldVersions(OldVersions versions) {
+        admission.namespaces.oldVersions = versions;
+    }
+
     WriteAdmission admission() {
         return admission;
     }

@@ -70,6 +70,27 @@ public final class StoreLimits {
             "None by default; see [Rate limits and quotas](../security/rate-limits.md)",
             "");
 
+    private static final Limit NAMESPACE_QUOTA = GROUP.variable(
+            "namespace_quota",
+            "Instances, documents and bytes of a namespace",
+            "None by default; `kvctl quota set`",
+            "");
+    static final Limit NAMESPACE_SHARE = GROUP.variable(
+            "namespace_store_share",
+            "Size of the documents of a namespace without a quota of bytes",
+            "50% of `--quota-backend-bytes`",
+            "");
+    static final Limit DOCUMENT_SPACE = GROUP.variable(
+            "store_bytes_for_documents",
+            "Size of the store up to which documents are accepted",
+            "90% of `--quota-backend-bytes`",
+            "");
+    private static final Limit LEASE_SHARE = GROUP.variable(
+            "user_lease_share",
+            "Leases of a user without a limit of leases",
+            "75% of `cluster_leases` and of `store_leases_in_heap`",
+            "");
+
     private static final Map<String, Limit> DEFAULTS = declareDefaults();
 
     static final Limit LEARNERS =
@@ -118,7 +139,8 @@ public final class StoreLimits {
     private StoreLimits() {}
 
     private static Map<String, Limit> declareDefaults() {
-        Map<String, Limit> declared = new HashMap<>();
+        Map<String, Limit> declared =
+                new HashMap<>(Map.of(NAMESPACE_QUOTA.name(), NAMESPACE_QUOTA, LEASE_SHARE.name(), LEASE_SHARE));
         for (DefaultLimit limit : DefaultLimit.values()) {
             for (Kind kind : Kind.values()) {
                 if (limit.builtIn().isOf(kind)) {

@@ -10,6 +10,9 @@ import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
+import io.fairlead.kv.limit.NamespaceGrowth;
+import io.fairlead.kv.limit.NamespaceUsage;
+import io.fairlead.kv.proto.AlarmType;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.PutRequest;
@@ -23,6 +26,7 @@ import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.ReplicaException.Reason;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -47,6 +51,7 @@ final class WriteAdmission {
             this::awaitInitialFeatureLevel,
             immediate(this::checkFeatureLevel),
             immediate(this::checkDefaultLimits),
+            this::awaitNamespaceSpace,
             space,
             this::awaitCurrentUsers,
             immediate(this::authenticate),
@@ -56,6 +61,7 @@ final class WriteAdmission {
     final WriteSizes sizes;
     final DirectWriteChecks directWrites = new DirectWriteChecks();
     final IndexAdmission indexes;
+    final NamespaceAdmission namespaces;
 
     private final Replica replica;
     private final KvStore store;
@@ -102,6 +108,7 @@ final class WriteAdmission {
         this.authorizer = authorizer;
         this.newClusterGate = newClusterGate;
         this.clock = clock;
+        this.namespaces = new NamespaceAdmission(replica, store, quota.quotaBytes());
         this.sizes = new WriteSizes(maxRequestBytes);
         this.indexes = new IndexAdmission(
                 replica.indexes(), store, Runtime.getRuntime().maxMemory(), replica::nanoTime);
@@ -251,6 +258,38 @@ final class WriteAdmission {
         store.checkProposal(write.request).ifPresent(RefusedException::throwIfError);
     }
 
+    /** Documents are refused before they fill the store, because its alarm would also stop registrations. */
+    private @Nullable CompletionStage<?> awaitNamespaceSpace(Write write) {
+        Map<String, NamespaceUsage> bound = NamespaceGrowth.atMost(write.request);
+        if (bound.isEmpty() || !KvCommand.grows(write.kind, write.request) || store.hasAlarm(AlarmType.NOSPACE)) {
+            return null;
+        }
+        boolean putsDocuments = bound.values().stream().anyMatch(added -> added.configBytes() > 0);
+        if (!putsDocuments && store.limits().quotas().isEmpty()) {
+            return null;
+        }
+        // A write without permission must neither delete old versions nor reveal the usage.
+        CompletionStage<?> fits = authorizer.allows(write.caller, requiredPermission(write.request))
+                ? namespaces.admit(write, bound)
+                : null;
+        if (!putsDocuments) {
+            return fits;
+        }
+        return (fits == null ? CompletableFuture.completedFuture(true) : fits)
+                .thenCompose(any -> awaitDocumentSpace(write.request.getSerializedSize(), write));
+    }
+
+    /** Fails unless documents of this size leave the store's reserve free. They count until {@code done} completes. */
+    CompletionStage<?> awaitDocumentSpace(long bytes, CompletionStage<?> done) {
+        return quota.awaitSpaceBelowReserve(bytes, done).thenAccept(outcome -> {
+            if (!hasSpace(outcome)) {
+                throw StoreLimits.DOCUMENT_SPACE.full(
+                        "90% of " + quota.quotaBytes()
+                                + " bytes, and the rest is reserved for registrations; delete data and compact the history, or raise --quota-backend-bytes");
+            }
+        });
+    }
+
     private @Nullable CompletionStage<?> awaitSpace(Write write) {
         if (!quota.tryAdmit(write.kind, write.request)) {
             return awaitCompaction(write);
@@ -315,6 +354,7 @@ final class WriteAdmission {
     }
 
     private void reserveIndexMemory(Write write) {
+        indexes.checkLeaseShare(requireNonNull(write.origin).user(), write.request);
         indexes.admit(write.request, write);
     }
 }

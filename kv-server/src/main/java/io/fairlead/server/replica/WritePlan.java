@@ -13,6 +13,7 @@ import io.fairlead.kv.limit.DefaultLimit;
 import io.fairlead.kv.limit.Limit;
 import io.fairlead.kv.limit.Limit.Kind;
 import io.fairlead.kv.limit.Limits;
+import io.fairlead.kv.limit.NamespaceUsage;
 import io.fairlead.kv.limit.Usage;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.KeyValue;
@@ -52,6 +53,7 @@ public final class WritePlan {
     /** The most that the writes add at any point, for each stored limit whose usage has to be counted. */
     private final Map<Limit, Usage> peaks = new HashMap<>();
 
+    private final Map<String, NamespaceUsage> namespaceGrowth = new HashMap<>();
     private int writeCount;
     private long leases;
     private long storeBytes;
@@ -109,6 +111,10 @@ public final class WritePlan {
         }
         if (!write.getIgnoresQuota() && write.getTxn().getSuccessCount() > 0) {
             storeBytes += write.getSerializedSize() + RECORD_BYTES;
+            replica.admission()
+                    .namespaces
+                    .growth(write.getTxn().toBuilder().clearCompare().build())
+                    .forEach((namespace, added) -> namespaceGrowth.merge(namespace, added, NamespaceUsage::plus));
         }
         indexBytes += replica.admission().indexes.checkRoom(write, indexBytes);
         add(store, write.getTxn().getSuccessList(), write.getIgnoresQuota());
@@ -120,14 +126,18 @@ public final class WritePlan {
                 add(store, operation.getRequestPut(), isStatus);
             } else if (operation.hasRequestTxn()) {
                 TxnRequest txn = operation.getRequestTxn();
-                boolean holds = RefusedException.throwIfError(store.txn(TxnRequest.newBuilder()
-                                .addAllCompare(txn.getCompareList())
-                                .build()))
-                        .toMessage(ResponseHeader.getDefaultInstance(), TxnResponse.parser())
-                        .getSucceeded();
-                add(store, holds ? txn.getSuccessList() : txn.getFailureList(), isStatus);
+                add(store, holds(store, txn) ? txn.getSuccessList() : txn.getFailureList(), isStatus);
             }
         }
+    }
+
+    /** Evaluates the comparisons of a transaction. */
+    static boolean holds(KvStore store, TxnRequest txn) {
+        return RefusedException.throwIfError(store.txn(TxnRequest.newBuilder()
+                        .addAllCompare(txn.getCompareList())
+                        .build()))
+                .toMessage(ResponseHeader.getDefaultInstance(), TxnResponse.parser())
+                .getSucceeded();
     }
 
     /** Follows the rules of the state machine: a write that adds nothing is accepted even above a limit. */
@@ -176,7 +186,7 @@ public final class WritePlan {
         return added.bytes() > 0 && usage.bytes() + added.bytes() > limit.most(Kind.BYTES) ? Kind.BYTES : null;
     }
 
-    /** Fails unless all writes together fit into the quotas of their prefixes and of the store. */
+    /** Fails unless all writes together fit into the quotas of their prefixes, of their namespaces and of the store. */
     public CompletionStage<?> verify() {
         CompletionStage<?> done = completedFuture(true);
         if (writeCount <= 1) {
@@ -197,9 +207,14 @@ public final class WritePlan {
                 }
             });
         }
-        return storeBytes == 0
-                ? done
-                : done.thenCompose(any -> replica.admission().awaitPlannedSpace(storeBytes));
+        if (storeBytes == 0) {
+            return done;
+        }
+        WriteAdmission admission = replica.admission();
+        done = done.thenCompose(any -> admission.namespaces.verify(namespaceGrowth));
+        return namespaceGrowth.values().stream().anyMatch(added -> added.configBytes() > 0)
+                ? done.thenCompose(any -> admission.awaitDocumentSpace(storeBytes, completedFuture(true)))
+                : done.thenCompose(any -> admission.awaitPlannedSpace(storeBytes));
     }
 
     /** Adds the keys of a range to {@code counted}. Only the state machine has this sum, and only once it has needed it. */

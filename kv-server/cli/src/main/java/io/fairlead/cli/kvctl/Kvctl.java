@@ -36,6 +36,7 @@ import io.fairlead.cli.kvctl.command.MemberReplaceCommand;
 import io.fairlead.cli.kvctl.command.MoveLeaderCommand;
 import io.fairlead.cli.kvctl.command.NamespaceCommands;
 import io.fairlead.cli.kvctl.command.PutCommand;
+import io.fairlead.cli.kvctl.command.QuotaCommands;
 import io.fairlead.cli.kvctl.command.RoleCommands;
 import io.fairlead.cli.kvctl.command.RollbackCommand;
 import io.fairlead.cli.kvctl.command.ServiceCommands;
@@ -112,6 +113,7 @@ public final class Kvctl {
             "service",
             "config",
             "namespace",
+            "quota",
             "zookeeper",
             "downgrade",
             "login",
@@ -179,6 +181,7 @@ public final class Kvctl {
                         .addSubcommand("request", new ChangeRequestCommands(session))
                         .addSubcommand("canary", new CanaryCommands(session));
             case "namespace" -> new NamespaceCommands(session);
+            case "quota" -> new QuotaCommands(session);
             case "zookeeper" -> new ZooKeeperCommands(session);
             case "token" -> new TokenCommands(session);
             case "anonymous" -> new AnonymousCommands(session);

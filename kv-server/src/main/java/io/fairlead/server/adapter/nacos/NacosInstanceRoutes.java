@@ -7,6 +7,7 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebResponse;
+import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
@@ -132,30 +133,33 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
     }
 
     /** Finds the instances at an address, whichever protocol registered them. A batch can have several. */
-    private CompletionStage<List<RegisteredInstance>> find(NacosHttpRequest request, Freshness freshness) {
+    private CompletionStage<List<RegisteredInstance>> find(
+            NacosHttpRequest request, Caller caller, Freshness freshness) {
         Instance wanted = parseAddress(request);
-        return registry.snapshot(request.caller(), request.service().range(), freshness)
-                .thenCompose(snapshot -> {
-                    RegisteredInstance exact = snapshot.find(wanted.key());
-                    if (exact != null && !exact.instance().extras().containsKey(NacosInstanceMapper.CONNECTION)) {
-                        return completedFuture(List.of(exact));
-                    }
-                    Collection<RegisteredInstance> all =
-                            snapshot.instances(request.service().key());
-                    return NacosCatalog.scan(
-                            all.size(),
-                            () -> all.stream()
-                                    .filter(one -> NacosInstanceMapper.hasId(one.instance(), wanted.id()::equals))
-                                    .filter(one ->
-                                            exact == null || one.instance().id().startsWith(wanted.id()))
-                                    .limit(exact == null ? 1 : all.size())
-                                    .toList());
-                });
+        return registry.snapshot(caller, request.service().range(), freshness).thenCompose(snapshot -> {
+            RegisteredInstance exact = snapshot.find(wanted.key());
+            if (exact != null && !exact.instance().extras().containsKey(NacosInstanceMapper.CONNECTION)) {
+                return completedFuture(List.of(exact));
+            }
+            Collection<RegisteredInstance> all =
+                    snapshot.instances(request.service().key());
+            return NacosCatalog.scan(
+                    all.size(),
+                    () -> all.stream()
+                            .filter(one -> NacosInstanceMapper.hasId(one.instance(), wanted.id()::equals))
+                            .filter(one -> exact == null || one.instance().id().startsWith(wanted.id()))
+                            .limit(exact == null ? 1 : all.size())
+                            .toList());
+        });
     }
 
+    /** A rate limit counts the write, which it allows for a change of health, or else the lookup that finds nothing. */
     private CompletionStage<List<RegisteredInstance>> findForWrite(NacosHttpRequest request) {
         return access.requireAnyWrite(request.caller(), request.service())
-                .thenCompose(allowed -> find(request, Freshness.LINEARIZABLE));
+                .thenCompose(allowed ->
+                        find(request, access.replica().withoutRateLimit(request.caller()), Freshness.LINEARIZABLE))
+                .thenCompose(found ->
+                        found.isEmpty() ? find(request, request.caller(), Freshness.LOCAL) : completedFuture(found));
     }
 
     private static <T> List<T> orNotFound(List<T> found) {
@@ -256,7 +260,7 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
     }
 
     private CompletionStage<ObjectNode> get(NacosHttpRequest request) {
-        return find(request, request.version() == 3 ? Freshness.LINEARIZABLE : Freshness.LOCAL)
+        return find(request, request.caller(), request.version() == 3 ? Freshness.LINEARIZABLE : Freshness.LOCAL)
                 .thenApply(found -> {
                     ObjectNode json =
                             NacosInstanceMapper.toJson(orNotFound(found).get(0), request.service());

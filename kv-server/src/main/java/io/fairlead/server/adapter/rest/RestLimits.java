@@ -11,6 +11,12 @@ final class RestLimits {
             GROUP.number("subscription_entries", "Number of services and documents in one subscription", 1_000, "");
     static final Limit CLUSTER_QUERIES =
             GROUP.number("cluster_concurrent_queries", "Number of concurrent requests that query all members", 64, "");
+    static final Limit QUOTA_ROWS = GROUP.number(
+            "quota_listed_namespaces",
+            "Number of namespaces in a list of quotas",
+            10_000,
+            "",
+            "Request the others by name.");
     static final Limit REVISIONS =
             GROUP.number("cluster_time_revisions", "Number of revisions in a request for their times", 100, "");
 

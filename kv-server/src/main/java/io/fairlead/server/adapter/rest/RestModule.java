@@ -90,6 +90,7 @@ public final class RestModule implements AdapterModule {
                         new NamespaceStore(context.replica(), context.configCenter()),
                         context.replica().memory())
                 .addTo(routes);
+        new QuotaRoutes(context.replica()).addTo(routes);
         new ReleaseRoutes(releases, context.configCenter(), context.replica()).addTo(routes);
         new ChangeRequestRoutes(
                         new ChangeRequests(context.replica(), context.configCenter(), releases), context.replica())

@@ -13,10 +13,12 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Renders the metrics of a member and of its JVM in Prometheus' text format. */
 public final class MetricsText {
     static final String PER_SERVICE_PREFIX = "fairlead_registry_service_";
+    static final String PER_NAMESPACE_PREFIX = "fairlead_namespace_";
 
     /** The media type of the text. */
     public static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
@@ -57,7 +59,8 @@ public final class MetricsText {
                     bytes,
                     new MetricSnapshots(member.scrape().stream()
                             .filter(one -> namesServices
-                                    || !one.getMetadata().getName().startsWith(PER_SERVICE_PREFIX))
+                                    || Stream.of(PER_SERVICE_PREFIX, PER_NAMESPACE_PREFIX)
+                                            .noneMatch(one.getMetadata().getName()::startsWith))
                             .toList()));
             writer.write(bytes, underEtcdNames(jvm));
             writer.write(bytes, jvm);

@@ -4,6 +4,8 @@ import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.StoreCounters;
 import io.fairlead.kv.StoreCounters.Kind;
+import io.fairlead.kv.limit.Limit;
+import io.fairlead.kv.limit.NamespaceUsage;
 import io.fairlead.kv.proto.AlarmType;
 import io.fairlead.kv.watch.Watches;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -13,10 +15,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /** Exports store metrics under etcd's names, and the feature level and watch metrics. */
 public final class StoreMetrics {
+    private static final int MAX_NAMESPACES = 1000;
+
     private StoreMetrics() {}
 
     /**
@@ -30,6 +35,7 @@ public final class StoreMetrics {
         Exports exports = new Exports(registry);
         registerOperations(exports, store.counters());
         registerWatches(exports, watches);
+        registerNamespaces(exports, store);
         exports.gauges(
                 "fairlead_alarm_active",
                 "1 while the alarm NOSPACE or CORRUPT is active in the cluster, otherwise 0.",
@@ -115,6 +121,40 @@ public final class StoreMetrics {
                 "etcd_server_snapshot_apply_in_progress_total",
                 "1 while this member installs a snapshot, otherwise 0.",
                 () -> counters.get(Kind.RESTORES_IN_PROGRESS));
+    }
+
+    private static void registerNamespaces(Exports exports, KvStore store) {
+        exports.gauge(
+                "fairlead_quotas_nearly_full",
+                "Number of namespaces that use 90% or more of one of their quotas.",
+                () -> store.limits().quotas().entrySet().stream()
+                        .filter(quota -> isNearlyFull(store.namespaceUsage(quota.getKey()), quota.getValue()))
+                        .count());
+        List<String> labels = List.of("service_namespace", "resource");
+        exports.gauges(
+                MetricsText.PER_NAMESPACE_PREFIX + "usage",
+                "What a namespace stores, by resource: instances, documents, bytes. For up to 1,000 namespaces, first those with a quota.",
+                labels,
+                series -> store.namespaces(any -> true, MAX_NAMESPACES).forEach(name -> {
+                    NamespaceUsage used = store.namespaceUsage(name);
+                    Limit.OF_NAMESPACE.forEach(kind -> series.add(used.of(kind), name, kind.word()));
+                }));
+        exports.gauges(
+                MetricsText.PER_NAMESPACE_PREFIX + "quota",
+                "The quota of a namespace, for each resource that has one.",
+                labels,
+                series -> new TreeMap<>(store.limits().quotas())
+                        .entrySet().stream()
+                                .limit(MAX_NAMESPACES)
+                                .forEach(quota -> Limit.OF_NAMESPACE.stream()
+                                        .filter(quota.getValue()::isOf)
+                                        .forEach(kind ->
+                                                series.add(quota.getValue().most(kind), quota.getKey(), kind.word()))));
+    }
+
+    private static boolean isNearlyFull(NamespaceUsage used, Limit quota) {
+        return Limit.OF_NAMESPACE.stream()
+                .anyMatch(kind -> used.of(kind) > 0 && used.of(kind) >= quota.most(kind) - quota.most(kind) / 10);
     }
 
     private static void registerWatches(Exports exports, Watches watches) {

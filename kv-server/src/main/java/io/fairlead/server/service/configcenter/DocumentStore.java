@@ -59,6 +59,9 @@ final class DocumentStore {
         this.replica = replica;
         this.cache = cache;
         this.trimmer = new HistoryTrimmer(replica, trimsAtQuota);
+        if (trimsAtQuota) {
+            replica.setOldVersions(new NamespaceTrimmer(replica, trimmer));
+        }
     }
 
     /**

@@ -46,7 +46,7 @@ final class HistoryTrimmer {
     private static final int MAX_DELETED = 128;
 
     /** Bounds the memory of a pass. Further histories are not trimmed in it. */
-    private static final int MAX_MEASURED_KEY_BYTES = 8 << 20;
+    static final int MAX_MEASURED_KEY_BYTES = 8 << 20;
 
     private final Replica replica;
     private final long limitBytes;
@@ -117,7 +117,7 @@ final class HistoryTrimmer {
                         : completedFuture(sizes));
     }
 
-    private PagedScan<Entry> versions(ByteString prefix) {
+    PagedScan<Entry> versions(ByteString prefix) {
         return new PagedScan<>(
                 replica,
                 Caller.SERVER,
@@ -125,7 +125,9 @@ final class HistoryTrimmer {
                 Need::reading,
                 0,
                 entry -> ConfigKeys.parseHistoryPrefix(entry.getKey())
-                        .map(history -> new Entry(entry.getKey(), entry.getSerializedSize())));
+                        .map(history -> new Entry(
+                                entry.getKey(),
+                                (long) entry.getKey().size() + entry.getValue().size())));
     }
 
     private CompletionStage<?> trim(Sizes sizes) {
@@ -159,7 +161,7 @@ final class HistoryTrimmer {
         return Long.MAX_VALUE;
     }
 
-    private CompletionStage<?> trim(ByteString history, long share) {
+    CompletionStage<?> trim(ByteString history, long share) {
         return versions(history)
                 .collect(version -> 64L + version.key.size())
                 .thenApply(page -> deleteExcessTxn(new ArrayList<>(page.items()), share))

@@ -5,10 +5,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.Compare;
+import io.fairlead.server.common.Failures;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ReplicaException;
 import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.service.registry.RegistryEdit.Entry;
 import java.util.ArrayList;
@@ -95,6 +97,25 @@ public final class RegistryEditor {
 
     /** Computes an edit. The result is empty if a concurrent write has already made it outdated. */
     public <T> CompletionStage<Optional<Prepared<T>>> prepare(
+            Caller caller, Length length, Function<RegistryEdit, T> change) {
+        CompletionStage<Optional<Prepared<T>>> counted = compute(caller, length, change);
+        return counted.exceptionallyCompose(failure -> {
+            if (!(Failures.unwrap(failure) instanceof ReplicaException refused)
+                    || refused.reason() != ReplicaException.Reason.LIMITED) {
+                return counted;
+            }
+            // Only the computed edit shows whether it is a change of health, which a rate limit must not refuse.
+            return compute(replica.withoutRateLimit(caller), length, change)
+                    .thenCompose(prepared -> prepared.isEmpty()
+                                    || (prepared.get().write.getChangesHealth()
+                                            && !prepared.get().isEmpty())
+                            ? completedFuture(prepared)
+                            : counted)
+                    .exceptionallyCompose(other -> counted);
+        });
+    }
+
+    private <T> CompletionStage<Optional<Prepared<T>>> compute(
             Caller caller, Length length, Function<RegistryEdit, T> change) {
         return registry.currentSnapshot(caller, InstanceKey.all(), Freshness.LINEARIZABLE)
                 .thenCompose(now -> replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, length, store -> {

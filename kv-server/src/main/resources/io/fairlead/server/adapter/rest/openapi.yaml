@@ -708,6 +708,52 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
         default:
           $ref: '#/components/responses/Problem'
+  /config/v1/quotas:
+    get:
+      tags: [Environments]
+      summary: List the usage and the quotas of namespaces
+      operationId: listQuotas
+      description: >-
+        Lists the namespaces in which the caller may read something. Needs feature level 3.
+      parameters:
+        - $ref: '#/components/parameters/requestNamespace'
+      responses:
+        '200':
+          description: The usage and the quotas.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Quotas'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/quotas/{namespace}:
+    parameters:
+      - $ref: '#/components/parameters/namespaceInPath'
+    put:
+      tags: [Environments]
+      summary: Set quotas of a namespace
+      operationId: setQuota
+      description: >-
+        Requires the `root` role. Writes that exceed a quota then get status 507.
+      requestBody:
+        required: true
+        description: An absent field keeps its quota, and -1 removes it.
+        content: {application/json: {schema: {$ref: '#/components/schemas/QuotaAmounts'}}}
+      responses:
+        '200':
+          description: The usage and the quotas.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Quota'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+    delete:
+      tags: [Environments]
+      summary: Remove all quotas of a namespace
+      operationId: removeQuota
+      description: >-
+        Requires the `root` role. The status is 404 if the namespace has no quota.
+      responses:
+        '200':
+          description: The usage and the quotas.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Quota'}}}
+        default:
+          $ref: '#/components/responses/Problem'
   /config/v1/protection:
     get:
       tags: [Change requests]
@@ -3529,6 +3575,28 @@ components:
       properties:
         namespace: {type: string, description: 'The namespace.'}
         protected: {type: boolean, description: 'Whether changes need an approved change request.'}
+    Quotas:
+      type: object
+      description: The namespaces that have data or a quota.
+      required: [namespaces, more]
+      properties:
+        namespaces: {type: array, items: {$ref: '#/components/schemas/Quota'}, description: 'Sorted by name.'}
+        more: {type: boolean, description: 'Whether the list was cut at 10,000 namespaces.'}
+    Quota:
+      type: object
+      description: What a namespace stores, and the quotas that are set.
+      required: [namespace, used, quota]
+      properties:
+        namespace: {type: string, description: 'The namespace.'}
+        used: {allOf: [{$ref: '#/components/schemas/QuotaAmounts'}], description: 'What the namespace stores.'}
+        quota: {allOf: [{$ref: '#/components/schemas/QuotaAmounts'}], description: 'A resource without a quota is absent.'}
+    QuotaAmounts:
+      type: object
+      description: An amount for each resource.
+      properties:
+        instances: {type: integer, format: int64, description: 'The number of service instances.'}
+        documents: {type: integer, format: int64, description: 'The number of documents.'}
+        bytes: {type: integer, format: int64, description: 'Their size, with versions, canary releases and change requests.'}
     ChangeRequestDraft:
       type: object
       description: The changes to store.

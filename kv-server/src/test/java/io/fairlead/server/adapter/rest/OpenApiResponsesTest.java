@@ -85,6 +85,9 @@ class OpenApiResponsesTest {
             200 updateNamespace?description=d
             200 getNamespace
             200 listNamespaces
+            200 setQuota {'documents':5}
+            200 listQuotas
+            200 removeQuota
             200 deleteNamespace
             200 protectNamespace
             200 getProtection

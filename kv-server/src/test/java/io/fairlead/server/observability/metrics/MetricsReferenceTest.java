@@ -221,6 +221,7 @@ class MetricsReferenceTest {
         HttpTester http = new HttpTester(MEMBERS.get(0).port());
         List.of("/readyz", "/v2/keys/", "/v2/keys/missing").forEach(path -> http.send("GET", path));
         http.send("PUT", "/registry/v1/services/a/instances/1", "{\"host\":\"127.0.0.1\"}");
+        http.send("PUT", "/config/v1/quotas/public", "{\"documents\":100}");
         String expected = renderPage(renderRows(scrapeMetrics(MEMBERS.get(0))));
         Files.writeString(EXPECTED, expected);
 

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 class HealthChangesTest {
     private static final String INSTANCES = "/registry/v1/services/orders/instances/";
     private static final String NOTE = "?note=" + "x".repeat(3000);
+    private static final String CATALOG =
+            "{'Node':'n','Address':'192.0.2.9','Service':{'Service':'db'},'Check':{'CheckID':'c','Name':'c','ServiceID':'db','Status':'%s'}}";
     private static final String NACOS = "?serviceName=orders&ip=192.0.2.1&port=80";
 
     private final TestMember member;
@@ -68,6 +70,8 @@ class HealthChangesTest {
     void rate_limit_refuses_no_heartbeat_and_no_report() {
         registerWithEureka("UP", 1);
         http.send("POST", "/nacos/v1/ns/instance" + NACOS);
+        put("/v1/catalog/register", CATALOG.formatted("passing"));
+        put("/v1/agent/check/register", "{'Name':'disk','TTL':'1h','Status':'passing'}");
         limitAllKeys("requests=0");
 
         put("/v1/agent/check/pass/one", "");
@@ -76,6 +80,20 @@ class HealthChangesTest {
         put("/eureka/apps/orders/e", "");
         registerWithEureka("DOWN", 2);
         put("/nacos/v1/ns/instance/beat" + NACOS, "");
+        put("/nacos/v1/ns/health/instance" + NACOS + "&healthy=false", "");
+        put("/v1/agent/service/maintenance/a?enable=true", "");
+        put("/v1/agent/maintenance?enable=true", "");
+        put("/v1/catalog/register", CATALOG.formatted("critical"));
+        put(
+                "/v1/txn",
+                "[{'Check':{'Verb':'set','Check':{'Node':'n','CheckID':'c','Name':'c','ServiceID':'db','Status':'warning'}}}]");
+        put("/eureka/apps/orders/e/status?value=OUT_OF_SERVICE", "");
+        put("/nacos/v1/ns/instance" + NACOS + "&enabled=false", "");
+        put(INSTANCES + "a/status?value=DOWN", "");
+        send("POST", INSTANCES + "a/drain", "");
+        assertThat(http.send("PUT", "/v1/agent/service/register", "{\"Name\":\"new\"}")
+                        .status())
+                .isEqualTo(429);
 
         assertThat(http.send("GET", INSTANCES + "a").status()).isEqualTo(429);
     }
