@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
  * Decides for {@link SelfPreservation} which automatic removals in one namespace may proceed. It counts the missing
  * instances only while a removal is due or a hold is active. Times are milliseconds of the leader's lease clock.
  *
+ * <p>The threshold applies to the instances with a lease, to those that only a check can remove, and to both together. A
+ * large namespace is sampled. Instances with slower heartbeats go missing later, so a removal waits for their next
+ * heartbeat if a part of the threshold is already missing, or if this leader has not yet received their first one.
+ *
  * <p><b>Threads:</b> one at a time.
  */
 final class NamespaceGuard {
