@@ -10,6 +10,7 @@ hooks:
 exclude_docs: |
   /examples/**
   !/examples/graceful-upgrade/README.md
+  !/examples/resilience/README.md
   /mkdocs_hooks.py
   /requirements.txt
   __pycache__/
@@ -54,50 +55,43 @@ markdown_extensions:
 nav:
   - Home: README.md
   - Start:
-      - Overview, status and limitations: start/overview.md
+      - Overview, comparison and limitations: start/overview.md
       - Quick start: start/quick-start.md
       - Your first service: start/first-service.md
       - Installation: start/installation.md
       - Concepts and glossary: start/concepts.md
-      - Comparison with alternatives: start/comparison.md
       - FAQ: start/faq.md
   - Java clients:
       - Spring Cloud starter: clients/spring-cloud.md
       - Java client: clients/java.md
   - Service discovery:
-      - Register and deregister: discovery/registration.md
-      - Lookup and load balancing: discovery/lookup.md
+      - Registration and self-preservation: discovery/registration.md
+      - Lookup, load balancing and Prometheus: discovery/lookup.md
       - Calls across protocols: discovery/protocols.md
       - Health checks: discovery/health-checks.md
       - Draining, weights and graceful shutdown: discovery/overrides.md
-      - Self-preservation: discovery/self-preservation.md
       - Events and history: discovery/events.md
       - Namespaces and groups: discovery/namespaces.md
-      - Prometheus targets: discovery/prometheus.md
       - DNS: discovery/dns.md
       - xDS: discovery/xds.md
       - Graceful shutdown example: examples/graceful-upgrade/README.md
   - Config center:
-      - Publish and roll back: config/publishing.md
-      - Canary (gray) releases: config/canary-releases.md
+      - Publishing, rollback and canary releases: config/publishing.md
       - Environments: config/environments.md
       - Apply a Git directory: config/git.md
-      - Watch changes: config/watching.md
       - Spring Cloud Config: config/spring-boot.md
       - Secrets: config/secrets.md
       - Reads without a quorum: config/without-a-quorum.md
-      - Resilience rules: config/resilience-rules.md
-      - Atomic releases: config/atomic-releases.md
       - Change requests: config/change-requests.md
+      - Circuit breaker example: examples/resilience/README.md
   - Compatibility and migration:
-      - etcd v3: compatibility/etcd.md
-      - etcd v2: compatibility/etcd-v2.md
+      - etcd: compatibility/etcd.md
       - Kubernetes: compatibility/kubernetes.md
       - Eureka: compatibility/eureka.md
       - Consul: compatibility/consul.md
       - Nacos: compatibility/nacos.md
       - ZooKeeper: compatibility/zookeeper.md
-      - Tested integrations: compatibility/integrations.md
+      - Integrations: compatibility/integrations.md
   - Deployment:
       - Secure cluster on hosts: deployment/hosts.md
       - Production checklist: deployment/checklist.md
@@ -142,16 +136,17 @@ nav:
       - Simulation test kit: library/test-kit.md
       - Embedded server: library/embedded-server.md
   - Reference:
-      - Server flags: reference/flags.md
       - kvctl and the offline tools: reference/kvctl.md
-      - HTTP API: reference/http-api.md
-      - Metrics: reference/metrics.md
       - Errors and retries: reference/errors.md
-      - Limits: reference/limits.md
       - Guarantees: reference/guarantees.md
       - Versioning policy: reference/versioning.md
       - Benchmarks: reference/benchmarks.md
       - Changelog: CHANGELOG.md
+  - Appendix:
+      - Server flags: reference/flags.md
+      - HTTP API: reference/http-api.md
+      - Metrics: reference/metrics.md
+      - Limits: reference/limits.md
   - Contributors:
       - Contributing: CONTRIBUTING.md
       - Architecture: architecture.md
