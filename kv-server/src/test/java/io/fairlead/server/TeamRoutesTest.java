@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.proto.ExternalIdentity;
 import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.api.http.WebRoutes.Route;
 import io.fairlead.server.replica.Protocol;
+import io.fairlead.server.service.access.ExternalUsers;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
@@ -19,7 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks tenant isolation by calling every HTTP route on the objects of the team alpha. The callers are alpha itself,
- * the team beta, a user who may read everything, and an anonymous caller who may discover services.
+ * the team beta, an external user with its role, the administrator of another namespace,
+ * a user who may read everything, and an anonymous caller who may discover services.
  */
 @Tag("extended")
 class TeamRoutesTest {
@@ -27,24 +30,31 @@ class TeamRoutesTest {
     private static final String CONTENT = "secret-content";
 
     /** Request bodies, keyed by route suffix. NAME is replaced by the name of the target object. */
-    private static final Map<String, String> BODIES = Map.of(
-            "/v1/agent/service/register", "{'Name':'NAME','Check':{'TTL':'1h'}}",
-            "/v1/agent/check/register", "{'Name':'NAME-check','ServiceID':'NAME','TTL':'1h'}",
-            "/v1/agent/check/update/{id*}", "{'Status':'passing'}",
-            "/v1/catalog/register", "{'Node':'n','Address':'10.0.0.1','Service':{'Service':'NAME'}}",
-            "/v1/catalog/deregister", "{'Node':'n','ServiceID':'NAME'}",
-            "/v1/import", "[{'key':'NAME','value':'eA=='}]",
-            "/v1/txn", "[{'KV':{'Verb':'set','Key':'NAME','Value':'eA=='}},{'KV':{'Verb':'get','Key':'NAME'}}]",
-            "PUT /registry/v1/services/{service}/instances/{id}", "{'host':'10.0.0.2'}",
-            "POST /registry/v1/releases", "{'instances':[{'service':'NAME','id':'NAME','weight':2}]}",
-            "/apps/{app}",
+    private static final Map<String, String> BODIES = Map.ofEntries(
+            Map.entry("/grants", "{'access':'write','type':'service','name':'NAME'}"),
+            Map.entry("/auth/v1/groups", "{'group':'staff','role':'NAME'}"),
+            Map.entry("/v1/agent/service/register", "{'Name':'NAME','Check':{'TTL':'1h'}}"),
+            Map.entry("/v1/agent/check/register", "{'Name':'NAME-check','ServiceID':'NAME','TTL':'1h'}"),
+            Map.entry("/v1/agent/check/update/{id*}", "{'Status':'passing'}"),
+            Map.entry("/v1/catalog/register", "{'Node':'n','Address':'10.0.0.1','Service':{'Service':'NAME'}}"),
+            Map.entry("/v1/catalog/deregister", "{'Node':'n','ServiceID':'NAME'}"),
+            Map.entry("/v1/import", "[{'key':'NAME','value':'eA=='}]"),
+            Map.entry(
+                    "/v1/txn",
+                    "[{'KV':{'Verb':'set','Key':'NAME','Value':'eA=='}},{'KV':{'Verb':'get','Key':'NAME'}}]"),
+            Map.entry("PUT /registry/v1/services/{service}/instances/{id}", "{'host':'10.0.0.2'}"),
+            Map.entry("POST /registry/v1/releases", "{'instances':[{'service':'NAME','id':'NAME','weight':2}]}"),
+            Map.entry(
+                    "/apps/{app}",
                     "{'instance':{'instanceId':'NAME','app':'NAME','hostName':'h','ipAddr':'10.0.0.1',"
-                            + "'vipAddress':'NAME','dataCenterInfo':{'name':'MyOwn'}}}");
+                            + "'vipAddress':'NAME','dataCenterInfo':{'name':'MyOwn'}}}"));
 
     /** Query strings for the routes that reject unknown parameters. */
     private static final Map<String, String> QUERIES = Map.ofEntries(
             Map.entry("GET /config/v1/export", ""),
             Map.entry("GET /config/v1/quotas", ""),
+            Map.entry("DELETE /auth/v1/roles/{role}/grants", "?type=service&name=NAME"),
+            Map.entry("DELETE /auth/v1/groups", "?group=staff&role=NAME"),
             Map.entry("PUT /config/v1/protection", ""),
             Map.entry("DELETE /config/v1/protection", ""),
             Map.entry("GET /config/v1/change-requests", ""),
@@ -67,16 +77,17 @@ class TeamRoutesTest {
 
     /** Matches the routes that only operators may call, regardless of a team's grants. */
     private static final String FOR_OPERATORS =
-            "(GET|POST|PUT|DELETE) /auth/v1/(tokens|anonymous|groups|external-users|users).*"
+            "(GET|POST|PUT|DELETE) /auth/v1/(anonymous|groups|external-users|users).*"
                     + "|(POST|DELETE) /auth/v1/roles/.*|DELETE /registry/v1/brake|GET .*/new-member|PUT .*/ns/.*/log"
                     + "|.* /znodes/import/.*|GET /v1/operator/.*|PUT /v1/agent/maintenance|(POST|PUT|DELETE) .*/((console|core)/namespaces?|namespaces/.*)"
                     + "|.*/v[13]/auth/(user|role|permission).*|(PUT|DELETE) /config/v1/(protection|quotas/.*)";
 
     /**
      * Matches the routes that this test skips. Logins and console files access no team's objects. Streaming routes
-     * never complete, and are covered by the tests of each protocol.
+     * never complete, and are covered by the tests of each protocol. Revoking the caller's token would end the walk.
      */
-    private static final String NOT_CALLED = "GET /(ui.*)?|.*/login|GET /.*/events|POST /registry/v1/subscribe";
+    private static final String NOT_CALLED =
+            "GET /(ui.*)?|.*/login|GET /.*/events|POST /registry/v1/subscribe|DELETE /auth/v1/self/token";
 
     private static final String[] ANONYMOUS = {};
 
@@ -97,6 +108,9 @@ class TeamRoutesTest {
             String[] alpha = addUser("alpha", "write", "alpha*");
             String[] beta = addUser("beta", "write", "beta*");
             String[] reader = addUser("reader", "read", "*");
+            String[] external = addExternalUser("beta");
+            String[] administrator = AuthFixture.bearerHeader(
+                    teams.addUser("lead", "admin namespace other").createToken("lead", "lead"));
             teams.addRole("discovery", "read service * *");
             for (Protocol protocol : Protocol.values()) {
                 teams.setAnonymousRole(protocol.label(), "discovery");
@@ -110,7 +124,19 @@ class TeamRoutesTest {
                 if (name.matches(NOT_CALLED)) {
                     continue;
                 }
-                assertRouteHidesOtherTeamsData(route, beta);
+                long accessRevision = member.replica().accounts().state().getRevision();
+                for (String[] outsider : List.of(beta, external, administrator)) {
+                    assertRouteHidesOtherTeamsData(route, outsider);
+                    if (name.matches(FOR_OPERATORS)
+                            && !(outsider == administrator && name.equals("GET /auth/v1/groups"))) {
+                        softly.assertThat(callRoute(route, "alpha", outsider).status())
+                                .as("outsider: " + name)
+                                .isEqualTo(403);
+                    }
+                }
+                softly.assertThat(member.replica().accounts().state().getRevision())
+                        .as("access changed by others: " + name)
+                        .isEqualTo(accessRevision);
                 assertAnonymousAccessToRoute(route);
                 HttpResult read = callRoute(route, "alpha", reader);
                 if (route.method().equals("GET") && !name.matches(FOR_OPERATORS + "|GET /auth/.*")) {
@@ -133,6 +159,12 @@ class TeamRoutesTest {
                 }
             }
             assertListsShowPermittedObjects(alpha, reader);
+            softly.assertThat(http.send("GET", "/config/v1/documents/beta", "", external)
+                            .body())
+                    .isEqualTo(CONTENT);
+            softly.assertThat(http.send("PUT", "/config/v1/documents/a?namespace=other", "a", administrator)
+                            .status())
+                    .isIn(200, 201);
             softly.assertAll();
         }
     }
@@ -191,6 +223,22 @@ class TeamRoutesTest {
         }
     }
 
+    private String[] addExternalUser(String role) {
+        teams.sendAsRoot("POST", "/auth/v1/groups", "{\"group\":\"staff\",\"role\":\"" + role + "\"}");
+        ExternalIdentity identity = ExternalIdentity.newBuilder()
+                .setIssuer("https://provider.test")
+                .setSubject("1")
+                .addGroups("staff")
+                .setValidUntilMillis(Long.MAX_VALUE)
+                .build();
+        // The name at the provider must not matter.
+        String user = new ExternalUsers(member.replica())
+                .signIn("root", identity)
+                .toCompletableFuture()
+                .join();
+        return AuthFixture.bearerHeader(teams.createToken("external", user));
+    }
+
     private String[] addUser(String user, String access, String names) {
         teams.addUser(
                 user,
@@ -212,7 +260,7 @@ class TeamRoutesTest {
                                 access.equals("read") ? "READ" : "READWRITE",
                                 base64.encodeToString(prefix),
                                 base64.encodeToString(KeyRange.ofPrefix(prefix).to())));
-        return AuthFixture.bearerHeader(teams.createToken(user, user));
+        return AuthFixture.bearerHeader(teams.createToken(user + "-token", user));
     }
 
     private Map<String, String> createTeamObjects(String name) {

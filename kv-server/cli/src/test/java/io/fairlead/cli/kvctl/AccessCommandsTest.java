@@ -271,7 +271,7 @@ class AccessCommandsTest {
                 "token create t --role reader -w protobuf | unsupported output format",
                 "token create t --for-user nobody | the user does not exist",
                 "token revoke nothing | no token has this name",
-                "token list --user reader:reader | permission denied",
+                "anonymous list --user reader:reader | permission denied",
                 "token list --user reader:reader --token SECRET | both a user and an API token",
                 "anonymous set dns --role root | cannot have the root role"
             })

@@ -142,9 +142,9 @@ final class AccessRoutes {
         String role = request.parameter("role");
         return grants.list(request.caller(), role)
                 .thenApply(found -> JsonStream.text(RegistryJson.object().put("role", role))
-                        .add("namespaces", found::namespaces, TextNode::valueOf)
                         .add("grants", found::grants, AccessRoutes::json)
                         .add("keyPermissions", found::keyPermissions, AccessRoutes::json)
+                        .add("namespaces", found::namespaces, TextNode::valueOf)
                         .toResponse());
     }
 

@@ -82,7 +82,8 @@ public final class ApiTokenStore {
         // Root must name the owner, or a forgotten role would yield a token with all permissions.
         boolean isPersonal = !rights.isRoot() && token.role().isEmpty();
         if (!isPersonal && token.user().isEmpty() == token.role().isEmpty()) {
-            throw new IllegalArgumentException("a token needs either 'user' or 'role'");
+            throw new IllegalArgumentException(
+                    "a token needs either 'user' or 'role' (in kvctl, either --role or --for-user)");
         }
         if (!VALUE.matcher(value).matches()) {
             throw new IllegalArgumentException("the value of a token must have from " + ApiTokens.MIN_LENGTH + " to "
