@@ -22,7 +22,7 @@ class ManualPagesTest {
     private static final Pattern LINK = Pattern.compile("\\[[^]\\n]*]\\(([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
-    /** Pages whose shell commands are run by {@link OperatingManualTest} or {@link ManualsTest}. */
+    /** Pages whose shell commands are run by {@link ManualsTest}. */
     private static final Set<String> TESTED_PAGES = Set.of(
             "docs/compatibility/consul.md",
             "docs/compatibility/eureka.md",
@@ -41,10 +41,7 @@ class ManualPagesTest {
             "docs/discovery/registration.md",
             "docs/examples/resilience/README.md",
             "docs/start/quick-start.md",
-            "docs/library/transport-and-storage.md",
-            "docs/security/authentication.md",
-            "docs/security/teams.md",
-            "docs/security/tls.md");
+            "docs/library/transport-and-storage.md");
 
     /** Pages whose shell commands no JUnit test runs, each with the reason. */
     private static final Set<String> EXEMPT_PAGES = Set.of(
