@@ -25,6 +25,7 @@ run(async (browser) => {
     await user.button('Create').click();
     await user.sees('flt_');
     await user.confirm('Close');
+    await user.sees('no recorded use');
   };
   await user.go('Access');
   await act('Grant permission', 'Grant', { 'Resource type': 'namespace', Namespace: 'public', Permission: 'admin' }, user.row('leads'));

@@ -8,6 +8,7 @@ import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -130,6 +131,25 @@ class TokenLifecycleTest {
         assertThat(movedToPassword.exist()).containsOnly(true);
         send("GET", INSTANCES + "persistent", "", PASSWORD);
         send("GET", INSTANCES + "checked", "", PASSWORD);
+    }
+
+    @Test
+    void all_leases_of_a_sign_in_end_with_its_token() {
+        String body = "{\"password\":\"" + auth.createToken("parent", "orders") + "\"}";
+        String[] signIn = AuthFixture.bearerHeader(
+                send("POST", "/auth/v1/session", body).json().get("token").asText());
+        List<String> leases = Stream.generate(() -> send("POST", "/v3/lease/grant", "{\"TTL\":600}", signIn)
+                        .json()
+                        .get("ID")
+                        .asText())
+                .limit(70) // More than one batch.
+                .toList();
+
+        auth.sendAsRoot("DELETE", "/auth/v1/tokens/parent", "");
+
+        eventually(() -> assertThat(
+                        auth.sendAsRoot("POST", "/v3/lease/leases", "{}").body())
+                .doesNotContain(leases));
     }
 
     @Test
