@@ -96,7 +96,7 @@ const steps = {
     const now = Math.floor(Date.now() / 1000);
     for (const [fault, message] of [
       [{ claims: { iss: `${issuer}/other` } }, /invalid.*issuer/], [{ claims: { aud: 'other' } }, /invalid.*audience/],
-      [{ claims: { aud: ['fairlead', 'other'] } }, /another client/], [{ claims: { azp: 'other' } }, /invalid.*party/],
+      [{ claims: { aud: ['fairlead', 'other'], azp: 'fairlead' } }, /untrusted audiences/], [{ claims: { azp: 'other' } }, /invalid.*party/],
       [{ claims: { exp: now - 600 } }, /invalid.*Expired/], [{ claims: { nbf: now + 600 } }, /invalid.*before/],
       [{ claims: { nonce: 'other' } }, /invalid.*nonce/], [{ claims: { sub: 'b' } }, /another subject/],
       [{ alg: 'none' }, /algorithm none/], [{ alg: 'HS256' }, /algorithm HS256/], [{ key: newKey() }, /invalid.*signature/]]) {
@@ -124,7 +124,7 @@ const steps = {
     assert.match(created, /flt_/);
     [personalToken] = /flt_\w+/.exec(created);
     assert.equal((await call(personalToken, 'PUT', DOCUMENT, { a: 1 })).status, 200);
-    assert.match(await (await call(rootToken, 'GET', DOCUMENT.replace('?', '/versions?'))).text(), /"oidc:alice"/);
+    assert.match(await (await call(rootToken, 'GET', DOCUMENT.replace('?', '/history?'))).text(), /"oidc:alice"/);
     provider.people.a.preferred_username = 'renamed';
     await signIn('a', /Signed in as oidc:alice$/);
   },

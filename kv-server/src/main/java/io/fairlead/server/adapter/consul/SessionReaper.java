@@ -95,7 +95,8 @@ final class SessionReaper {
         }
         long now = clock.millis();
         long expired = store.accounts().users().stream()
-                .filter(user -> ApiTokens.hasExpired(user.getApiToken(), now))
+                .filter(user -> ApiTokens.hasExpired(user.getApiToken(), now)
+                        || ApiTokens.isSuspended(user.getApiToken(), store.accounts(), now))
                 .count();
         return Optional.of(new State(term, store.accounts().state().getRevision(), expired));
     }

@@ -30,11 +30,13 @@ final class IdTokens {
     private static final long KEYS_MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final ProviderHttp http;
+    private final List<String> trustedAudiences;
     private volatile @Nullable Keys cached;
 
     private record Keys(JWKSet set, long fetchedNanos) {}
 
-    IdTokens(ProviderHttp http) {
+    IdTokens(ProviderHttp http, List<String> trustedAudiences) {
+        this.trustedAudiences = trustedAudiences;
         this.http = http;
     }
 
@@ -58,7 +60,7 @@ final class IdTokens {
         return validateWith(keys, provider, client, token, nonce);
     }
 
-    private static Map<String, Object> validateWith(
+    private Map<String, Object> validateWith(
             Keys keys, OIDCProviderMetadata provider, ClientID client, JWT token, @Nullable Nonce nonce) {
         Set<JWSAlgorithm> algorithms = new HashSet<>(JWSAlgorithm.Family.RSA);
         algorithms.addAll(JWSAlgorithm.Family.EC);
@@ -72,8 +74,14 @@ final class IdTokens {
             IDTokenClaimsSet claims =
                     new IDTokenValidator(provider.getIssuer(), client, selector, null).validate(token, nonce);
             String party = claims.getStringClaim("azp");
-            if (party == null ? claims.getAudience().size() > 1 : !party.equals(client.getValue())) {
-                throw invalid("its audience or authorized party names another client");
+            if (party != null && !party.equals(client.getValue())) {
+                throw invalid("its authorized party is another client");
+            }
+            List<String> untrusted = token.getJWTClaimsSet().getAudience().stream()
+                    .filter(one -> !one.equals(client.getValue()) && !trustedAudiences.contains(one))
+                    .toList();
+            if (!untrusted.isEmpty()) {
+                throw invalid("it has the untrusted audiences " + untrusted + "; see --oidc-trusted-audiences");
             }
             // The library's validator of ID tokens does not check "nbf".
             new DefaultJWTClaimsVerifier<>(null, null).verify(token.getJWTClaimsSet(), null);

@@ -6,6 +6,7 @@ import com.nimbusds.oauth2.sdk.AuthorizationGrant;
 import com.nimbusds.oauth2.sdk.AuthorizationResponse;
 import com.nimbusds.oauth2.sdk.ErrorObject;
 import com.nimbusds.oauth2.sdk.ParseException;
+import com.nimbusds.oauth2.sdk.RefreshTokenGrant;
 import com.nimbusds.oauth2.sdk.ResponseType;
 import com.nimbusds.oauth2.sdk.Scope;
 import com.nimbusds.oauth2.sdk.TokenResponse;
@@ -57,7 +58,7 @@ final class Provider {
     Provider(OptionValues options) {
         this.options = options;
         http = new ProviderHttp(SsoOption.CA_FILE.fileIn(options));
-        idTokens = new IdTokens(http);
+        idTokens = new IdTokens(http, options.list(SsoOption.TRUSTED_AUDIENCES));
     }
 
     String issuer() {
@@ -141,6 +142,7 @@ final class Provider {
         // Some providers need the client ID in the form even if the header has it.
         HTTPResponse received = post(
                 endpoint,
+                ProviderHttp.START_SECONDS,
                 Flow.DEVICE,
                 Map.of(
                         "scope",
@@ -165,8 +167,9 @@ final class Provider {
     }
 
     TokenResponse requestTokens(Flow flow, AuthorizationGrant grant) {
-        return parse(() ->
-                OIDCTokenResponseParser.parse(post(metadata().getTokenEndpointURI(), flow, grant.toParameters())));
+        int seconds = grant instanceof RefreshTokenGrant ? ProviderHttp.REFRESH_SECONDS : ProviderHttp.CLAIMS_SECONDS;
+        return parse(() -> OIDCTokenResponseParser.parse(
+                post(metadata().getTokenEndpointURI(), seconds, flow, grant.toParameters())));
     }
 
     /** The OAuth error code of a response; empty if it has none. */
@@ -174,6 +177,18 @@ final class Provider {
         return response.indicatesSuccess()
                 ? ""
                 : Objects.toString(response.toErrorResponse().getErrorObject().getCode(), "");
+    }
+
+    /** Whether a refresh failed because of the person or the token. Errors such as invalid_client say nothing about them. */
+    static boolean refusesRefreshToken(TokenResponse response) {
+        return switch (errorOf(response)) {
+            case "invalid_grant", "interaction_required", "access_denied" -> true;
+            // Dex uses this code for a revoked token.
+            case "invalid_request" ->
+                String.valueOf(response.toErrorResponse().getErrorObject().getDescription())
+                        .startsWith("Refresh token");
+            default -> false;
+        };
     }
 
     static OIDCTokens tokensOf(TokenResponse response) {
@@ -205,6 +220,9 @@ final class Provider {
         if (!isComplete && userInfoUrl != null) {
             Map<String, Object> more = userInfo(userInfoUrl, tokens);
             requireSubject(expected, more.get("sub"));
+            if (values.containsKey("email") && !Objects.equals(values.get("email"), more.get("email"))) {
+                more.remove("email_verified"); // It is about another address.
+            }
             more.forEach(values::putIfAbsent);
         }
         return new Person(
@@ -214,7 +232,8 @@ final class Provider {
     }
 
     private Map<String, Object> userInfo(URI endpoint, OIDCTokens tokens) {
-        HTTPResponse response = http.send(new UserInfoRequest(endpoint, tokens.getAccessToken()).toHTTPRequest());
+        HTTPResponse response = http.send(
+                new UserInfoRequest(endpoint, tokens.getAccessToken()).toHTTPRequest(), ProviderHttp.CLAIMS_SECONDS);
         if (!response.indicatesSuccess()) {
             throw ProviderHttp.failure(
                     "the identity provider's UserInfo endpoint returned status " + response.getStatusCode());
@@ -228,7 +247,7 @@ final class Provider {
         }
     }
 
-    private HTTPResponse post(URI endpoint, Flow flow, Map<String, List<String>> parameters) {
+    private HTTPResponse post(URI endpoint, int timeoutSeconds, Flow flow, Map<String, List<String>> parameters) {
         String secret = (usesDeviceClient(flow) ? SsoOption.DEVICE_CLIENT_SECRET_FILE : SsoOption.CLIENT_SECRET_FILE)
                 .secretIn(options);
         var methods = metadata().getTokenEndpointAuthMethods();
@@ -244,7 +263,7 @@ final class Provider {
         request.setHeader("Content-Type", "application/x-www-form-urlencoded");
         request.setAccept("application/json");
         request.setBody(URLUtils.serializeParameters(form));
-        return http.send(request);
+        return http.send(request, timeoutSeconds);
     }
 
     private boolean usesDeviceClient(Flow flow) {

@@ -24,8 +24,12 @@ import javax.net.ssl.TrustManager;
 
 /** Sends requests to the provider. Unlike the library's own sender, it bounds the total time and size of a response. */
 final class ProviderHttp {
-    /** Shorter than the timeouts of the console and kvctl, so that they can show the cause. */
-    private static final int TIMEOUT_SECONDS = 4;
+    /** For the start of a sign-in. It is shorter than kvctl's timeout, so that kvctl can show the cause. */
+    static final int START_SECONDS = 4;
+    /** For requests in which the provider may have to query its directory. */
+    static final int CLAIMS_SECONDS = 15;
+    /** A refresh that times out may lose the only valid refresh token, and no client waits for it. */
+    static final int REFRESH_SECONDS = 60;
 
     private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
@@ -46,7 +50,7 @@ final class ProviderHttp {
 
     /** Returns the body of a successful response. */
     String get(URI uri) {
-        HTTPResponse response = send(new HTTPRequest(HTTPRequest.Method.GET, uri));
+        HTTPResponse response = send(new HTTPRequest(HTTPRequest.Method.GET, uri), START_SECONDS);
         if (!response.indicatesSuccess()) {
             throw unavailable(uri, "status " + response.getStatusCode());
         }
@@ -54,7 +58,7 @@ final class ProviderHttp {
     }
 
     /** Blocks until the response is complete. Follows no redirect. Throws a {@link WebException} if the provider is down. */
-    HTTPResponse send(HTTPRequest request) {
+    HTTPResponse send(HTTPRequest request, int timeoutSeconds) {
         URI uri = request.getURI();
         if (!SsoOption.isSecure(uri.toString())) {
             throw unavailable(uri, "the URL does not use https");
@@ -71,7 +75,7 @@ final class ProviderHttp {
             }
         }));
         try {
-            HttpResponse<Void> received = pending.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            HttpResponse<Void> received = pending.get(timeoutSeconds, TimeUnit.SECONDS);
             if (body.size() > MAX_RESPONSE_BYTES) {
                 throw unavailable(uri, "the response is larger than 1 MiB");
             }
@@ -89,7 +93,7 @@ final class ProviderHttp {
                             ? "cannot connect"
                             : e.getCause() + (e.getCause() instanceof SSLException ? "; check --oidc-ca-file" : ""));
         } catch (TimeoutException e) {
-            throw unavailable(uri, "no response within " + TIMEOUT_SECONDS + " s");
+            throw unavailable(uri, "no response within " + timeoutSeconds + " s");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new WebException(503, "this member is stopping");

@@ -48,6 +48,7 @@ public enum SsoOption implements Option {
             "",
             "Additional NAME=VALUE parameters of the authorization request. With the scope offline_access,"
                     + " prompt defaults to consent."),
+    TRUSTED_AUDIENCES(ValueType.LIST, "", "Audiences that an ID token may have in addition to the client ID."),
     NAME_CLAIM(
             ValueType.LIST,
             "preferred_username,email,sub",

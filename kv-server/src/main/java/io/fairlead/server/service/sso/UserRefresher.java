@@ -19,7 +19,6 @@ import io.fairlead.server.service.sso.Provider.Flow;
 import java.time.Clock;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
@@ -144,8 +143,7 @@ final class UserRefresher implements AutoCloseable {
         }
         Flow flow = stored.getFromDevice() ? Flow.DEVICE : Flow.BROWSER;
         TokenResponse response = provider.requestTokens(flow, new RefreshTokenGrant(token));
-        // Other errors, such as invalid_client, say nothing about the person.
-        if (Set.of("invalid_grant", "interaction_required", "access_denied").contains(Provider.errorOf(response))) {
+        if (Provider.refusesRefreshToken(response)) {
             LOG.info(
                     "the identity provider no longer confirms a user: user={}",
                     user.getName().toStringUtf8());

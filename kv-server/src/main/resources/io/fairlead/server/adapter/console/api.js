@@ -14,7 +14,7 @@ const BULK = /^\/(config\/v1\/(import|export|clone|compare|search)|v3\/maintenan
 
 /** The POST requests that change nothing. */
 const READS = [/^\/v3\/.*\/(range|get|list|status|leases|timetolive|authenticate|snapshot)$/, /\/(validate|merge|encrypt)(\?|$)/,
-  /^\/config\/v1\/(import|clone)(?!.*[?&]apply)/];
+  /^\/config\/v1\/(import|clone)(?!.*[?&]apply)/, /^\/auth\/v1\/oidc\//];
 
 /**
  * What a request failed with: the HTTP status, or 0 if there was no response, and the server's message and JSON `body`.

@@ -6,6 +6,7 @@ import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.common.Sleeps;
 import io.fairlead.cli.kvctl.output.Terminal;
 import io.fairlead.server.common.Json;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
 /** Signs in at the identity provider with the device flow (RFC 8628), which the members relay. */
@@ -26,7 +27,8 @@ final class DeviceLogin {
         long seconds = Math.max(1, prompt.path("intervalSeconds").asLong());
         while (deadline - System.nanoTime() > 0) {
             Sleeps.sleepMillis(TimeUnit.SECONDS.toMillis(seconds));
-            JsonNode result = http.send("POST", DEVICE + "/poll", poll);
+            // With the longer timeout of postBytes, because a retry would find the code used.
+            JsonNode result = http.postBytes(DEVICE + "/poll", poll.toString().getBytes(StandardCharsets.UTF_8));
             if (result.has("token")) {
                 return result;
             }
