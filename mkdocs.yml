@@ -106,6 +106,7 @@ nav:
       - TLS and mTLS: security/tls.md
       - Authentication and authorization (RBAC): security/authentication.md
       - Teams, grants and API tokens: security/teams.md
+      - Sign-in sessions: security/sessions.md
       - Single sign-on (OpenID Connect): security/sso.md
       - Rate limits and quotas: security/rate-limits.md
       - Audit log: security/audit-log.md

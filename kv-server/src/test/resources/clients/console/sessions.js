@@ -10,8 +10,8 @@ const [token, ...ports] = process.argv.slice(2);
 // Browsers send no Sec-Fetch headers to these names.
 const member = (i) => `http://n${i}.fairlead.test:${ports[i]}`;
 
-async function asRoot(method, path, body) {
-  assert.ok((await fetch(`http://127.0.0.1:${ports[0]}${path}`, { method, body, headers: { authorization: token } })).ok, path);
+async function asRoot(method, path, body, status = 200) {
+  assert.equal((await fetch(`http://127.0.0.1:${ports[0]}${path}`, { method, body, headers: { authorization: token } })).status, status, path);
 }
 
 async function listen(server) {
@@ -21,6 +21,7 @@ async function listen(server) {
 
 async function newTab(user, address) {
   const page = await user.page.context().newPage();
+  page.setDefaultTimeout(50_000);
   await page.goto(address);
   return Object.assign(new User(), { page, main: page.getByRole('main') });
 }
@@ -43,19 +44,19 @@ async function useProxy(browser) {
 async function callFromOtherPort(user) {
   const { page } = await newTab(user, `http://n0.fairlead.test:${await listen(http.createServer((request, response) => response.end()))}`);
   const results = await page.evaluate(async (base) => {
-    const call = (init) => fetch(`${base}/config/v1/documents/a.txt/rollback?to=1`, { method: 'POST', credentials: 'include', ...init })
+    const call = (init) => fetch(`${base}/v3/kv/put`, { method: 'POST', body: `{"key":"${btoa('forged')}"}`, credentials: 'include', ...init })
       .then(({ type }) => type, () => 'blocked');
     await fetch(`${base}/auth/v1/session`, { method: 'POST', mode: 'no-cors', credentials: 'include', body: '{"name":"root","password":"root"}' });
     return [await call({ mode: 'no-cors' }), await call({ headers: { 'x-fairlead-origin': globalThis.origin } })];
   }, member(0));
   assert.deepEqual(results, ['opaque', 'blocked']);
+  await asRoot('GET', '/v1/kv/forged', undefined, 404);
   await page.close();
 }
 
 run(async (browser) => {
   await useProxy(browser);
   await asRoot('PUT', '/config/v1/documents/a.txt', 'first');
-  await asRoot('PUT', '/config/v1/documents/a.txt', 'second');
   const user = await User.open(browser, `${member(0)}/ui/`);
   await user.signIn('alice', 'alice');
   await callFromOtherPort(user);
@@ -63,22 +64,22 @@ run(async (browser) => {
   await other.sees('Signed in as alice');
 
   await user.open('Configuration', 'a.txt');
-  await user.page.getByRole('textbox', { name: 'a.txt' }).filter({ hasText: 'second' }).click();
+  await user.page.getByRole('textbox', { name: 'a.txt' }).filter({ hasText: 'first' }).click();
   await user.page.keyboard.insertText('my draft');
-  await asRoot('DELETE', '/auth/v1/users/alice/sessions');
+  await asRoot('DELETE', '/auth/v1/users/alice/sessions', undefined, 204);
   await Promise.all([user, other].map((tab) => tab.sees('an administrator signed you out')));
   await other.signIn('alice', 'alice');
   await user.sees('my draft');
 
   console.log('stopLeader');
-  await other.sees(/not respond|unreachable/i);
+  await other.sees('Unreachable members');
   await user.button('Sign out').click();
   await user.sees('You are still signed in');
   await other.page.reload();
   await other.open('Configuration', 'a.txt');
 
   console.log('stopFollower');
-  await other.sees(/no quorum|no leader/i);
+  await other.sees('No quorum');
   await other.page.reload();
   await other.button('Sign out').click();
   await other.sees('The cluster could not record that');

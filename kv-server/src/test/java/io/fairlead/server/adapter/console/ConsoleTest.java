@@ -154,7 +154,7 @@ class ConsoleTest {
             cluster.startAll();
             int leader = cluster.findLeader();
             String token = AuthFixture.enableAuth(new HttpTester(cluster.clientPort(leader)))
-                    .addUser("alice", "write document *")
+                    .addUser("alice", "write document *", "write consul-key forged")
                     .createToken("script", "root");
             List<String> command = new ArrayList<>(
                     List.of("node", SCRIPTS.resolve("sessions.js").toString(), token));
