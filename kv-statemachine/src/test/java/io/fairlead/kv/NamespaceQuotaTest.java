@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.kv.KvCommand.Kind;
 import io.fairlead.kv.limit.NamespaceUsage;
+import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RaiseFeatureLevelRequest;
 import io.fairlead.kv.proto.TxnRequest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +42,20 @@ class NamespaceQuotaTest {
 
     private static PutRequest put(String key, String value) {
         return PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).build();
+    }
+
+    @Test
+    void shares_of_the_store_hold_for_writes_that_several_members_have_admitted() {
+        upgrade();
+        List<String> results = new ArrayList<>();
+        for (String key : List.of("a/doc/g/1", "a/doc/g/2", "b/doc/g/1", "c/doc/g/1")) {
+            AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder().setStoreQuotaBytes(1000);
+            write.getTxnBuilder().addSuccessBuilder().setRequestPut(put("@sys/config/" + key, "x".repeat(300)));
+            KvResult result = store.apply(Kind.ATOMIC_WRITE, write.build());
+            results.add(result.isError() ? result.exceededLimits().get(0).name() : "ok");
+        }
+
+        assertThat(results).containsExactly("ok", "namespace_store_share", "ok", "store_bytes_for_documents");
     }
 
     @Test

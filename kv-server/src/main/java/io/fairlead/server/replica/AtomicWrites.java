@@ -44,7 +44,8 @@ public final class AtomicWrites {
                             : completedFuture(response));
         }
         return replica.supports(Feature.ATOMIC_WRITES)
-                ? replica.write(caller, KvCommand.Kind.ATOMIC_WRITE, write).thenApply(AtomicWrites::response)
+                ? replica.write(caller, KvCommand.Kind.ATOMIC_WRITE, withStoreQuota(replica, write))
+                        .thenApply(AtomicWrites::response)
                 : executeInSteps(replica, stepCaller(replica, caller, write), write);
     }
 
@@ -52,8 +53,19 @@ public final class AtomicWrites {
     public static CompletionStage<TxnResponse> executeReviewed(
             Replica replica, Caller caller, AtomicWriteRequest write) {
         return replica.supports(Feature.CHANGE_REQUESTS)
-                ? replica.write(caller, KvCommand.Kind.REVIEWED_WRITE, write).thenApply(AtomicWrites::response)
+                ? replica.write(caller, KvCommand.Kind.REVIEWED_WRITE, withStoreQuota(replica, write))
+                        .thenApply(AtomicWrites::response)
                 : execute(replica, caller, write);
+    }
+
+    /** The storage quota is a setting of this member, so the state machine needs it in a write of documents. */
+    private static AtomicWriteRequest withStoreQuota(Replica replica, AtomicWriteRequest write) {
+        return !write.getIgnoresQuota()
+                        && replica.quotaBytes() > 0
+                        && replica.supports(Feature.NAMESPACE_QUOTAS)
+                        && DocumentSizes.putsDocument(write.getTxn())
+                ? write.toBuilder().setStoreQuotaBytes(replica.quotaBytes()).build()
+                : write;
     }
 
     /** Executes a write that has only a transaction, and returns a rejection as a result. */

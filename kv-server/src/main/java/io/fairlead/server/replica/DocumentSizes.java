@@ -40,7 +40,7 @@ public record DocumentSizes(int maxRequestBytes) {
                 : maxRequestBytes;
     }
 
-    private static boolean putsDocument(TxnRequest txn) {
+    static boolean putsDocument(TxnRequest txn) {
         return txn.getSuccessList().stream()
                 .anyMatch(operation -> operation.hasRequestTxn()
                         ? putsDocument(operation.getRequestTxn())

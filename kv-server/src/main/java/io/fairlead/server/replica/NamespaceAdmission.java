@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.limit.DocumentShares;
 import io.fairlead.kv.limit.Limit;
 import io.fairlead.kv.limit.Limit.Kind;
 import io.fairlead.kv.limit.NamespaceGrowth;
@@ -19,22 +20,21 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes space for a write in its namespaces, or refuses it. The state machine enforces their quotas. The default share of
- * the store is enforced only here, because the size of the store is a setting of each member.
+ * Makes space for a write in its namespaces, or refuses it. The state machine checks again at commit.
  *
  * <p><b>Threads:</b> any; nothing blocks.
  */
 final class NamespaceAdmission {
     private final Replica replica;
     private final KvStore store;
-    private final long shareBytes;
+    final DocumentShares shares;
     private final Map<String, Long> configBytesInFlight = new ConcurrentHashMap<>();
     volatile @Nullable OldVersions oldVersions;
 
     NamespaceAdmission(Replica replica, KvStore store, long storeQuotaBytes) {
         this.replica = replica;
         this.store = store;
-        shareBytes = storeQuotaBytes < 0 ? Long.MAX_VALUE : storeQuotaBytes / 2;
+        shares = new DocumentShares(storeQuotaBytes < 0 ? Long.MAX_VALUE : storeQuotaBytes);
     }
 
     /** Returns null if a write that adds at most {@code bound} fits now, and otherwise a stage that may refuse it. */
@@ -126,13 +126,8 @@ final class NamespaceAdmission {
         }
     }
 
-    private @Nullable Limit quotaOfBytes(String namespace) {
-        Limit quota = store.limits().quotas().get(namespace);
-        return quota != null && quota.isOf(Kind.BYTES) ? quota : null;
-    }
-
     private long missingBytes(String namespace, NamespaceUsage added, long inFlight) {
-        Limit quota = quotaOfBytes(namespace);
+        Limit quota = store.limits().quotaOfBytes(namespace);
         long bytes = quota == null ? added.configBytes() : added.of(Kind.BYTES);
         if (bytes <= 0) {
             return 0;
@@ -140,17 +135,18 @@ final class NamespaceAdmission {
         NamespaceUsage used = store.namespaceUsage(namespace);
         return bytes
                 + inFlight
-                + (quota == null ? used.configBytes() - shareBytes : used.of(Kind.BYTES) - quota.most(Kind.BYTES));
+                + (quota == null
+                        ? used.configBytes() - shares.ofNamespace()
+                        : used.of(Kind.BYTES) - quota.most(Kind.BYTES));
     }
 
     /** Leaves it to the state machine if a quota is exceeded only together with writes in flight. */
     private void refuseBytes(String namespace, NamespaceUsage added) {
-        Limit quota = quotaOfBytes(namespace);
+        Limit quota = store.limits().quotaOfBytes(namespace);
         if (quota == null) {
-            throw StoreLimits.NAMESPACE_SHARE.full(
-                    shareBytes + " bytes, which is half of --quota-backend-bytes; delete documents in namespace "
-                            + namespace + ", or ask root for a larger quota with 'kvctl quota set'");
+            RefusedException.throwIfError(shares.namespaceExceeded(namespace));
+        } else {
+            store.namespaceUsage(namespace).refusal(quota, Kind.BYTES, added).ifPresent(RefusedException::throwIfError);
         }
-        store.namespaceUsage(namespace).refusal(quota, Kind.BYTES, added).ifPresent(RefusedException::throwIfError);
     }
 }

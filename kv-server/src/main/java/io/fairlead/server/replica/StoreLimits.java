@@ -12,6 +12,7 @@ import io.fairlead.server.limits.LimitGroup;
 import io.fairlead.server.members.MemberChange;
 import io.fairlead.server.members.MemberException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -75,12 +76,12 @@ public final class StoreLimits {
             "Instances, documents and bytes of a namespace",
             "None by default; `kvctl quota set`",
             "");
-    static final Limit NAMESPACE_SHARE = GROUP.variable(
+    private static final Limit NAMESPACE_SHARE = GROUP.variable(
             "namespace_store_share",
             "Size of the documents of a namespace without a quota of bytes",
             "50% of `--quota-backend-bytes`",
             "");
-    static final Limit DOCUMENT_SPACE = GROUP.variable(
+    private static final Limit DOCUMENT_SPACE = GROUP.variable(
             "store_bytes_for_documents",
             "Size of the store up to which documents are accepted",
             "90% of `--quota-backend-bytes`",
@@ -139,8 +140,9 @@ public final class StoreLimits {
     private StoreLimits() {}
 
     private static Map<String, Limit> declareDefaults() {
-        Map<String, Limit> declared =
-                new HashMap<>(Map.of(NAMESPACE_QUOTA.name(), NAMESPACE_QUOTA, LEASE_SHARE.name(), LEASE_SHARE));
+        Map<String, Limit> declared = new HashMap<>();
+        List.of(NAMESPACE_QUOTA, NAMESPACE_SHARE, DOCUMENT_SPACE, LEASE_SHARE)
+                .forEach(limit -> declared.put(limit.name(), limit));
         for (DefaultLimit limit : DefaultLimit.values()) {
             for (Kind kind : Kind.values()) {
                 if (limit.builtIn().isOf(kind)) {

@@ -283,9 +283,7 @@ final class WriteAdmission {
     CompletionStage<?> awaitDocumentSpace(long bytes, CompletionStage<?> done) {
         return quota.awaitSpaceBelowReserve(bytes, done).thenAccept(outcome -> {
             if (!hasSpace(outcome)) {
-                throw StoreLimits.DOCUMENT_SPACE.full(
-                        "90% of " + quota.quotaBytes()
-                                + " bytes, and the rest is reserved for registrations; delete data and compact the history, or raise --quota-backend-bytes");
+                RefusedException.throwIfError(namespaces.shares.allExceeded());
             }
         });
     }

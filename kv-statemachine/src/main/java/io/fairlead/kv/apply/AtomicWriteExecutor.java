@@ -15,6 +15,7 @@ import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.table.FeatureLevelTable;
 import io.fairlead.kv.table.LeaseTable;
+import io.fairlead.kv.table.LimitTable;
 import io.fairlead.kv.table.LimitTable.Exemption;
 import io.fairlead.kv.txn.Txns;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -36,6 +38,7 @@ public final class AtomicWriteExecutor {
     private final FeatureLevelTable featureLevel;
     private final MvccWriter keys;
     private final LeaseTable leases;
+    private final LimitTable limits;
     private final KeyExecutor keyExecutor;
     private final LeaseExecutor leaseExecutor;
     private final TreeExecutor tree;
@@ -53,6 +56,7 @@ public final class AtomicWriteExecutor {
         featureLevel = store.featureLevel();
         keys = store.mvccWriter();
         leases = store.leases();
+        limits = store.limits();
         leaseExecutor = new LeaseExecutor(store, writeBatch);
         tree = new TreeExecutor(store);
     }
@@ -81,6 +85,10 @@ public final class AtomicWriteExecutor {
         }
         if (!Txns.comparesSucceed(keys, txn)) {
             return keyExecutor.executeTxn(txn, maxResponseBytes);
+        }
+        Optional<KvResult> overShare = limits.shareRefusal(keys, write, nested -> Txns.comparesSucceed(keys, nested));
+        if (overShare.isPresent()) {
+            return overShare.get();
         }
         Map<Long, List<byte[]>> revoked = collectKeysOfRevocableLeases(write.getRevokesList());
         Map<Long, List<byte[]>> released = collectKeysOfRevocableLeases(releases);

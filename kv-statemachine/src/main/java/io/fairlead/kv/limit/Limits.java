@@ -198,6 +198,12 @@ public final class Limits {
         return Collections.unmodifiableMap(quotas);
     }
 
+    /** Returns the quota of a namespace if it limits the bytes, and otherwise null. */
+    public @Nullable Limit quotaOfBytes(String namespace) {
+        Limit quota = quotas.get(namespace);
+        return quota != null && quota.isOf(Kind.BYTES) ? quota : null;
+    }
+
     /** Returns the number of a user's leases; 0 until a grant to any user has made this member count them. */
     public long leasesOf(String user) {
         return leasesByOwner.getOrDefault(user, 0L);

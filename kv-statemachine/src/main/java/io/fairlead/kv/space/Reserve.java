@@ -1,5 +1,6 @@
 package io.fairlead.kv.space;
 
+import io.fairlead.kv.limit.DocumentShares;
 import io.fairlead.kv.space.Quota.Outcome;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -24,7 +25,7 @@ final class Reserve {
     record Request(long bytes, CompletionStage<?> done, CompletableFuture<Outcome> outcome) {}
 
     Reserve(long quotaBytes) {
-        ceiling = quotaBytes - quotaBytes / 10;
+        ceiling = new DocumentShares(quotaBytes).ofAll();
     }
 
     boolean tryAdmit(Request request, LongSupplier usedBytes) {

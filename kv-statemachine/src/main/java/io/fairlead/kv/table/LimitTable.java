@@ -7,6 +7,7 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.limit.DefaultLimit;
+import io.fairlead.kv.limit.DocumentShares;
 import io.fairlead.kv.limit.Limit;
 import io.fairlead.kv.limit.Limit.Kind;
 import io.fairlead.kv.limit.Limits;
@@ -16,6 +17,7 @@ import io.fairlead.kv.limit.Usage;
 import io.fairlead.kv.mvcc.KeySpace;
 import io.fairlead.kv.mvcc.KeyUsageTracker;
 import io.fairlead.kv.mvcc.StoredVersion;
+import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.rocks.BatchBuffer;
 import io.fairlead.kv.rocks.KvDatabase;
@@ -117,6 +119,30 @@ public final class LimitTable implements KeyUsageTracker {
             }
         }
         return Optional.empty();
+    }
+
+    /** Like {@link #quotaRefusal}, for the shares of the store that documents may take. */
+    public Optional<KvResult> shareRefusal(KeySpace keys, AtomicWriteRequest write, Predicate<TxnRequest> holds) {
+        if (write.getStoreQuotaBytes() <= 0 || !enforcesQuotas()) {
+            return Optional.empty();
+        }
+        DocumentShares shares = new DocumentShares(write.getStoreQuotaBytes());
+        long total = 0;
+        for (var added : NamespaceGrowth.of(write, holds, key -> storedSize(keys, key.toByteArray()))
+                .entrySet()) {
+            long bytes = added.getValue().configBytes();
+            total += bytes;
+            if (bytes > 0
+                    && limits.quotaOfBytes(added.getKey()) == null
+                    && namespaceUsage.current(added.getKey()).configBytes() + bytes > shares.ofNamespace()) {
+                return Optional.of(shares.namespaceExceeded(added.getKey()));
+            }
+        }
+        long used = NamespaceUsage.RECORDS.stream()
+                .map(limits::usage)
+                .mapToLong(Usage::bytes)
+                .sum();
+        return total > 0 && used + total > shares.ofAll() ? Optional.of(shares.allExceeded()) : Optional.empty();
     }
 
     private static long storedSize(KeySpace keys, byte[] key) {
