@@ -47,6 +47,7 @@ class MonitoringTest {
             HttpTester http = new HttpTester(member.port());
             http.send("POST", "/v3/kv/put", "{\"key\":\"YQ==\"}");
             http.send("PUT", "/registry/v1/services/a/instances/1", "{\"host\":\"127.0.0.1\"}");
+            http.send("PUT", "/config/v1/quotas/public", "{\"documents\":100}");
             String exported = http.send("GET", "/metrics").body();
             assertThat(expected)
                     .hasSizeGreaterThan(20)

@@ -1,6 +1,5 @@
 package io.fairlead.kv.space;
 
-import io.fairlead.kv.limit.DocumentShares;
 import io.fairlead.kv.space.Quota.Outcome;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -25,7 +24,7 @@ final class Reserve {
     record Request(long bytes, CompletionStage<?> done, CompletableFuture<Outcome> outcome) {}
 
     Reserve(long quotaBytes) {
-        ceiling = new DocumentShares(quotaBytes).ofAll();
+        ceiling = quotaBytes - quotaBytes / 10; // DocumentShares has the same rule for the check at commit.
     }
 
     boolean tryAdmit(Request request, LongSupplier usedBytes) {
