@@ -1,5 +1,6 @@
 package io.fairlead.server.auth;
 
+import io.fairlead.kv.apply.SelfServiceLimits;
 import io.fairlead.kv.auth.Accounts;
 import io.fairlead.server.limits.Limit;
 import io.fairlead.server.limits.LimitGroup;
@@ -29,6 +30,42 @@ public final class AuthLimits {
             Accounts.MAX_SESSIONS,
             "",
             "The user with the most sessions loses one.");
+    private static final String ROOT_ONLY = "Only root can add more.";
+    static final Limit OWN_TOKENS = GROUP.number(
+            "personal_tokens",
+            "Number of personal tokens of a user without the root role",
+            SelfServiceLimits.TOKENS_PER_USER,
+            "",
+            ROOT_ONLY);
+    static final Limit TEAM_TOKENS = GROUP.number(
+            "administered_tokens",
+            "Number of role tokens per administered namespace",
+            SelfServiceLimits.TOKENS_PER_TEAM,
+            "",
+            ROOT_ONLY);
+    static final Limit TEAM_ROLES = GROUP.number(
+            "administered_roles",
+            "Number of roles per administered namespace",
+            SelfServiceLimits.ROLES_PER_TEAM,
+            "",
+            ROOT_ONLY);
+    static final Limit TEAM_MAPPINGS = GROUP.number(
+            "administered_group_mappings",
+            "Number of group mappings per administered namespace",
+            SelfServiceLimits.MAPPINGS_PER_TEAM,
+            "",
+            ROOT_ONLY);
+    static final Limit TEAM_GRANTS = GROUP.number(
+            "administered_grant_bytes",
+            "Size of the grants in an administered namespace",
+            SelfServiceLimits.GRANT_BYTES_PER_NAMESPACE,
+            "bytes",
+            ROOT_ONLY);
+    static final Limit SELF_SERVICE = GROUP.variable(
+            "self_service_share",
+            "Users, roles and permissions in the cluster, for self-service",
+            "75% of each total in `@sys/limits/auth`",
+            ROOT_ONLY);
     static final Limit HOST_PASSWORD_CHECKS =
             GROUP.number("queued_password_checks_per_host", "Number of queued password checks from one host", 1000, "");
     static final Limit PASSWORD_CHECKS = GROUP.number(

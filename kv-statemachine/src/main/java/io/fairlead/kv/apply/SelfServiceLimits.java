@@ -21,12 +21,12 @@ import java.util.stream.Stream;
  * Keeps one user or team from using up the cluster's limits on users and roles. All members must apply the same numbers,
  * so changing one needs a new feature level.
  */
-record SelfServiceLimits(StoreWriter store) {
-    private static final int TOKENS_PER_USER = 50;
-    private static final int TOKENS_PER_TEAM = 1000;
-    private static final int ROLES_PER_TEAM = 200;
-    private static final int MAPPINGS_PER_TEAM = 200;
-    private static final int GRANT_BYTES_PER_NAMESPACE = 256 << 10;
+public record SelfServiceLimits(StoreWriter store) {
+    public static final int TOKENS_PER_USER = 50;
+    public static final int TOKENS_PER_TEAM = 1000;
+    public static final int ROLES_PER_TEAM = 200;
+    public static final int MAPPINGS_PER_TEAM = 200;
+    public static final int GRANT_BYTES_PER_NAMESPACE = 256 << 10;
 
     private Accounts accounts() {
         return store.auth().accounts();
