@@ -87,6 +87,18 @@ public final class ApiTokens {
                 && nowMillis >= owner.getExternal().getValidUntilMillis();
     }
 
+    /**
+     * Returns whether a token has been suspended for a day. An outage of the provider or an expired refresh token also
+     * suspends it, so its owner gets that time to sign in again before its leases end.
+     */
+    public static boolean isLongSuspended(ApiToken token, Accounts accounts, long nowMillis) {
+        long dayAgo = nowMillis - TimeUnit.DAYS.toMillis(1);
+        User owner = accounts.user(token.getUser());
+        return owner != null
+                && isSuspended(token, accounts, dayAgo)
+                && owner.getExternal().getRefusedMillis() <= dayAgo;
+    }
+
     /** Returns whether a token is still valid, but for at most 7 days, as in the shipped alert. */
     public static boolean expiresSoon(long expiresMillis, long nowMillis) {
         long left = expiresMillis - nowMillis;

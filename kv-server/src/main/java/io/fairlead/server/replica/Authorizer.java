@@ -127,7 +127,9 @@ final class Authorizer {
     private String userWithoutToken(Caller caller, Accounts accounts) {
         String name = caller.commonName();
         User named = name.isEmpty() ? null : accounts.user(name);
-        if (named != null && (named.hasExternal() || hasExpired(named))) {
+        Owner owner = caller.owner();
+        boolean isStoredName = owner != null && owner.isStoredName;
+        if (named != null && (isStoredName ? hasLostHoldings(named) : named.hasExternal() || hasExpired(named))) {
             throw new AuthException(KvError.INVALID_AUTH_TOKEN);
         }
         Protocol protocol = caller.protocol();
@@ -170,6 +172,13 @@ final class Authorizer {
                 || ApiTokens.isSuspended(apiToken.getApiToken(), accounts(), now);
     }
 
+    /** Whether the leases and sessions that an API token holds must end. */
+    boolean hasLostHoldings(User apiToken) {
+        long now = clock.millis();
+        return ApiTokens.hasExpired(apiToken.getApiToken(), now)
+                || ApiTokens.isLongSuspended(apiToken.getApiToken(), accounts(), now);
+    }
+
     /** Reads the record again, because a session ends without a new auth revision. */
     private boolean hasEnded(User apiToken) {
         User current = accounts().apiToken(apiToken.getApiToken().getHash());
@@ -181,8 +190,8 @@ final class Authorizer {
         if (caller == Caller.SERVER || caller instanceof Owner) {
             return caller;
         }
-        Owner owner =
-                new Owner(caller.token(), caller.commonName(), caller.protocol(), caller.call(), caller.address());
+        Owner owner = new Owner(
+                caller.token(), caller.commonName(), caller.protocol(), caller.call(), caller.address(), false);
         userName(owner);
         return owner;
     }

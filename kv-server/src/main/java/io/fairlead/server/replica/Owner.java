@@ -19,13 +19,23 @@ public final class Owner implements Caller {
     private final String call;
     private final String address;
 
+    /** Whether {@link #commonName} comes from {@link #ofUser}, and not from a certificate. */
+    final boolean isStoredName;
+
     /** Null until the credentials have been verified, which needs authentication to be enabled. */
     volatile @Nullable Login login;
 
     /** The user of a verified login token, and the hash of that user's password at the time. */
     record Login(String user, ByteString password) {}
 
-    Owner(String token, String commonName, @Nullable Protocol protocol, String call, String address) {
+    Owner(
+            String token,
+            String commonName,
+            @Nullable Protocol protocol,
+            String call,
+            String address,
+            boolean isStoredName) {
+        this.isStoredName = isStoredName;
         this.token = token;
         this.commonName = commonName;
         this.protocol = protocol;
@@ -40,7 +50,7 @@ public final class Owner implements Caller {
      * @param call describes the work in the audit log
      */
     public static Owner ofUser(String user, String call) {
-        return new Owner("", user, null, call, "");
+        return new Owner("", user, null, call, "", true);
     }
 
     @Override

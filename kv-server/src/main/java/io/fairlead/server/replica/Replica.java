@@ -776,6 +776,10 @@ public final class Replica implements AutoCloseable {
         return authorizer.hasExpired(apiToken);
     }
 
+    boolean hasLostHoldings(User apiToken) {
+        return authorizer.hasLostHoldings(apiToken);
+    }
+
     /** The caller's user name; empty if authentication is disabled or the credentials are missing or invalid. */
     public String user(Caller caller) {
         return authorizer.userName(caller);

@@ -56,6 +56,12 @@ public final class TokenLeases {
         return Accounts.longLivedHash(record.getApiToken());
     }
 
+    /** {@return whether a caller's token is refused for now, but keeps what it holds until that expires} */
+    public boolean isSuspended(Caller caller) {
+        User record = ApiTokens.find(caller.token(), store.accounts());
+        return record != null && replica.hasExpired(record) && !replica.hasLostHoldings(record);
+    }
+
     /** Completes a renewal once its caller holds the lease. The result is the TTL; 0 if the lease has ended. */
     public CompletionStage<Long> holdAfter(Caller caller, long lease, CompletionStage<Long> renewal) {
         return hasNothingToHold(caller)
@@ -156,7 +162,7 @@ public final class TokenLeases {
             if (!holders.isEmpty()
                     && holders.stream()
                             .map(accounts::apiToken)
-                            .allMatch(record -> record == null || replica.hasExpired(record))) {
+                            .allMatch(record -> record == null || replica.hasLostHoldings(record))) {
                 // While authentication is disabled, the client needs no token, so its lease only loses the holders.
                 requests.add(LeaseHoldersRequest.newBuilder()
                         .setLease(lease)

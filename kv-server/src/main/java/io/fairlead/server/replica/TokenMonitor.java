@@ -98,7 +98,7 @@ public final class TokenMonitor {
         List<User> tokens = accounts.users().stream().filter(User::hasApiToken).toList();
         warnOfExpiries(tokens);
         Set<ByteString> expired = tokens.stream()
-                .filter(replica::hasExpired)
+                .filter(replica::hasLostHoldings)
                 .map(record -> record.getApiToken().getHash())
                 .collect(Collectors.toSet());
         State state = new State(

@@ -95,8 +95,7 @@ final class SessionReaper {
         }
         long now = clock.millis();
         long expired = store.accounts().users().stream()
-                .filter(user -> ApiTokens.hasExpired(user.getApiToken(), now)
-                        || ApiTokens.isSuspended(user.getApiToken(), store.accounts(), now))
+                .filter(user -> ApiTokens.hasExpired(user.getApiToken(), now))
                 .count();
         return Optional.of(new State(term, store.accounts().state().getRevision(), expired));
     }

@@ -86,7 +86,7 @@ final class ClientOwner {
     boolean takeReconnect() {
         Rights rights = rights();
         boolean isNeeded = hasCredentials ? !rights.isRoot() && !rights.user().equals(user) : hasLostPermission;
-        if (!isNeeded || wasToldToReconnect) {
+        if (!isNeeded || wasToldToReconnect || replica.tokenLeases().isSuspended(caller)) {
             return false;
         }
         wasToldToReconnect = true;

@@ -275,7 +275,8 @@ final class NamingRpcHandler {
                         .thenCompose(exists -> exists
                                 ? completedFuture(null)
                                 : connection.runSequentially(() -> registerAgain(connection, key)));
-            } else if (!owned.owner().user().isEmpty()) {
+            } else if (!owned.owner().user().isEmpty()
+                    && !replica.tokenLeases().isSuspended(owned.owner().caller())) {
                 // If authentication has only just been enabled, the client has the rest of the TTL to log in.
                 withdraw(connection, key);
             }

@@ -151,6 +151,7 @@ final class UserRefresher implements AutoCloseable {
                     user,
                     stored.toBuilder()
                             .clearValidUntilMillis()
+                            .setRefusedMillis(clock.millis())
                             .clearEncryptedRefreshToken()
                             .build());
             return;

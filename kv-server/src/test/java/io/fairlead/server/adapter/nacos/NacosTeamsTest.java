@@ -12,6 +12,7 @@ import com.alibaba.nacos.api.exception.NacosException;
 import com.alibaba.nacos.api.naming.NamingService;
 import com.alibaba.nacos.api.naming.pojo.Instance;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.kv.proto.ExternalIdentity;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.AuthFixture;
 import io.fairlead.server.GrpcTestClient;
@@ -20,6 +21,7 @@ import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.adapter.nacos.proto.Payload;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.service.access.ExternalUsers;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -196,6 +198,37 @@ class NacosTeamsTest {
                         .isEqualTo(403);
             }
             sendExpectingOk(a, parts[0], parts[1]);
+        }
+    }
+
+    @Test
+    void instance_of_a_suspended_token_is_not_withdrawn() throws Exception {
+        String other = addUserWithToken("staff", "write service staff");
+        teams.sendAsRoot("POST", "/auth/v1/groups", "{\"group\":\"g\",\"role\":\"staff\"}");
+        ExternalUsers users = new ExternalUsers(member.replica());
+        ExternalIdentity.Builder person =
+                ExternalIdentity.newBuilder().addGroups("g").setValidUntilMillis(Long.MAX_VALUE);
+        String name = users.signIn("eve", person.build()).toCompletableFuture().join();
+        String instance = "{'type':'registerInstance','serviceName':'staff','instance':{'ip':'192.0.2.N','port':80}}";
+        try (Connection connection = new Connection()) {
+            assertThat(connection.callAndGetErrorCode(
+                            teams.createToken("eve", name), "Instance", instance.replace(".N", ".1")))
+                    .isZero();
+            assertThat(connection.callAndGetErrorCode(other, "Instance", instance.replace(".N", ".2")))
+                    .isZero();
+
+            users.confirm(
+                            name,
+                            person.setValidUntilMillis(System.currentTimeMillis())
+                                    .build(),
+                            "")
+                    .toCompletableFuture()
+                    .join();
+            // The removal of the other instance shows that the connection has been checked.
+            teams.sendAsRoot("POST", "/v3/auth/user/revoke", "{\"name\":\"staff\",\"role\":\"staff\"}");
+
+            eventually(() -> assertThat(fetchInstanceList("staff")).doesNotContain("192.0.2.2"));
+            assertThat(fetchInstanceList("staff")).contains("192.0.2.1");
         }
     }
 

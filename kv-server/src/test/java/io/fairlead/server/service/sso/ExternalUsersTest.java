@@ -1,5 +1,6 @@
 package io.fairlead.server.service.sso;
 
+import static io.fairlead.server.AdapterSupport.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.kv.proto.ExternalIdentity;
@@ -11,6 +12,7 @@ import io.fairlead.server.auth.Tokens;
 import io.fairlead.server.common.option.Option;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.ForwardingCaller;
+import io.fairlead.server.replica.Owner;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.access.ExternalUsers;
 import java.nio.file.Files;
@@ -58,6 +60,7 @@ class ExternalUsersTest {
                 };
                 assertThat(statusOf(http, token)).isEqualTo(name.equals(alice) ? 401 : 200);
                 assertThat(replica.user(certificate)).isEqualTo(name.equals(alice) ? "" : name);
+                assertThat(replica.user(replica.ownerOf(certificate))).isEqualTo(replica.user(certificate));
             }
             assertThat(http.send(
                                     "POST",
@@ -71,6 +74,46 @@ class ExternalUsersTest {
             assertThat(statusOf(http, token)).isEqualTo(200);
             signIn(replica, "alice", 1);
             assertThat(statusOf(http, token)).isEqualTo(401);
+        }
+    }
+
+    @Test
+    void suspended_token_keeps_its_instances_and_consul_sessions_for_a_day() throws Exception {
+        try (TestMember member = new TestMember()) {
+            HttpTester http = new HttpTester(member.port());
+            AuthFixture auth =
+                    AuthFixture.enableAuth(http).addRole("staff", "write service orders", "write consul-key a/");
+            auth.sendAsRoot("POST", "/auth/v1/groups", "{\"group\":\"g\",\"role\":\"staff\"}");
+            Replica replica = member.replica();
+            String instances = "/registry/v1/services/orders/instances/";
+            for (String name : List.of("alice", "bob")) {
+                String[] token =
+                        AuthFixture.bearerHeader(auth.createToken(name, signIn(replica, name, Long.MAX_VALUE)));
+                assertThat(http.send("PUT", instances + name, "{\"host\":\"10.0.0.1\",\"ttlSeconds\":600}", token)
+                                .status())
+                        .isBetween(200, 201);
+                assertThat(http.send("PUT", "/v1/session/create", "{\"Name\":\"" + name + "\"}", token)
+                                .status())
+                        .isEqualTo(200);
+            }
+            assertThat(replica.user(Owner.ofUser("oidc:alice", "test"))).isEqualTo("oidc:alice");
+
+            signIn(replica, "alice", 0); // Refused just now.
+            signIn(
+                    replica,
+                    "bob",
+                    System.currentTimeMillis() - Duration.ofHours(25).toMillis());
+
+            eventually(() -> {
+                assertThat(http.send("GET", instances + "bob", "", auth.rootHeader())
+                                .status())
+                        .isEqualTo(404);
+                assertThat(auth.sendAsRoot("GET", "/v1/session/list", "").json().findValuesAsText("Name"))
+                        .containsExactly("alice");
+            });
+            assertThat(http.send("GET", instances + "alice", "", auth.rootHeader())
+                            .status())
+                    .isEqualTo(200);
         }
     }
 
@@ -134,6 +177,7 @@ class ExternalUsersTest {
                 .setSubject(name)
                 .addGroups("g")
                 .setValidUntilMillis(validUntilMillis)
+                .setRefusedMillis(validUntilMillis == 0 ? System.currentTimeMillis() : 0)
                 .build();
         return new ExternalUsers(replica)
                 .signIn(name, person)
