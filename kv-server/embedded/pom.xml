@@ -91,6 +91,8 @@
                 <exclude>META-INF/versions/**</exclude> <!-- stays where it is when its package moves -->
                 <exclude>**/*.proto</exclude>
                 <exclude>META-INF/maven/**</exclude>
+                <exclude>iso3166_*.properties</exclude> <!-- unused by Nimbus here, and outside its package -->
+                <exclude>META-INF/proguard/**</exclude>
                 <exclude>META-INF/native-image/**</exclude>
                 <exclude>META-INF/*.kotlin_module</exclude>
                 <exclude>META-INF/LICENSE*</exclude> <!-- the same name in many jars; THIRD-PARTY-NOTICES.txt has each text -->
