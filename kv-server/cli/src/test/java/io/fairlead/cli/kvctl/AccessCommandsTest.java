@@ -123,6 +123,19 @@ class AccessCommandsTest {
     }
 
     @Test
+    void changing_ones_own_missing_password_names_the_cause() {
+        runKvctlExpectingSuccess("user add passwordless --no-password");
+        String token = runKvctlExpectingSuccess("token create own --for-user passwordless")
+                .strip();
+        Map<String, String> own = Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + member.port(), "KVCTL_TOKEN", token);
+
+        CommandRun run = CommandRun.runKvctl(own, "", "user", "passwd", "passwordless");
+        runKvctlExpectingSuccess("user delete passwordless");
+
+        assertThat(run.err()).contains("passwordless has no password in this cluster");
+    }
+
+    @Test
     void grants_are_added_listed_and_revoked() {
         teams.addRole("a/b+c");
 

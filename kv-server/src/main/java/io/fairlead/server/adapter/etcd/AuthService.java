@@ -132,7 +132,7 @@ final class AuthService {
                 .build();
         return replica.write(caller, KvCommand.Kind.AUTH, request).thenApply(result -> {
             if (!result.isError() && !RootCredentials.exist(replica.accounts(), System.currentTimeMillis())) {
-                LOG.warn("authentication is enabled, but root has no password and no API token: it can sign in only"
+                LOG.warn("authentication is enabled, but root has no password and no API token, so it can sign in only"
                         + " with a client certificate that has the common name root");
             }
             return result;

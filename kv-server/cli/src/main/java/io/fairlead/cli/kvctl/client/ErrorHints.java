@@ -13,6 +13,13 @@ final class ErrorHints {
     }
 
     private static String hintFor(GrpcStatus status, String reason) {
+        if (reason.contains("the identity provider")) {
+            // The member has responded, so the hints about connections below do not apply.
+            return reason.contains("is unavailable") ? "local users can still sign in with 'kvctl login NAME'" : "";
+        }
+        if (reason.contains("only within these namespaces")) {
+            return "the default namespace is public: for a service, document or group, add --namespace";
+        }
         if (reason.contains("user name is empty")) {
             return "authentication is enabled: add --user NAME or --token TOKEN, or run 'kvctl login'";
         }

@@ -184,7 +184,9 @@ public final class UserCommands {
                 if (!self.path("hasPassword").asBoolean()) {
                     throw new CommandException(
                             CommandException.BAD_ARGUMENTS,
-                            "you are not signed in as a user who has a password; give the NAME of a user");
+                            name == null
+                                    ? "you are not signed in as a user who has a password; give the NAME of a user"
+                                    : name + " has no password in this cluster");
                 }
                 String current = interactive
                         ? PasswordPrompt.read(session.terminal(), "Current password: ")
