@@ -26,6 +26,8 @@
         <exclusion><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></exclusion>
         <exclusion><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-otlp</artifactId></exclusion>
         <exclusion><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId></exclusion>
+        <!-- A program that wants single sign-on adds this library, which would take the download above 40 MB. -->
+        <exclusion><groupId>com.nimbusds</groupId><artifactId>oauth2-oidc-sdk</artifactId></exclusion>
         <!-- Guava is unused, but stays: programs compile against it through this artifact. -->
       </exclusions>
     </dependency>
@@ -69,8 +71,6 @@
               <include>com.fasterxml.jackson.dataformat:*</include>
               <include>org.yaml:snakeyaml</include>
               <include>io.prometheus:*</include>
-              <include>com.nimbusds:*</include>
-              <include>net.minidev:*</include>
             </includes>
           </artifactSet>
           <relocations>
@@ -80,8 +80,6 @@
             <relocation><pattern>com.fasterxml.jackson</pattern><shadedPattern>io.fairlead.lib.jackson</shadedPattern></relocation>
             <relocation><pattern>org.yaml.snakeyaml</pattern><shadedPattern>io.fairlead.lib.snakeyaml</shadedPattern></relocation>
             <relocation><pattern>io.prometheus</pattern><shadedPattern>io.fairlead.lib.prometheus</shadedPattern></relocation>
-            <relocation><pattern>com.nimbusds</pattern><shadedPattern>io.fairlead.lib.nimbusds</shadedPattern></relocation>
-            <relocation><pattern>net.minidev</pattern><shadedPattern>io.fairlead.lib.minidev</shadedPattern></relocation>
           </relocations>
           <filters>
             <filter>
@@ -91,8 +89,6 @@
                 <exclude>META-INF/versions/**</exclude> <!-- stays where it is when its package moves -->
                 <exclude>**/*.proto</exclude>
                 <exclude>META-INF/maven/**</exclude>
-                <exclude>iso3166_*.properties</exclude> <!-- unused by Nimbus here, and outside its package -->
-                <exclude>META-INF/proguard/**</exclude>
                 <exclude>META-INF/native-image/**</exclude>
                 <exclude>META-INF/*.kotlin_module</exclude>
                 <exclude>META-INF/LICENSE*</exclude> <!-- the same name in many jars; THIRD-PARTY-NOTICES.txt has each text -->

@@ -127,6 +127,9 @@ public enum SsoOption implements Option {
 
     /** Adds a message to {@code problems} for each invalid value. */
     public static void validate(OptionValues values, List<String> problems) {
+        if (ISSUER.isSetIn(values) && !hasLibrary()) {
+            problems.add("--" + ISSUER.label() + " needs the dependency com.nimbusds:oauth2-oidc-sdk");
+        }
         for (SsoOption option : values()) {
             if (!option.isSetIn(values)) {
                 continue;
@@ -141,6 +144,11 @@ public enum SsoOption implements Option {
                 problems.add("--" + option.label() + " " + problem);
             }
         }
+    }
+
+    /** The embedded server does not include it. */
+    private static boolean hasLibrary() {
+        return SsoOption.class.getClassLoader().getResource("com/nimbusds/oauth2/sdk/Scope.class") != null;
     }
 
     private String problemIn(OptionValues values) {
