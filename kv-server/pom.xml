@@ -142,6 +142,27 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
+            <!-- For Version.build(). The checksum also identifies uncommitted changes, and sources without a Git history. -->
+            <id>build-id</id>
+            <phase>prepare-package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <exec executable="git" dir="${project.basedir}/.." outputproperty="build.git" errorproperty="build.git.error" failifexecutionfails="false">
+                  <arg line="--git-dir=.git describe --always --dirty --abbrev=10 --exclude=*"/>
+                </exec>
+                <condition property="build.commit" value="${build.git}" else="unknown"><matches string="${build.git}" pattern="^[0-9a-f]"/></condition>
+                <checksum algorithm="SHA-256" totalproperty="build.sources" todir="${project.build.directory}/source-checksums" forceoverwrite="true">
+                  <fileset dir="${project.basedir}/.." includes="pom.xml raft-*/pom.xml kv-*/pom.xml raft-*/src/main/ kv-*/src/main/ kv-server/cli/src/main/ kv-server/dist/src/dist/" excludes="**/*.md"/>
+                </checksum>
+                <concat destfile="${project.build.outputDirectory}/io/fairlead/server/build.txt">
+                  <string value="commit ${build.commit}, sources ${build.sources}"/>
+                  <filterchain><replaceregex pattern="[0-9a-f]{54}$$" replace=""/></filterchain>
+                </concat>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>console-libraries</id>
             <phase>process-resources</phase>
             <goals><goal>run</goal></goals>

@@ -1,5 +1,10 @@
 package io.fairlead.server;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+
 /** The versions that this server reports. */
 public final class Version {
     /** The version of Fairlead. */
@@ -16,4 +21,13 @@ public final class Version {
             + "\",\"storage\":\"" + CLUSTER + "\",\"fairlead\":\"" + SERVER + "\"}";
 
     private Version() {}
+
+    /** {@return the Git commit and a checksum of the sources, which tell builds of the same version apart} */
+    public static String build() {
+        try (InputStream in = Version.class.getResourceAsStream("build.txt")) {
+            return in == null ? "not packaged" : new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 }

@@ -77,12 +77,13 @@ final class HelpText {
     /** The output of {@code --version}. Scripts parse the first line of etcd's. */
     static String version(Program program) {
         if (program == Program.KV_SERVER) {
-            return "fairlead " + Version.SERVER + "\netcd API " + Version.ETCD + "\n";
+            return "fairlead " + Version.SERVER + "\netcd API " + Version.ETCD + "\nbuild: " + Version.build() + "\n";
         }
         String system = System.getProperty("os.name", "").toLowerCase(Locale.ROOT);
         String machine =
                 System.getProperty("os.arch", "").replace("x86_64", "amd64").replace("aarch64", "arm64");
-        return "etcd Version: " + Version.ETCD + "\nGit SHA: none, this is Fairlead " + Version.SERVER
+        return "etcd Version: " + Version.ETCD + "\nGit SHA: none, this is Fairlead " + Version.SERVER + ", "
+                + Version.build()
                 + "\nGo Version: none, this is Java " + Runtime.version().feature() + "\nGo OS/Arch: " + system + "/"
                 + machine + "\n";
     }

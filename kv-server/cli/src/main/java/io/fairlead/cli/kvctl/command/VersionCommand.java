@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 /** Implements the {@code kvctl version} command. */
 @Command(
         name = "version",
-        description = "Prints the kvctl version and the etcd API version.",
+        description = "Prints the kvctl version, the etcd API version and the build.",
         footer = "  kvctl version")
 public final class VersionCommand implements Runnable {
     private final CommandContext session;
@@ -19,5 +19,6 @@ public final class VersionCommand implements Runnable {
     public void run() {
         session.terminal().println("kvctl version: " + Version.SERVER);
         session.terminal().println("API version: " + Version.CLUSTER.substring(0, Version.CLUSTER.lastIndexOf('.')));
+        session.terminal().println("Build: " + Version.build());
     }
 }
