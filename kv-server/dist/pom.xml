@@ -138,6 +138,23 @@
 
   <profiles>
     <profile>
+      <!-- ./quickstart needs the directory, but no archives. -->
+      <id>quickstart</id>
+      <activation><property><name>quickstart</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-assembly-plugin</artifactId>
+            <configuration><formats><format>dir</format></formats></configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions><execution><id>platform-archive</id><phase>none</phase></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Installs and runs each package. -->
       <id>extended</id>
       <properties>
