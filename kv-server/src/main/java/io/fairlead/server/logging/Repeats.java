@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A Logback appender that suppresses repeated lines. Of lines that differ only in counts and times, it forwards the
- * first three per minute, and later a summary with the number suppressed. Debug lines are always forwarded.
+ * first three per minute, and later a summary with the number suppressed. Of warnings that differ in the values of
+ * their fields, such as one for each service, it forwards 20 per minute. Debug lines are always forwarded.
  * It keeps and forwards only {@linkplain SafeEvent safe copies} of events.
  *
  * <p><b>Threads:</b> any; Logback serializes the calls.
  */
 public final class Repeats extends AppenderBase<ILoggingEvent> implements AppenderAttachable<ILoggingEvent> {
-    private static final int FIRST_FEW = 3;
+    private static final int MAX_EQUAL_LINES = 3;
+    private static final int MAX_SIMILAR_WARNINGS = 20;
     private static final long PERIOD_MILLIS = 60_000;
     private static final int MAX_KINDS = 1000;
     /** Matches only short numbers. Ids are long, so lines about different members stay distinct. */
@@ -32,10 +34,11 @@ public final class Repeats extends AppenderBase<ILoggingEvent> implements Append
     private final AppenderAttachableImpl<ILoggingEvent> behind = new AppenderAttachableImpl<>();
     private final Map<String, Kind> kinds = new LinkedHashMap<>();
 
-    /** A set of lines that differ only in counts and times. */
+    /** A set of lines that are counted together. */
     private static final class Kind {
         private final long sinceMillis;
-        private int count;
+        private int forwarded;
+        private int suppressed;
         /** The last suppressed line, without its stack trace. */
         private @Nullable ILoggingEvent last;
 
@@ -52,14 +55,28 @@ public final class Repeats extends AppenderBase<ILoggingEvent> implements Append
         }
         ILoggingEvent event = SafeEvent.of(loggers, original);
         endPeriods(event.getTimeStamp() - PERIOD_MILLIS);
-        if (event.getLevel().isGreaterOrEqual(Level.INFO)) {
-            Kind kind = kinds.computeIfAbsent(kindOf(event), any -> new Kind(event.getTimeStamp()));
-            if (++kind.count > FIRST_FEW) {
-                kind.last = withMessage(event, event.getFormattedMessage());
-                return;
-            }
+        if (event.getLevel().isGreaterOrEqual(Level.INFO) && isSuppressed(event, kindOf(event), MAX_EQUAL_LINES)) {
+            return;
+        }
+        if (event.getLevel().equals(Level.WARN) && isSuppressed(event, textBeforeFields(event), MAX_SIMILAR_WARNINGS)) {
+            return;
         }
         behind.appendLoopOnAppenders(event);
+    }
+
+    private boolean isSuppressed(ILoggingEvent event, String name, int limit) {
+        Kind kind = kinds.computeIfAbsent(name, any -> new Kind(event.getTimeStamp()));
+        if (kind.forwarded < limit) {
+            kind.forwarded++;
+            return false;
+        }
+        kind.suppressed++;
+        kind.last = withMessage(event, event.getFormattedMessage());
+        return true;
+    }
+
+    private static String textBeforeFields(ILoggingEvent event) {
+        return event.getFormattedMessage().split("=", 2)[0];
     }
 
     private static String kindOf(ILoggingEvent event) {
@@ -78,7 +95,7 @@ public final class Repeats extends AppenderBase<ILoggingEvent> implements Append
             }
             oldest.remove();
             if (kind.last != null) {
-                String summary = kind.last.getFormattedMessage() + " (the last of " + (kind.count - FIRST_FEW)
+                String summary = kind.last.getFormattedMessage() + " (the last of " + kind.suppressed
                         + " similar messages that were suppressed)";
                 behind.appendLoopOnAppenders(withMessage(kind.last, summary));
             }

@@ -66,4 +66,19 @@ class RepeatsTest {
         }
         assertThat(loggedMessages()).hasSize(10);
     }
+
+    @Test
+    void warnings_about_many_services_are_summarized_without_hiding_other_warnings() {
+        for (int i = 0; i < 500; i++) {
+            logAtTime(i, Level.WARN, "service lost all instances: service=app" + i);
+        }
+        logAtTime(500, Level.WARN, "peer unreachable: peer=m2");
+        logAtTime(70_000, Level.INFO, "something else");
+        assertThat(loggedMessages())
+                .hasSize(23)
+                .endsWith(
+                        "peer unreachable: peer=m2",
+                        "service lost all instances: service=app499 (the last of 480 similar messages that were suppressed)",
+                        "something else");
+    }
 }

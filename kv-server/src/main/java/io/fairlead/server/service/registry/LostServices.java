@@ -152,13 +152,20 @@ public final class LostServices {
         } else {
             return;
         }
-        LOG.warn(
-                "service " + state + ": service={} namespace={} group={} last_instance={} because={}",
-                key.service(),
-                key.namespace(),
-                key.group(),
-                event.instance().instance().id(),
-                event.reason());
+        String message = "service " + state + ": service={} namespace={} group={} last_instance={} because={}";
+        Object[] fields = {
+            key.service(),
+            key.namespace(),
+            key.group(),
+            event.instance().instance().id(),
+            event.reason()
+        };
+        // Jobs and replaced deployments deregister their last instance all the time.
+        if (event.reason().startsWith("deregistered")) {
+            LOG.info(message, fields);
+        } else {
+            LOG.warn(message, fields);
+        }
     }
 
     private boolean scanHistory(KvStore store) {
