@@ -138,6 +138,11 @@ public final class Experiment {
             }
             measurements.addAll(each.workload.measurements());
         }
+        if (plan.program().isJava()) {
+            for (Member member : cluster.members()) {
+                measurements.add(LogWarnings.summarize(member.logFile()));
+            }
+        }
         return new Report(timeline, faults, skipped, elections, verdicts, measurements, directory);
     }
 
