@@ -1,6 +1,7 @@
 package io.fairlead.bench;
 
 import io.fairlead.bench.compare.CompareCommand;
+import io.fairlead.bench.compare.ConsulCommand;
 import io.fairlead.bench.compare.FailoverCommand;
 import io.fairlead.bench.compare.FleetCommand;
 import io.fairlead.bench.compare.ManyCommand;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Command;
             ManyCommand.class,
             RegistryCommand.class,
             FleetCommand.class,
+            ConsulCommand.class,
             EmbeddedCommand.class,
             GroupsCommand.class,
             StoresCommand.class,

@@ -62,4 +62,8 @@ record Fleet(String prefix, int perService) {
         return new BlockingHttp.Request(
                 "PUT", "/v1/catalog/deregister", "{\"Node\":\"" + instanceId(number, 0) + "\"}");
     }
+
+    BlockingHttp.Request buildConsulLookupRequest(int number) {
+        return new BlockingHttp.Request("GET", "/v1/health/service/" + serviceName(number) + "?passing", "");
+    }
 }

@@ -36,6 +36,7 @@ public final class ResultCharts {
                         List.of("requests"),
                         "case",
                         "cpu_us_each");
+            case "products" -> drawBarChart(CPU, extractRuns(results), List.of("case"), "product", "cpu_us_each");
             case "many" -> drawBarChart(P99, extractRuns(results), List.of("case"), "product", "p99_us");
             case "embedded" ->
                 drawBarChart(

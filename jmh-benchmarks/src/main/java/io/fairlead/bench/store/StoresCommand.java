@@ -1,5 +1,7 @@
 package io.fairlead.bench.store;
 
+import io.fairlead.bench.report.Conditions;
+import io.fairlead.bench.report.ResultFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,9 +9,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
@@ -44,10 +48,14 @@ public final class StoresCommand implements Callable<Integer> {
             description = "Duration of each of the three measurements (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
+    @Option(names = "--out", paramLabel = "FILE", description = "File for all results, in JSON.")
+    private @Nullable Path out;
+
     @Override
     public Integer call() throws IOException, RunnerException {
         String own = System.getProperty(CLASS_PATH);
         String peers = products.equals(List.of(StoreProduct.FAIRLEAD)) ? own : peerClassPath(own);
+        List<Map<String, Object>> rows = new ArrayList<>();
         StringBuilder table = new StringBuilder("\noperation  product    CPU us/op      ops/s  durability\n");
         try {
             for (String operation : operations) {
@@ -55,20 +63,36 @@ public final class StoresCommand implements Callable<Integer> {
                     // JMH starts its JVMs with this property. The products need different versions of RocksDB.
                     System.setProperty(CLASS_PATH, product == StoreProduct.FAIRLEAD ? own : peers);
                     RunResult result = measure(operation, product);
+                    double cpuMicros = Objects.requireNonNull(
+                                    result.getSecondaryResults().get(CpuProfiler.LABEL))
+                            .getScore();
+                    double perSecond = result.getPrimaryResult().getScore();
+                    rows.add(Map.of(
+                            "case",
+                            operation,
+                            "product",
+                            product.name().toLowerCase(Locale.ROOT),
+                            "cpu_us_each",
+                            cpuMicros,
+                            "per_second",
+                            perSecond));
                     table.append(String.format(
                             Locale.ROOT,
                             "%-10s %-10s %9.1f %10.0f  %s%n",
                             operation,
                             product,
-                            Objects.requireNonNull(result.getSecondaryResults().get(CpuProfiler.LABEL))
-                                    .getScore(),
-                            result.getPrimaryResult().getScore(),
+                            cpuMicros,
+                            perSecond,
                             product.durability()));
                 }
             }
         } finally {
             System.setProperty(CLASS_PATH, own);
             System.out.print(table);
+        }
+        if (out != null) {
+            ResultFiles.writeJson(
+                    out, Map.of("kind", "products", "conditions", Conditions.captureEnvironment(), "runs", rows));
         }
         return 0;
     }

@@ -54,9 +54,7 @@ public final class FairleadGroup implements EmbeddedGroup {
         return "Fairlead, "
                 + switch (variant) {
                     case MEMORY -> "log in memory, a thread per member, members call each other";
-                    case LOG ->
-                        "its log with fdatasync, members call each other; non-blocking state machine,"
-                                + " loopWaitsForDisk";
+                    case LOG -> "its log with fdatasync, members call each other; non-blocking state machine";
                     case DURABLE -> "fdatasync, Netty over loopback; non-blocking state machine, loopWaitsForDisk";
                     case DEFAULTS -> "all defaults: fdatasync, Netty over loopback; non-blocking state machine";
                 };
@@ -82,7 +80,7 @@ public final class FairleadGroup implements EmbeddedGroup {
                     .transport(transport);
             if (variant == Variant.MEMORY) {
                 builder.stores(new MemoryStores()).onOneThread().config(SHORT_LOG);
-            } else if (variant != Variant.DEFAULTS) {
+            } else if (variant == Variant.DURABLE) {
                 builder.config(RaftConfig.builder().loopWaitsForDisk(true).build());
             }
             RaftNode node = builder.build();
