@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records slow requests and their causes. At most one per second is logged, with a summary of the request and the
+ * Records slow requests and their causes. At most one in 30 s is logged, with a summary of the request and the
  * number of others since the last line. The most recent ones are kept for queries, without the summary.
  *
  * <p><b>Threads:</b> any.
@@ -28,7 +28,7 @@ public final class SlowCalls {
 
     private static final Logger LOG = LoggerFactory.getLogger(SlowCalls.class);
     private static final int MAX_RETAINED = 100;
-    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final long limitNanos;
     private final LongFunction<String> cause;
