@@ -128,6 +128,29 @@ public final class Kvctl {
             "version",
             "completion");
 
+    /** The abbreviations that were unique in a release, and that now also match a newer command. */
+    private static final Map<String, String> ABBREVIATIONS = Map.of(
+            "lo",
+            "lock",
+            "w",
+            "watch",
+            "config cl",
+            "clone",
+            "config de",
+            "delete",
+            "config del",
+            "delete",
+            "config dele",
+            "delete",
+            "config delet",
+            "delete",
+            "config r",
+            "rollback",
+            "config s",
+            "search",
+            "config se",
+            "search");
+
     private final CommandContext session;
     private final List<String> arguments;
 
@@ -238,7 +261,13 @@ public final class Kvctl {
             arguments.remove(0);
             arguments.add("--help");
         }
-        CommandLine root = buildCommandLine(matchingCommands(commandName()));
+        int first = nextOperand(0);
+        expandAbbreviation("", first);
+        List<String> matching = matchingCommands(commandName());
+        if (matching.size() == 1) {
+            expandAbbreviation(matching.get(0) + " ", nextOperand(first + 1));
+        }
+        CommandLine root = buildCommandLine(matching);
         if (arguments.contains("--help") || arguments.contains("-h")) {
             HelpFormatter.configure(root); // This is slow, so it is done only for help output.
         }
@@ -280,19 +309,30 @@ public final class Kvctl {
         return root;
     }
 
-    /** Returns the first argument that is neither an option nor an option's value. */
+    private void expandAbbreviation(String parent, int index) {
+        if (index < arguments.size()) {
+            arguments.set(index, ABBREVIATIONS.getOrDefault(parent + arguments.get(index), arguments.get(index)));
+        }
+    }
+
     private String commandName() {
-        CommandSpec options = CommandSpec.forAnnotatedObject(session.options());
-        for (int i = 0; i < arguments.size(); i++) {
+        int index = nextOperand(0);
+        return index < arguments.size() ? arguments.get(index) : "";
+    }
+
+    /** Returns the index of the next argument that is neither an option nor its value, or else the number of arguments. */
+    private int nextOperand(int from) {
+        for (int i = from; i < arguments.size(); i++) {
             if (!arguments.get(i).startsWith("-")) {
-                return arguments.get(i);
+                return i;
             }
-            OptionSpec option = options.findOption(arguments.get(i));
+            OptionSpec option =
+                    CommandSpec.forAnnotatedObject(session.options()).findOption(arguments.get(i));
             if (option != null && option.arity().min() > 0) {
                 i++;
             }
         }
-        return "";
+        return arguments.size();
     }
 
     /** Returns the command that matches the name exactly or by a unique prefix, or else all commands. */
@@ -302,10 +342,7 @@ public final class Kvctl {
         }
         List<String> candidates =
                 COMMANDS.stream().filter(name -> name.startsWith(typedName)).toList();
-        // "lo" and "w" were short for lock and watch before login and whoami existed.
-        if (typedName.equals("lo") || typedName.equals("w")) {
-            return candidates.subList(0, 1);
-        }
+
         return candidates.size() == 1 ? candidates : COMMANDS;
     }
 

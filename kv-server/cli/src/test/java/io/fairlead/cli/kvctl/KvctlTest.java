@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -288,6 +289,33 @@ class KvctlTest {
             assertThat(trusted.out()).isEqualTo("OK\n");
             assertThat(unknown.exitCode()).isEqualTo(1);
             assertThat(unknown.err()).contains("TLS handshake failed").contains("--cacert");
+        }
+    }
+
+    @Test
+    void abbreviations_of_released_commands_keep_their_meaning() throws Exception {
+        for (String line : Files.readAllLines(Path.of("src/test/resources/released-commands.txt"))) {
+            String parent = line.substring(0, line.indexOf(':'));
+            List<String> names = List.of(line.substring(parent.length() + 2).split(" ", -1));
+            for (String name : names) {
+                for (int length = 1; length < name.length(); length++) {
+                    String typed = name.substring(0, length);
+                    if (!typed.endsWith("-")
+                            && names.stream()
+                                            .filter(other -> other.startsWith(typed))
+                                            .count()
+                                    == 1) {
+                        String command = parent + " " + typed + " --help";
+                        assertThat(runKvctl(command.substring("kvctl ".length()).split(" ", -1))
+                                        .out())
+                                .as(command)
+                                .isEqualTo(runKvctl((parent + " " + name + " --help")
+                                                .substring("kvctl ".length())
+                                                .split(" ", -1))
+                                        .out());
+                    }
+                }
+            }
         }
     }
 }

@@ -105,7 +105,8 @@ public final class ConfigCommands {
             footer = "  kvctl config get orders.yml -n prod > orders.yml")
     void get(
             @Mixin DocumentRef document,
-            @Option(names = "--version", paramLabel = "N", description = "A version from the history.") @Nullable Long version,
+            @Option(names = "--version", paramLabel = "N", description = "A version from the history.") @Nullable
+                    Long version,
             @Option(names = "--canary", description = "The content of the canary release.") boolean isCanary,
             @Option(
                             names = "--stale",
@@ -182,7 +183,6 @@ public final class ConfigCommands {
     }
 
     @Command(
-            aliases = "del", // As an abbreviation, it would also match "deleted".
             description = "Deletes a document and its canary release. Its history is kept.",
             footer = "  kvctl config delete old.yml -n prod")
     void delete(@Mixin DocumentChange change) {
@@ -391,7 +391,8 @@ public final class ConfigCommands {
                 "  kvctl config search --tag payments -n prod"
             })
     void search(
-            @Parameters(paramLabel = "TEXT", arity = "0..1", description = "The text to look for.") @Nullable String text,
+            @Parameters(paramLabel = "TEXT", arity = "0..1", description = "The text to look for.") @Nullable
+                    String text,
             @Mixin ScopeOptions scope,
             @Option(names = "--tag", paramLabel = "TAG", description = "Only documents with this tag. May be repeated.")
                     @Nullable List<String> tags,
