@@ -105,8 +105,7 @@ public final class ConfigCommands {
             footer = "  kvctl config get orders.yml -n prod > orders.yml")
     void get(
             @Mixin DocumentRef document,
-            @Option(names = "--version", paramLabel = "N", description = "A version from the history.") @Nullable
-                    Long version,
+            @Option(names = "--version", paramLabel = "N", description = "A version from the history.") @Nullable Long version,
             @Option(names = "--canary", description = "The content of the canary release.") boolean isCanary,
             @Option(
                             names = "--stale",
@@ -391,8 +390,7 @@ public final class ConfigCommands {
                 "  kvctl config search --tag payments -n prod"
             })
     void search(
-            @Parameters(paramLabel = "TEXT", arity = "0..1", description = "The text to look for.") @Nullable
-                    String text,
+            @Parameters(paramLabel = "TEXT", arity = "0..1", description = "The text to look for.") @Nullable String text,
             @Mixin ScopeOptions scope,
             @Option(names = "--tag", paramLabel = "TAG", description = "Only documents with this tag. May be repeated.")
                     @Nullable List<String> tags,

@@ -100,8 +100,7 @@ public final class QuotaCommands {
             description = "Shows the usage and the quotas of the namespaces that you can read.",
             footer = "  kvctl quota list -w table")
     void list(
-            @Parameters(paramLabel = "NAMESPACE", arity = "0..1", description = "Shows only this namespace.") @Nullable
-                    String namespace) {
+            @Parameters(paramLabel = "NAMESPACE", arity = "0..1", description = "Shows only this namespace.") @Nullable String namespace) {
         AccessApi api = new AccessApi(context, ConfigApi.ROOT);
         JsonNode found = api.get("/quotas?" + ConfigApi.queryParameter("namespace", namespace));
         print(

@@ -44,8 +44,7 @@ public final class TokenCommands {
     void create(
             @Parameters(index = "0", paramLabel = "NAME", description = "The name of the token.") String name,
             @Parameters(index = "1..*", arity = "0..*", hidden = true) @Nullable List<String> unexpected,
-            @Option(names = "--role", paramLabel = "ROLE", description = "The role that the token has.") @Nullable
-                    String role,
+            @Option(names = "--role", paramLabel = "ROLE", description = "The role that the token has.") @Nullable String role,
             @Option(names = "--for-user", paramLabel = "USER", description = "The user that the token acts as.")
                     @Nullable String user,
             @Option(
@@ -157,8 +156,7 @@ public final class TokenCommands {
             description = "Revokes an API token. Its watches, leases, locks and instances with a TTL end with it.",
             footer = "  kvctl token revoke orders-prod")
     void revoke(
-            @Parameters(paramLabel = "NAME", arity = "0..1", description = "The name of the token.") @Nullable
-                    String name,
+            @Parameters(paramLabel = "NAME", arity = "0..1", description = "The name of the token.") @Nullable String name,
             @Option(names = "--self", description = "Revoke the token in KVCTL_TOKEN or --token.") boolean isSelf) {
         if (isSelf == (name != null)) {
             throw new CommandException(CommandException.BAD_ARGUMENTS, "give either the NAME of a token or --self");
