@@ -89,8 +89,14 @@ class MicrometerMetricsTest {
                     .isEqualTo(1);
             applied = registry.get("fairlead.raft.commands.applied").counter();
             syncs = registry.get("fairlead.raft.log.sync.time").timer();
+            // A measurement can be reported after the proposal has completed, and a stopped group reports none.
+            long start = System.nanoTime();
+            while ((applied.count() == 0 || syncs.count() == 0)
+                    && System.nanoTime() - start < TimeUnit.SECONDS.toNanos(60)) {
+                Thread.onSpinWait();
+            }
         }
-        // A measurement can be recorded after the proposal has completed, so check only when the node has stopped.
+
         assertThat(applied.count()).isEqualTo(1);
         assertThat(syncs.count()).isPositive();
         assertThat(registry.getMeters()).isEmpty();
