@@ -63,11 +63,12 @@ public final class Quickstart {
             throws InterruptedException {
         System.out.println("""
 
-                try these commands in another terminal:
-                  export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379
-                  etcdctl put greeting 'hello, fleet'
-                  etcdctl get greeting
-                  etcdctl endpoint status -w table
+                open the web console at http://127.0.0.1:2379/, or try these commands in another terminal, in the checkout:
+                  export PATH="$PWD/kv-server/target/fairlead-kv-server/bin:$PATH"
+                  kvctl service register billing 10.1.0.7:8080
+                  kvctl service get billing
+                  kvctl put greeting hello
+                  kvctl get greeting
 
                 Press Ctrl-C to stop the cluster.""");
         @Nullable String reported = null;
