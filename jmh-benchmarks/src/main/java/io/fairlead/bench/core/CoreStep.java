@@ -26,7 +26,7 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Measures the consensus core's total cost per commit on three members. Messages are passed in memory, and writes and
- * applies complete instantly. A commit is counted when all members have applied it.
+ * applies complete instantly.
  *
  * <p>{@link #entry} is the baseline cost of creating an entry. With {@code -prof gc}, the difference from it is the
  * core's allocation per entry.
@@ -88,7 +88,8 @@ public class CoreStep {
         deliverAllMessages();
         long index = leader.server().lastIndex();
         for (CoreMember member : members) {
-            if (member.appliedIndex() != index) {
+            // Under load, followers learn of a commit with the entries of the next step.
+            if (member.appliedIndex() < (member == leader ? index : index - count)) {
                 throw new IllegalStateException("applied " + member.appliedIndex() + " of " + index);
             }
         }
