@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records slow requests and their causes. At most one in 30 s is logged, with a summary of the request and the
+ * Records slow requests and their causes. At most one in 30 s is logged for each type of request,
+ * with a summary of the request and the
  * number of others since the last line. The most recent ones are kept for queries, without the summary.
  *
  * <p><b>Threads:</b> any.
@@ -37,7 +40,7 @@ public final class SlowCalls {
     /** Slow calls since the last line in the log, and when that was written. */
     private int suppressed;
 
-    private long lastLogNanos = System.nanoTime() - PERIOD_NANOS;
+    private final Map<String, Long> loggedNanos = new HashMap<>();
 
     /**
      * One slow request.
@@ -79,13 +82,14 @@ public final class SlowCalls {
             }
             last.addFirst(new SlowCall(
                     clock.instant(), caller.call(), RequestSummary.shorten(user), caller.address(), took, reason));
-            if (System.nanoTime() - lastLogNanos < PERIOD_NANOS) {
+            long now = System.nanoTime();
+            loggedNanos.values().removeIf(logged -> now - logged >= PERIOD_NANOS);
+            if (loggedNanos.putIfAbsent(caller.call(), now) != null) {
                 suppressed++;
                 return;
             }
             others = suppressed;
             suppressed = 0;
-            lastLogNanos = System.nanoTime();
         }
         LOG.warn(
                 "request stats of a slow call: took_ms={} because={} call={} about={} user={} remote={} others={}",

@@ -167,7 +167,7 @@ public enum Setting implements Option {
             DURATION,
             "300ms",
             "Slow request threshold. A request that takes longer is logged with the cause of the delay. The member"
-                    + " logs at most one such line in 30 seconds. 0s disables this warning."),
+                    + " logs at most one line in 30 seconds for each type of request. 0s disables this warning."),
 
     // Authentication and audit log.
     AUTH_TOKEN(

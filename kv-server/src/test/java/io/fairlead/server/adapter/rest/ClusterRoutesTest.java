@@ -108,12 +108,10 @@ class ClusterRoutesTest {
             cluster.setOptions("--warning-unary-request-duration=1us");
             cluster.startAll();
             HttpTester http = new HttpTester(cluster.clientPort(0));
-            await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(
-                            () -> { // Retry, because at most one slow request per second is logged.
-                                http.send("POST", "/v3/kv/put", "{\"key\":\"YQ==\"}");
-                                assertThat(Files.readString(cluster.logFile(0))).contains("about=[put a]");
-                            });
+            await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+                http.send("POST", "/v3/kv/put", "{\"key\":\"YQ==\"}");
+                assertThat(Files.readString(cluster.logFile(0))).contains("about=[put a]");
+            });
 
             JsonNode calls = http.send("GET", "/cluster/v1/slow-calls").json().get("calls");
             assertThat(calls).anySatisfy(call -> {
