@@ -56,7 +56,7 @@ public final class TokenLeases {
         return Accounts.longLivedHash(record.getApiToken());
     }
 
-    /** {@return whether a caller's token is refused for now, but keeps what it holds until that expires} */
+    /** {@return whether a caller's token is suspended: it is refused, but keeps its leases until they expire} */
     public boolean isSuspended(Caller caller) {
         User record = ApiTokens.find(caller.token(), store.accounts());
         return record != null && replica.hasExpired(record) && !replica.hasLostHoldings(record);
