@@ -123,6 +123,11 @@ class RestoreClientsTest {
                 .collect(Collectors.joining(","));
     }
 
+    /** Each request with a token changes the time of its last use. */
+    private static String withoutLastUse(String json) {
+        return json.replaceAll(",\"lastUsed\":\"[^\"]*\"", "");
+    }
+
     @Test
     void grants_tokens_and_anonymous_roles_survive_a_restart_and_a_restore() throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.builder().directory(directory).start()) {
@@ -136,13 +141,14 @@ class RestoreClientsTest {
             teams.sendAsRoot("DELETE", "/auth/v1/tokens/revoked", "");
             List<String> lists = List.of("/auth/v1/roles/orders/grants", "/auth/v1/tokens", "/auth/v1/anonymous");
             List<String> before = lists.stream()
-                    .map(path -> teams.sendAsRoot("GET", path, "").body())
+                    .map(path ->
+                            withoutLastUse(teams.sendAsRoot("GET", path, "").body()))
                     .toList();
             Runnable assertUnchanged = () -> {
                 HttpTester http = httpClientFor(member);
                 assertThat(lists.stream()
-                                .map(path -> http.send("GET", path, "", teams.rootHeader())
-                                        .body()))
+                                .map(path -> withoutLastUse(http.send("GET", path, "", teams.rootHeader())
+                                        .body())))
                         .isEqualTo(before);
                 assertThat(http.send("PUT", DOCUMENT, "a: 1", token).status()).isEqualTo(200);
                 assertThat(http.send("PUT", "/config/v1/documents/billing", "a", token)
