@@ -237,10 +237,10 @@ public final class Cluster implements AutoCloseable {
 
     /**
      * Creates a separate single-member cluster. Its member is not in {@link #members()}, but is killed when this
-     * cluster closes.
+     * cluster closes. It runs the newer build, because an older one cannot open what this build restores.
      */
     public Member createStandaloneMember(String name) {
-        Member member = new Member(name, directory, plan.program(), tls);
+        Member member = new Member(name, directory, plan.upgrade(), tls);
         member.setInitialCluster(member + "=" + member.peerUrl());
         standaloneMembers.add(member);
         return member;

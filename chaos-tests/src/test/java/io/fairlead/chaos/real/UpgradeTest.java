@@ -44,6 +44,17 @@ class UpgradeTest {
                 .isTrue();
     }
 
+    @Test
+    void backup_of_the_released_build_is_restored_by_this_build() throws Exception {
+        ExperimentPlan plan = new ExperimentPlan(
+                3, Program.ofBuild(RELEASED), Program.ofThisBuild(), 10, 200, Duration.ofSeconds(1), 1);
+
+        Report report =
+                new Experiment(plan, Workloads.REGISTER.create(), Map.of("restore", Nemeses.RESTORE.create())).run();
+
+        assertThat(report.allChecksPassed()).as(ExperimentSummary.of(report)).isTrue();
+    }
+
     private static ExperimentPlan newUpgradePlan(long seed) {
         return new ExperimentPlan(3, Program.ofBuild(RELEASED), Program.ofThisBuild(), 10, 200, DURATION, seed);
     }
