@@ -57,6 +57,8 @@ run(async (browser) => {
   await user.page.keyboard.press('Enter');
   await user.sees('Your session has ended');
   await user.signIn('root', 'new');
+  assert.equal(await user.page.getByRole('dialog').getByLabel('Name').inputValue(), 'late');
+  await user.confirm('Cancel');
 
   await user.button('Grant permission', user.row('guests', 'script')).click();
   await user.confirm('Grant', { 'Resource type': 'znode', Name: '/shared' });

@@ -83,8 +83,9 @@ class User {
   }
 
   async signIn(name, password) {
-    await this.page.getByLabel('Password').fill(password);
-    await this.page.getByLabel('Name', { exact: true }).fill(name);
+    const form = this.page.locator('main.sign-in');
+    await form.getByLabel('Password').fill(password);
+    await form.getByLabel('Name', { exact: true }).fill(name);
     await this.button('Sign in').click();
     await this.button('Sign out').waitFor();
   }

@@ -1,6 +1,6 @@
 // The dialogs that change users, roles, tokens and anonymous roles.
 import { html, useState } from 'htm/preact';
-import { base64, bytesOf, endOf, etcd, json, path, request, signIn } from './api.js';
+import { base64, bytesOf, checkSession, endOf, etcd, json, path, request, signIn } from './api.js';
 import { loadIdentity } from './identity.js';
 import { Check, Choice, DEFAULT_GROUP, Dialog, Field, KEEP_OPEN, useData } from './parts.js';
 import { here } from './route.js';
@@ -52,7 +52,8 @@ export const SetPassword = ({ name, ...form }) => html`<${Form} ...${form} title
 export function ChangeOwnPassword({ identity, ...form }) {
   const run = async (fields) => {
     await request('PUT', auth(['self', 'password']), { body: JSON.stringify({ currentPassword: fields.current, password: confirmedPassword(fields) }) });
-    await signIn(identity.user, fields.password);
+    // The password has changed even if this fails.
+    await signIn(identity.user, fields.password).catch(() => checkSession());
   };
   return html`<${Form} ...${form} title=${t('Change my password')} action=${t('Change password')} run=${run}>
     <${Field} label=${t('Current password')} name="current" type="password" autocomplete="current-password" required autofocus />

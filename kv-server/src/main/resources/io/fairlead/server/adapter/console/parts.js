@@ -227,9 +227,11 @@ export function Dialog({ title, place, action, isDangerous, isDisabled, isWide, 
       onClose();
     }
   };
-  const cancel = () => {
-    running.current?.abort();
-    onClose();
+  const cancel = ({ target }) => {
+    if (!suspended.delete(target)) {
+      running.current?.abort();
+      onClose();
+    }
   };
   return html`<dialog ref=${dialog} class=${isWide ? 'wide' : ''} onClose=${cancel} aria-label=${title}>
     <form onSubmit=${act}>
@@ -243,6 +245,18 @@ export function Dialog({ title, place, action, isDangerous, isDisabled, isWide, 
       </div>
     </form>
   </dialog>`;
+}
+
+const suspended = new WeakSet();
+
+/** Hides the open dialogs, which would block all other input, and returns a function that shows them again with their content. */
+export function suspendDialogs() {
+  const dialogs = document.querySelectorAll('dialog[open]');
+  for (const dialog of dialogs) {
+    suspended.add(dialog);
+    dialog.close();
+  }
+  return () => setTimeout(() => dialogs.forEach((dialog) => dialog.isConnected && dialog.showModal()));
 }
 
 export const KEEP_OPEN = Symbol('keep the dialog open');

@@ -47,5 +47,6 @@ function Editor({ namespace, quota, onSaved, onClose }) {
   return html`<${Dialog} title=${t('Set quota')} action=${t('Save')} place=${namespace && { namespace }} onDone=${save} onClose=${onClose}>
     ${!namespace && html`<${Field} label=${t('Namespace')} name="namespace" required />`}
     ${RESOURCES.map(({ name, title, unit }) => html`<${Field} label=${unit > 1 ? `${title()} (MiB)` : title()} name=${name} type="number" min="0"
-      step=${unit > 1 ? 'any' : 1} placeholder=${t('No quota')} defaultValue=${name in quota ? String(quota[name] / unit) : ''} />`)}<//>`;
+      step=${unit > 1 ? 'any' : 1} placeholder=${namespace ? t('No quota') : t('unchanged')}
+      defaultValue=${name in quota ? String(quota[name] / unit) : ''} />`)}<//>`;
 }

@@ -1,7 +1,7 @@
 // The sign-in form, and the button that signs out.
 import { html, useEffect, useState } from 'htm/preact';
 import { signIn, signOut } from './api.js';
-import { Dialog, Failure, Field } from './parts.js';
+import { Dialog, Failure, Field, suspendDialogs } from './parts.js';
 import { SingleSignOn } from './sso.js';
 import { t } from './text.js';
 
@@ -22,8 +22,7 @@ const END_REASONS = {
 /** `onSkip` is set if callers without credentials have a role. */
 export function SignIn({ reason, keepsPage, onDone, onSkip }) {
   const [problem, setProblem] = useState();
-  // A dialog of the hidden page would block all input.
-  useEffect(() => document.querySelectorAll('dialog[open]').forEach((dialog) => dialog.close()), []);
+  useEffect(suspendDialogs, []);
   const submit = async (event) => {
     event.preventDefault();
     const { name, password } = Object.fromEntries(new FormData(event.target));

@@ -1,10 +1,11 @@
 // Single sign-on. The provider returns the browser to the console, which passes its response to a member.
 import { html, useState } from 'htm/preact';
 import { base64, checkSession, json } from './api.js';
-import { Failure, useData } from './parts.js';
+import { Failure, useData, useEvery } from './parts.js';
 import { t } from './text.js';
 
 const OIDC = '/auth/v1/oidc';
+const RETRY_MILLIS = 2000;
 /** Unlike a cookie, session storage cannot be set by a page on another port or subdomain. */
 const ATTEMPT = 'fairlead.sso';
 const consoleUrl = new URL('.', location.href).href;
@@ -48,7 +49,8 @@ export async function resumeSingleSignOn() {
 /** With `keepsPage`, the sign-in uses another tab, because this one may have unsaved text. */
 export function SingleSignOn({ keepsPage }) {
   const [problem, setProblem] = useState(keepsPage ? undefined : earlierProblem);
-  const { data } = useData(loadSettings, []);
+  const { data, reload } = useData(loadSettings, []);
+  useEvery(RETRY_MILLIS, () => !data && reload());
   const signIn = () => {
     const target = new URL(data.redirectUrl || consoleUrl);
     if (keepsPage) {
