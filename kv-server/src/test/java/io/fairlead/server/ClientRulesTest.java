@@ -1,6 +1,7 @@
 package io.fairlead.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.URI;
@@ -113,5 +114,15 @@ class ClientRulesTest {
 
         assertThat(response.statusCode()).isEqualTo(421);
         assertThat(response.body()).contains("Host 'localhost' is not allowed", "--host-whitelist");
+    }
+
+    @Test
+    void one_port_cannot_serve_metrics_and_an_adapter() {
+        int port = FreePort.next();
+
+        assertThatThrownBy(
+                        () -> new TestMember("--listen-metrics-urls=http://127.0.0.1:" + port, "--eureka-port=" + port)
+                                .close())
+                .hasMessageContaining("port " + port + " is given to two options");
     }
 }

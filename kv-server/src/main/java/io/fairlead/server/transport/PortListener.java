@@ -92,6 +92,14 @@ final class PortListener implements Deployable {
                 if (address.port() != 0 && addresses.contains(address)) {
                     continue; // The client port serves these too; two servers would alternate.
                 }
+                if (address.port() != 0
+                        && dedicatedPorts.stream()
+                                        .filter(any -> any.addresses().contains(address))
+                                        .count()
+                                > 1) {
+                    return Future.failedFuture("port " + address.port()
+                            + " is given to two options, such as --listen-metrics-urls and --eureka-port");
+                }
                 opened.add(listen(vertx, address, side.handler(), false));
             }
         }
