@@ -155,7 +155,7 @@ class TokenLifecycleTest {
     @Test
     void expiry_ends_the_leases_of_a_token() {
         JsonNode created = auth.sendAsRoot(
-                        "POST", "/auth/v1/tokens", "{\"name\":\"brief\",\"user\":\"orders\",\"ttl\":\"4s\"}")
+                        "POST", "/auth/v1/tokens", "{\"name\":\"brief\",\"user\":\"orders\",\"ttl\":\"10s\"}")
                 .json();
         String lease = send(
                         "POST",

@@ -246,8 +246,8 @@ final class AccessRoutes {
     private static Duration parseTtl(String text) {
         return Durations.parse(text)
                 .filter(ttl -> ttl.toSeconds() > 0 && ttl.compareTo(MAX_TTL) <= 0)
-                .orElseThrow(() ->
-                        new WebException(400, "'ttl' must be a duration from 1s to 100 years, such as 90d or 720h"));
+                .orElseThrow(() -> new WebException(
+                        400, "'ttl' must be a duration from 1s to 36500d, in s, m, h or d, such as 90d"));
     }
 
     private CompletionStage<WebResponse> revokeToken(WebRequest request) {

@@ -29,6 +29,9 @@ final class ErrorHints {
         if (reason.contains("requires an approved change request")) {
             return "open one with 'kvctl config request create' or 'kvctl config apply'";
         }
+        if (reason.contains("the current password is wrong")) {
+            return "";
+        }
         if (reason.contains("permission denied")) {
             return "use a --user or --token that has the permission, or have an administrator run 'kvctl role grant'"
                     + " or 'kvctl role grant-permission'";
