@@ -18,6 +18,9 @@ import io.fairlead.kv.proto.RaiseFeatureLevelRequest;
 import io.fairlead.kv.space.AutoCompaction;
 import io.fairlead.kv.space.Quota;
 import io.fairlead.kv.space.Retention;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -261,6 +264,25 @@ class SpaceTest {
             propose(KvCommand.Kind.PUT, putRequest("a", 1));
             cluster.advanceTime(Duration.ofMinutes(1));
         }
+    }
+
+    @Test
+    void compaction_that_was_already_done_logs_no_warning() {
+        Duration time = Duration.ofMinutes(2);
+        for (int i = 0; i < 2; i++) {
+            startAutoCompaction(Retention.ofTime(time), Retention.ofTime(time), Retention.ofTime(time));
+        }
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        PrintStream original = System.err;
+        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+        try {
+            putEveryMinute(10);
+        } finally {
+            System.setErr(original);
+        }
+
+        assertThat(cluster.member(1).machine.store().compactedRevision()).isGreaterThan(1);
+        assertThat(log.toString(StandardCharsets.UTF_8)).doesNotContain("auto-compaction failed");
     }
 
     @Test

@@ -115,12 +115,17 @@ final class LeaderLossLogger implements RaftListener {
     private synchronized void logNoLeader(long since, List<String> findings) {
         if (isStillLeaderless(since)) {
             hasWarned = true;
-            LOG.warn( // That there is no leader is the first finding.
+            LOG.warn(
                     "no leader for {} ms, so writes and linearizable reads fail on this member: {}",
                     elapsedMillis(),
-                    findings.stream().skip(1).collect(Collectors.joining("; ")));
+                    causeOf(findings));
             scheduleCheck(REMINDER_INTERVAL, since);
         }
+    }
+
+    /** The first of several findings is that there is no leader. A group that is stopping reports only why it stops. */
+    static String causeOf(List<String> findings) {
+        return findings.stream().skip(findings.size() > 1 ? 1 : 0).collect(Collectors.joining("; "));
     }
 
     private long elapsedMillis() {

@@ -1,6 +1,7 @@
 package io.fairlead.kv.space;
 
 import io.fairlead.kv.KvCommand;
+import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.proto.CompactionRequest;
@@ -50,7 +51,8 @@ public final class AutoCompaction implements AutoCloseable {
                 CompactionRequest.newBuilder().setRevision(revision).build();
         var unused = group.propose(KvCommand.encode(KvCommand.Kind.COMPACTION, KvCommand.Origin.NONE, request))
                 .handle((result, failure) -> {
-                    if (failure == null && !result.isError()) {
+                    // An earlier proposal, or another leader, may have compacted first.
+                    if (failure == null && (!result.isError() || result.error() == KvError.COMPACTED)) {
                         LOG.info("auto-compaction completed: revision={}", revision);
                     } else {
                         LOG.warn(
