@@ -64,19 +64,26 @@ final class RoleWorkload implements Workload {
     public void runClient(ClientSession session) throws Exception {
         String user = userName(session.clientIndex() % USERS);
         boolean managesRoles = session.clientIndex() < USERS - 1;
-        try (Client root = session.connectEtcdClient();
-                Client client = connectAsUser(session, user)) {
+        Client root = session.connectEtcdClient();
+        try (Client client = connectAsUser(session, user)) {
             while (session.awaitNextCall()) {
                 String role = ROLES.get(session.random().nextInt(ROLES.size()));
                 if (session.random().nextBoolean()) {
                     recordRoleRead(session, user, role, () -> tryWrite(client, role));
                 } else {
-                    Boolean hasRole = recordRoleRead(session, user, role, () -> queryUserHasRole(root, user, role));
-                    if (hasRole != null && managesRoles && session.random().nextBoolean()) {
+                    Client current = root;
+                    Boolean hasRole = recordRoleRead(session, user, role, () -> queryUserHasRole(current, user, role));
+                    if (hasRole == null) {
+                        // A restart ends old tokens, and jetcd does not log in again for calls of the Auth service.
+                        root.close();
+                        root = session.connectEtcdClient();
+                    } else if (managesRoles && session.random().nextBoolean()) {
                         grantOrRevoke(session, root.getAuthClient(), user, role, !hasRole);
                     }
                 }
             }
+        } finally {
+            root.close();
         }
     }
 
