@@ -56,6 +56,16 @@ public abstract class ForwardingMachine<M extends StateMachine<R>, R> implements
     }
 
     @Override
+    public long historyId() {
+        return delegate.historyId();
+    }
+
+    @Override
+    public void setHistoryId(long historyId) {
+        delegate.setHistoryId(historyId);
+    }
+
+    @Override
     public Snapshot snapshot() {
         return delegate.snapshot();
     }

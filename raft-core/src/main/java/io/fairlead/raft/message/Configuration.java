@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param autoLeave whether the leader ends the joint configuration automatically once it is committed
  * @param leaderLease whether voters grant leases that the leader may use for reads
  * @param sessions whether the group uses client sessions; this never changes for a group
+ * @param historyId the random ID that the group got when it was created, restored or recovered from a disaster. It is 0
+ *     before the first leader is elected, and in a group of an earlier release until all members are upgraded
  */
 public record Configuration(
         List<Member> members,
@@ -36,7 +38,8 @@ public record Configuration(
         SortedSet<Long> learnersNext,
         boolean autoLeave,
         boolean leaderLease,
-        Sessions sessions) {
+        Sessions sessions,
+        long historyId) {
 
     /** Whether a group uses client sessions. Sessions change the encoding of commands, so all members must agree. */
     public enum Sessions {
@@ -71,6 +74,9 @@ public record Configuration(
     private static final int LEADER_LEASE = 2;
     private static final int WITHOUT_SESSIONS = 4;
     private static final int WITH_SESSIONS = 8;
+
+    /** The history ID follows all other fields, where earlier releases do not look for it. */
+    private static final int WITH_HISTORY = 16;
     /** The shared empty set. Every step checks whether sets are empty, and comparing references is faster. */
     private static final SortedSet<Long> NO_IDS = Collections.unmodifiableSortedSet(new TreeSet<>());
 
@@ -85,6 +91,7 @@ public record Configuration(
      * @param autoLeave whether the leader ends the joint configuration automatically
      * @param leaderLease whether leader leases are enabled for reads
      * @param sessions whether the group uses client sessions
+     * @param historyId the ID of the group's history, or 0 if it has none
      */
     public Configuration {
         List<Member> sorted = new ArrayList<>(members);
@@ -112,6 +119,30 @@ public record Configuration(
                 throw new IllegalArgumentException("member " + learner + " cannot be both a voter and a learner");
             }
         }
+    }
+
+    /**
+     * Creates a configuration without a history ID. The collections are copied.
+     *
+     * @param members exactly the members that are voters, outgoing voters or learners, in any order
+     * @param voters the IDs of the voters
+     * @param outgoingVoters the IDs of the voters of C_old, or empty
+     * @param learners the IDs of the learners, none of which may be a voter
+     * @param learnersNext the IDs of the outgoing voters that become learners
+     * @param autoLeave whether the leader ends the joint configuration automatically
+     * @param leaderLease whether leader leases are enabled for reads
+     * @param sessions whether the group uses client sessions
+     */
+    public Configuration(
+            List<Member> members,
+            SortedSet<Long> voters,
+            SortedSet<Long> outgoingVoters,
+            SortedSet<Long> learners,
+            SortedSet<Long> learnersNext,
+            boolean autoLeave,
+            boolean leaderLease,
+            Sessions sessions) {
+        this(members, voters, outgoingVoters, learners, learnersNext, autoLeave, leaderLease, sessions, 0);
     }
 
     /**
@@ -145,7 +176,25 @@ public record Configuration(
         return sessions == this.sessions
                 ? this
                 : new Configuration(
-                        members, voters, outgoingVoters, learners, learnersNext, autoLeave, leaderLease, sessions);
+                        members,
+                        voters,
+                        outgoingVoters,
+                        learners,
+                        learnersNext,
+                        autoLeave,
+                        leaderLease,
+                        sessions,
+                        historyId);
+    }
+
+    /**
+     * {@return a configuration with the same members and the given history ID}
+     *
+     * @param historyId the ID of the group's history, or 0 for none
+     */
+    public Configuration withHistoryId(long historyId) {
+        return new Configuration(
+                members, voters, outgoingVoters, learners, learnersNext, autoLeave, leaderLease, sessions, historyId);
     }
 
     private static SortedSet<Long> immutableCopy(SortedSet<Long> ids) {
@@ -243,6 +292,9 @@ public record Configuration(
                     out.writeLong(id);
                 }
             }
+            if (historyId != 0) {
+                out.writeLong(historyId);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -289,14 +341,16 @@ public record Configuration(
                     sets.get(3),
                     (flags & AUTO_LEAVE) != 0,
                     (flags & LEADER_LEASE) != 0,
-                    decodeSessionMode(flags));
+                    decodeSessionMode(flags),
+                    (flags & WITH_HISTORY) != 0 ? in.readLong() : 0);
         } catch (IOException e) {
             throw new IllegalArgumentException("the encoded configuration is truncated", e);
         }
     }
 
     private int encodeFlags() {
-        int flags = (autoLeave ? AUTO_LEAVE : 0) | (leaderLease ? LEADER_LEASE : 0);
+        int flags =
+                (autoLeave ? AUTO_LEAVE : 0) | (leaderLease ? LEADER_LEASE : 0) | (historyId != 0 ? WITH_HISTORY : 0);
         return switch (sessions) {
             case UNKNOWN -> flags;
             case NONE -> flags | WITHOUT_SESSIONS;

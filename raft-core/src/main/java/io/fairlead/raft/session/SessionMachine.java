@@ -203,6 +203,16 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
     }
 
     @Override
+    public long historyId() {
+        return stateMachine.historyId();
+    }
+
+    @Override
+    public void setHistoryId(long historyId) {
+        stateMachine.setHistoryId(historyId);
+    }
+
+    @Override
     public Snapshot snapshot() {
         return addSessionTableToSnapshot(stateMachine.snapshot());
     }

@@ -76,6 +76,27 @@ public interface StateMachine<R> extends AutoCloseable {
     }
 
     /**
+     * {@return the last ID that {@link #setHistoryId} has stored, or 0, the default, if there is none} It is called
+     * once, when the group is opened. The group then rejects the database of another cluster, or one from before a
+     * restore or disaster recovery. Without an ID, it rejects every database whose Raft files are missing.
+     */
+    default long historyId() {
+        return 0;
+    }
+
+    /**
+     * Stores the ID of the history that the state belongs to. By default, it does nothing. A state machine on disk
+     * should store it like the effects of a command: it must survive a crash if any later command does.
+     *
+     * <p>It is called when the ID changes, after every restore, and at startup if {@link #historyId} differs. The
+     * members make these calls at different times, so the ID must not affect the results of commands.
+     *
+     * @param historyId the {@linkplain io.fairlead.raft.message.Configuration#historyId ID of the group's history}, or 0
+     *     if it has none yet
+     */
+    default void setHistoryId(long historyId) {}
+
+    /**
      * Captures the current state for a snapshot. This must be fast, because no commands are applied during the call.
      *
      * @return a view of the current state that later commands do not change
