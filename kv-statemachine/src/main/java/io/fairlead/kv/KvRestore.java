@@ -34,7 +34,7 @@ import java.util.function.LongConsumer;
  * Restores a store from a backup that {@link KvBackup} has written, or that {@code etcdctl snapshot save} has taken
  * from etcd. Revisions, key versions and the readable history are preserved.
  *
- * <p>Equal arguments give equal stores. The members of the old cluster, their alarms and the key that signed its login
+ * <p>Equal arguments give equal stores. The members of the old cluster, their alarms, its history ID and the key that signed its login
  * tokens are not restored. The store has the level {@link FeatureLevel#SUPPORTED}, because older backups do not say
  * which level their data needs.
  *

@@ -10,6 +10,7 @@ import io.fairlead.kv.rocks.KvDatabase;
 import io.fairlead.kv.rocks.SnapshotManifest;
 import io.fairlead.kv.rocks.StorageException;
 import io.fairlead.kv.rocks.TableFiles;
+import io.fairlead.kv.table.HistoryTable;
 import io.fairlead.kv.table.RaisedAlarms;
 import io.fairlead.kv.watch.Watches;
 import io.fairlead.raft.SnapshotFiles;
@@ -256,6 +257,19 @@ public final class KvStateMachine implements FileStateMachine<KvResult> {
         return StoreState.readPersisted(db).appliedIndex();
     }
 
+    @Override
+    public long historyId() {
+        return writer.history().current().id();
+    }
+
+    @Override
+    public void setHistoryId(long historyId) {
+        if (historyId != historyId()) {
+            writer.history().setId(historyId, writer.lastWrittenView().state());
+            writeBatchAndNotify();
+        }
+    }
+
     /** Marks the store as corrupt, as a read of a corrupt file does. For tests. */
     void markCorrupt() {
         db.markCorrupt();
@@ -341,6 +355,9 @@ public final class KvStateMachine implements FileStateMachine<KvResult> {
             restored.markObsolete();
             restored.release();
             throw e;
+        }
+        if (lastIncludedIndex <= HistoryTable.SEED_INDEX) {
+            restoredWriter.history().clear(); // A seed begins a new history, whichever store it was made from.
         }
         restoredWriter.markApplied(lastIncludedIndex, state.appliedTerm());
         restoredWriter.lastWrittenView().release();

@@ -35,6 +35,7 @@ import io.fairlead.kv.proto.StoreComparison;
 import io.fairlead.kv.proto.StoreHashRequest;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.rocks.SnapshotManifest;
+import io.fairlead.kv.table.HistoryTable;
 import io.fairlead.kv.table.LeaseReader;
 import io.fairlead.kv.table.NamedMembers;
 import io.fairlead.kv.table.NamespaceUsageTable;
@@ -336,6 +337,12 @@ public final class KvStore {
      */
     public KvBackup backup(List<Member> members, int blobBytes) {
         return new KvBackup(views.acquire(), members, blobBytes);
+    }
+
+    /** {@return the history that this store belongs to} Its backups carry the ID. */
+    public StoreHistory history() {
+        return withCurrentView(
+                view -> view.inMemoryTable(HistoryTable.Stored.class).describe(view.state()));
     }
 
     /** Returns the counts of this member's operations. */

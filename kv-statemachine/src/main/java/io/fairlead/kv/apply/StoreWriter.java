@@ -13,6 +13,7 @@ import io.fairlead.kv.table.AlarmTable;
 import io.fairlead.kv.table.AuthTable;
 import io.fairlead.kv.table.ComparisonTable;
 import io.fairlead.kv.table.FeatureLevelTable;
+import io.fairlead.kv.table.HistoryTable;
 import io.fairlead.kv.table.LeaseTable;
 import io.fairlead.kv.table.LimitTable;
 import io.fairlead.kv.table.MemberTable;
@@ -34,6 +35,7 @@ public final class StoreWriter {
     private final ComparisonTable comparisons;
     private final AuthTable auth;
     private final FeatureLevelTable featureLevel;
+    private final HistoryTable history;
     private final LimitTable limits;
     private final RevisionTimes revisionTimes;
     private long appliedIndex;
@@ -44,6 +46,7 @@ public final class StoreWriter {
         this.db = db;
         batch = db.newBatch();
         featureLevel = new FeatureLevelTable(db, batch);
+        history = new HistoryTable(db, batch);
         limits = new LimitTable(db, batch, featureLevel);
         leases = new LeaseTable(db, batch, limits);
         alarms = new AlarmTable(db, batch);
@@ -93,6 +96,11 @@ public final class StoreWriter {
     /** The cluster's feature level. */
     public FeatureLevelTable featureLevel() {
         return featureLevel;
+    }
+
+    /** Returns the table of the history ID. */
+    public HistoryTable history() {
+        return history;
     }
 
     /** Returns the table of limits and their current usage. */
@@ -162,6 +170,7 @@ public final class StoreWriter {
                 alarms.activeAlarms(),
                 members.publishedMembers(),
                 comparisons.latestComparison(),
-                featureLevel.current());
+                featureLevel.current(),
+                history.current());
     }
 }

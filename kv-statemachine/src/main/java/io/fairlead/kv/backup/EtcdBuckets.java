@@ -10,6 +10,7 @@ import io.fairlead.kv.proto.AuthState;
 import io.fairlead.kv.proto.Member;
 import io.fairlead.kv.table.AuthReader;
 import io.fairlead.kv.table.FeatureLevelTable;
+import io.fairlead.kv.table.HistoryTable;
 import io.fairlead.kv.table.RaisedAlarms;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -26,6 +27,9 @@ public final class EtcdBuckets {
 
     /** The key in the bucket {@code meta} that holds the feature level. etcd ignores it. */
     public static final String FEATURE_LEVEL = "fairleadFeatureLevel";
+
+    /** The key in the bucket {@code meta} that holds the history ID, if there is one. No restore reads it. */
+    static final String HISTORY_ID = "fairleadHistoryId";
 
     private static final byte[] NOTHING = {};
 
@@ -95,6 +99,10 @@ public final class EtcdBuckets {
                                 .number()))
                 .add("storageVersion", STORAGE_VERSION.getBytes(US_ASCII))
                 .add("term", encodeLong(state.appliedTerm()));
+        long historyId = view.inMemoryTable(HistoryTable.Stored.class).id();
+        if (historyId != 0) {
+            bucket.add(HISTORY_ID, encodeLong(historyId));
+        }
         if (state.compactedRevision() >= 0) {
             byte[] compacted = ByteBuffer.allocate(17)
                     .putLong(state.compactedRevision())
