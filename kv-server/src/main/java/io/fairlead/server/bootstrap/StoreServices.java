@@ -25,6 +25,7 @@ import io.fairlead.server.replica.SlowCalls;
 import io.fairlead.server.replica.TokenMonitor;
 import io.fairlead.server.service.backup.BackupScheduler;
 import io.fairlead.server.service.registry.SelfPreservation;
+import io.fairlead.server.settings.Setting;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -83,6 +84,9 @@ public record StoreServices(
                         config.clients().slowCall(), consensus.latencies()::slowestStageSince, Clock.systemUTC()));
         startup.addComponent(replica::close);
         replica.expectFeatureLevel();
+        if (config.adapterOptions().containsKey(Setting.INITIAL_REQUIRE_AUTH.label())) {
+            replica.expectAuthentication();
+        }
         replica.staleReads().setDefaultMaxAge(AdapterContext.optionsOf(config).duration(RestModule.MAX_STALENESS));
         replica.staleReads()
                 .setApiTokenMaxAge(AdapterContext.optionsOf(config).duration(RestModule.TOKEN_MAX_STALENESS));

@@ -107,6 +107,7 @@ public final class Replica implements AutoCloseable {
     private volatile long servedIndex;
     private volatile boolean isWhole;
     private volatile boolean isFenced;
+    private volatile boolean awaitsUsers;
 
     /**
      * Creates the replica that {@code group} replicates.
@@ -467,7 +468,7 @@ public final class Replica implements AutoCloseable {
 
     /** Sets the last log index that an earlier run of this member may have served. To be called before clients are served. */
     public void setServedIndex(long index) {
-        servedIndex = index;
+        servedIndex = Math.max(awaitsUsers ? 1 : 0, index);
         isWhole = false;
     }
 
@@ -839,6 +840,7 @@ public final class Replica implements AutoCloseable {
     @Internal
     public void expectAuthentication() {
         if (isInRepair() || store.appliedIndex() == 0) {
+            awaitsUsers = true;
             servedIndex = Math.max(1, servedIndex);
             authorizer.denyUntil(this::isWhole);
         }

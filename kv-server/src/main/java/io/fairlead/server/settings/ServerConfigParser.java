@@ -189,6 +189,9 @@ public final class ServerConfigParser {
                         Stream.of(Setting.INITIAL_ROOT_PASSWORD_FILE, Setting.INITIAL_BACKUP_FILE))
                 .filter(values::isSet)
                 .forEach(option -> options.put(option.label(), values.text(option)));
+        Stream.of(Setting.INITIAL_REQUIRE_NO_BACKUPS, Setting.INITIAL_REQUIRE_AUTH)
+                .filter(values::isOn)
+                .forEach(option -> options.put(option.label(), "true"));
         if (values.isSet(Setting.CLUSTER_SIZE_FILE)) {
             Stream.of(Setting.CLUSTER_SIZE_FILE, INITIAL_CLUSTER)
                     .forEach(option -> options.put(option.label(), values.text(option)));

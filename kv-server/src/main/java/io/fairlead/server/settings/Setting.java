@@ -104,6 +104,18 @@ public enum Setting implements Option {
             "",
             "Backup or etcd snapshot from which a new cluster is restored. Give all initial members the same backup."
                     + " It never changes an existing cluster."),
+    INITIAL_REQUIRE_NO_BACKUPS(
+            OptionGroup.BOOTSTRAP,
+            SWITCH,
+            "false",
+            "Refuse to create an empty cluster while --backup-dir has backups. The member can still join a cluster,"
+                    + " or restore one with --initial-backup-file."),
+    INITIAL_REQUIRE_AUTH(
+            OptionGroup.BOOTSTRAP,
+            SWITCH,
+            "false",
+            "Refuse to create an empty cluster without --initial-root-password-file. The member can still join a"
+                    + " cluster, or restore one with --initial-backup-file."),
     HEARTBEAT_INTERVAL(
             OptionGroup.CLUSTER, NUMBER, "100", "Time between Raft heartbeats from an idle leader, in milliseconds."),
     ELECTION_TIMEOUT(

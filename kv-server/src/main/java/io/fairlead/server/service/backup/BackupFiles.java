@@ -1,9 +1,11 @@
 package io.fairlead.server.service.backup;
 
 import io.fairlead.kv.KvBackup;
+import io.fairlead.kv.backup.BackupLabel;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -15,16 +17,20 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
  * Manages one member's backup files, such as {@code n1-20261224T060000Z.db}, in a directory that other members may
- * share. A file is complete and durable once it has that name.
+ * share. A file is complete and durable once it has that name. Files of another history, and files that cannot be
+ * read, are never deleted or replaced.
  *
  * <p><b>Threads:</b> one at a time.
  */
@@ -33,6 +39,7 @@ final class BackupFiles {
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
     private static final String SUFFIX = ".db";
     private static final String TEMP_SUFFIX = ".part";
+    private static final Pattern SCHEDULED_NAME = Pattern.compile(".*-(\\d{8}T\\d{6}Z)\\.db");
 
     /** Disk space that is left free, so that a backup does not stop a member or another process. */
     private static final long RESERVED_BYTES = 512L << 20;
@@ -49,12 +56,73 @@ final class BackupFiles {
         this.maxFiles = maxFiles;
     }
 
-    /** The time of the newest backup; empty if there is none. */
-    Optional<Instant> newest() throws IOException {
-        List<Path> files = Files.isDirectory(directory) ? files(SUFFIX) : List.of();
+    /** The time of this member's newest backup of the owner's history; empty if there is none. */
+    Optional<Instant> newest(BackupOwner owner) throws IOException {
+        List<Path> files = Files.isDirectory(directory) ? ownFiles(owner) : List.of();
         return files.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Files.getLastModifiedTime(files.get(0)).toInstant());
+    }
+
+    /** The backups of other histories under any name, the newest first. */
+    List<Path> ofOtherHistories(BackupOwner owner) throws IOException {
+        return allIn(directory).stream()
+                .filter(file -> labelOf(file)
+                        .filter(label -> !owner.owns(label, timeOf(file)))
+                        .isPresent())
+                .toList();
+    }
+
+    /** The newest backup of any member and history. One that cannot be read is returned only if there is no other. */
+    static Optional<Path> newestIn(Path directory) throws IOException {
+        List<Path> all = allIn(directory);
+        return all.stream()
+                .filter(file -> labelOf(file).isPresent())
+                .findFirst()
+                .or(() -> all.stream()
+                        .filter(file -> SCHEDULED_NAME
+                                .matcher(file.getFileName().toString())
+                                .matches())
+                        .findFirst());
+    }
+
+    private static List<Path> allIn(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.filter(file -> file.getFileName().toString().endsWith(SUFFIX) && Files.isRegularFile(file))
+                    .sorted(Comparator.comparing(BackupFiles::timeOf).reversed())
+                    .toList();
+        } catch (UncheckedIOException e) {
+            throw new IOException("cannot list " + directory, e);
+        }
+    }
+
+    private static Optional<BackupLabel> labelOf(Path file) {
+        try {
+            return Optional.of(BackupLabel.read(file));
+        } catch (IOException | RuntimeException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The time in a file's name, which unlike its modification time survives copying; the epoch if there is none. */
+    private static Instant timeOf(Path file) {
+        Matcher name = SCHEDULED_NAME.matcher(file.getFileName().toString());
+        try {
+            return name.matches() ? TIME.parse(name.group(1), Instant::from) : Instant.EPOCH;
+        } catch (DateTimeParseException e) {
+            return Instant.EPOCH;
+        }
+    }
+
+    private List<Path> ownFiles(BackupOwner owner) throws IOException {
+        return files(SUFFIX).stream().filter(file -> isOwned(file, owner)).toList();
+    }
+
+    private static boolean isOwned(Path file, BackupOwner owner) {
+        return labelOf(file).filter(label -> owner.owns(label, timeOf(file))).isPresent();
     }
 
     /** This member's files, the newest first. */
@@ -68,11 +136,11 @@ final class BackupFiles {
     }
 
     /**
-     * Saves a backup, and deletes the oldest if there are too many.
+     * Saves a backup, and deletes the oldest of the same history if there are too many.
      *
      * @throws IOException if it cannot be saved; the partial file is then deleted, and older backups are kept
      */
-    Path save(KvBackup backup, Instant now) throws IOException {
+    Path save(KvBackup backup, BackupOwner owner, Instant now) throws IOException {
         boolean isPosix =
                 directory.getFileSystem().supportedFileAttributeViews().contains("posix");
         Files.createDirectories(directory, ownerOnly(isPosix, "rwx------"));
@@ -81,7 +149,7 @@ final class BackupFiles {
         }
         backup.measureAll();
         requireFreeSpace(backup.bytes());
-        Path file = directory.resolve(member + "-" + TIME.format(now) + SUFFIX);
+        Path file = unusedName(owner, now);
         Path tempFile = directory.resolve(file.getFileName() + TEMP_SUFFIX);
         try {
             write(backup, tempFile, ownerOnly(isPosix, "rw-------"));
@@ -92,8 +160,17 @@ final class BackupFiles {
         try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
             names.force(true);
         }
-        deleteOldest(file);
+        deleteOldest(file, owner);
         return file;
+    }
+
+    private Path unusedName(BackupOwner owner, Instant now) {
+        for (Instant time = now; ; time = time.plusSeconds(1)) {
+            Path file = directory.resolve(member + "-" + TIME.format(time) + SUFFIX);
+            if (!Files.exists(file) || isOwned(file, owner)) {
+                return file;
+            }
+        }
     }
 
     private static FileAttribute<?>[] ownerOnly(boolean isPosix, String permissions) {
@@ -124,8 +201,8 @@ final class BackupFiles {
     }
 
     /** Deletes the oldest files by name. The new file is always kept, even if the clock was set back. */
-    private void deleteOldest(Path made) throws IOException {
-        List<Path> others = new ArrayList<>(files(SUFFIX));
+    private void deleteOldest(Path made, BackupOwner owner) throws IOException {
+        List<Path> others = new ArrayList<>(ownFiles(owner));
         others.remove(made);
         for (Path old : others.subList(Math.min(others.size(), maxFiles - 1), others.size())) {
             Files.delete(old);

@@ -54,7 +54,7 @@ class MetricsReferenceTest {
             alerts, see [Monitoring and alerts](../operations/monitoring.md).
 
             - A histogram is exported as the series `NAME_bucket`, `NAME_count` and `NAME_sum`.
-            - `fairlead_backup_age_seconds` exists only on members with `--backup-dir`, and `fairlead_certificate_*` only with TLS.
+            - `fairlead_backup_*` exists only on members with `--backup-dir`, and `fairlead_certificate_*` only with TLS.
             - `etcd_http_*` exists only with `--enable-v2`. These and `etcd_server_healthcheck*` appear with the \
             first request. Metrics about other members appear when the cluster has any.
             - `etcd_server_proposals_committed_total` and `etcd_server_proposals_applied_total` are gauges in etcd. \

@@ -32,6 +32,7 @@ class BackupFilesTest {
     void openStore() {
         backups = directory.resolve("backups");
         store = KvStateMachine.open(directory.resolve("kv"), KvOptions.defaults());
+        store.setHistoryId(7);
     }
 
     @AfterEach
@@ -41,7 +42,7 @@ class BackupFilesTest {
 
     private Path saveBackup(BackupFiles files, Instant now) throws IOException {
         try (KvBackup backup = store.store().backup(List.of(), 4096)) {
-            return files.save(backup, now);
+            return files.save(backup, BackupOwner.of(store.store()), now);
         }
     }
 
@@ -88,7 +89,8 @@ class BackupFilesTest {
         closed.measureAll();
         closed.close();
 
-        assertThatThrownBy(() -> files.save(closed, NOON.plusSeconds(60))).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> files.save(closed, BackupOwner.of(store.store()), NOON.plusSeconds(60)))
+                .isInstanceOf(IOException.class);
         assertThat(listBackupFileNames()).containsExactly(saved.getFileName().toString());
     }
 }
