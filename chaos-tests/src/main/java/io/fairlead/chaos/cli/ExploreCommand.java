@@ -3,7 +3,10 @@ package io.fairlead.chaos.cli;
 import io.fairlead.chaos.modelcheck.Bounds;
 import io.fairlead.chaos.modelcheck.Bounds.Event;
 import io.fairlead.chaos.modelcheck.Explorer;
+import io.fairlead.chaos.operations.OperatorExplorer;
+import io.fairlead.chaos.operations.OperatorPlan.Storage;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -51,9 +54,39 @@ final class ExploreCommand implements Callable<Integer> {
             description = "Maximum number of states to visit (default: ${DEFAULT-VALUE}).")
     private long states;
 
+    @Option(
+            names = "--operations",
+            paramLabel = "N",
+            description = "Instead, run every sequence of up to N operators' faults on three real nodes.")
+    private int operations;
+
+    @Option(
+            names = "--storage",
+            split = ",",
+            description = "The state machines for --operations: ${COMPLETION-CANDIDATES} (default: all).")
+    private List<Storage> storages = List.of(Storage.values());
+
+    @Option(
+            names = "--seed",
+            description = "Determines the order of messages for --operations (default: ${DEFAULT-VALUE}).")
+    private long seed;
+
+    private int exploreOperations(PrintWriter out) {
+        long startedAt = System.nanoTime();
+        OperatorExplorer.Result result = OperatorExplorer.explore(operations, storages, seed);
+        result.counts().forEach((what, times) -> out.printf("%,9d %s%n", times, what));
+        out.printf("%,d sequences, %.1f s%n", result.sequences(), (System.nanoTime() - startedAt) / 1e9);
+        result.failure().ifPresent(failure -> out.println(failure.text()));
+        out.flush();
+        return result.failure().isPresent() ? 1 : 0;
+    }
+
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
+        if (operations > 0) {
+            return exploreOperations(out);
+        }
         Bounds bounds = Bounds.of(voters, spares, messages);
         for (Map.Entry<Event, Integer> each : allowed.entrySet()) {
             bounds = bounds.withEventBudget(each.getKey(), each.getValue());

@@ -49,7 +49,8 @@ final class SeedOptions {
             defaultValue = "MAP",
             description = "The replicated state machine: map (a small map), kv (the key-value store on RocksDB),"
                     + " registry (the service registry on that store), sessions (a counter with client"
-                    + " sessions) or joins (a map with file snapshots, on members that join and leave).")
+                    + " sessions), joins (a map with file snapshots, on members that join and leave) or operations (a"
+                    + " list, on three members whose disks are emptied, rolled back or planted again).")
     private StoreKind store = StoreKind.MAP;
 
     @Option(names = "--profile", description = "Run only the seeds of this profile: ${COMPLETION-CANDIDATES}.")
@@ -64,6 +65,9 @@ final class SeedOptions {
      * @throws IllegalArgumentException with a one-line message if an option is invalid
      */
     void resolveOptions() {
+        if (store == StoreKind.OPERATIONS && (nodes != null || faults != null || profile != null)) {
+            throw new IllegalArgumentException("--store operations does not take --nodes, --faults or --profile");
+        }
         limits = parseLimits();
         first = start != null ? start : FreshSeeds.start();
         store.scenarioForSeed(first, limits); // Rejects faults that this store is not simulated with.

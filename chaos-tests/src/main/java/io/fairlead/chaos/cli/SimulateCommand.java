@@ -5,6 +5,8 @@ import io.fairlead.chaos.Scenario;
 import io.fairlead.chaos.Shrinker;
 import io.fairlead.chaos.SimulationResult;
 import io.fairlead.chaos.faults.Fault;
+import io.fairlead.chaos.operations.OperatorPlan;
+import io.fairlead.chaos.operations.OperatorSimulation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -116,6 +119,13 @@ final class SimulateCommand implements Callable<Integer> {
     private void runSeeds() {
         long seed;
         while (totals.failures() < maxFailures && (seed = nextSeed.getAndIncrement()) < seeds.endSeed()) {
+            if (seeds.store() == StoreKind.OPERATIONS) {
+                runOperatorPlan(
+                        keep == null
+                                ? OperatorPlan.of(seed)
+                                : OperatorPlan.of(seed).keeping(keep));
+                continue;
+            }
             seeds.scenarioForSeed(seed)
                     .map(generated -> keep == null
                             ? generated
@@ -124,14 +134,38 @@ final class SimulateCommand implements Callable<Integer> {
         }
     }
 
+    private void runOperatorPlan(OperatorPlan plan) {
+        SimulationResult result = OperatorSimulation.run(plan, trace, totals::count);
+        totals.add(result);
+        if (result.failure().isPresent()) {
+            FailureReport found = result.failure().get();
+            OperatorPlan shrunk = noShrink || keep != null ? plan : OperatorSimulation.shrink(plan, found.id());
+            FailureReport shown = OperatorSimulation.run(shrunk).failure().orElse(found);
+            synchronized (totals) {
+                System.out.println("=".repeat(100));
+                System.out.println("seed " + plan.seed() + " failed: " + shown.text());
+                System.out.println("report: " + writeReport(plan.seed(), shown.page()));
+                System.out.println("replay: chaos-tests/bin/chaos simulate --seeds 1 --start " + plan.seed()
+                        + OperatorSimulation.OPTION + " --trace --keep "
+                        + shrunk.numbers().stream().map(String::valueOf).collect(Collectors.joining(",")));
+            }
+        } else if (twice && OperatorSimulation.run(plan).hash() != result.hash()) {
+            reportNondeterminism(plan.seed());
+        }
+    }
+
+    private void reportNondeterminism(long seed) {
+        totals.addFailure();
+        System.out.printf("seed %d is not deterministic: two runs had different events%n", seed);
+    }
+
     private void runScenario(Scenario scenario) {
         SimulationResult result = seeds.store().runSimulation(scenario, trace, totals.stepCoverage());
         totals.add(result);
         if (result.failure().isPresent()) {
             reportFailure(scenario, result);
         } else if (twice && seeds.store().runSimulation(scenario, false).hash() != result.hash()) {
-            totals.addFailure();
-            System.out.printf("seed %d is not deterministic: two runs had different events%n", scenario.seed());
+            reportNondeterminism(scenario.seed());
         }
     }
 

@@ -6,6 +6,7 @@ import io.fairlead.chaos.join.StepCoverage;
 import java.io.PrintStream;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Accumulates the statistics of many simulation runs. Thread-safe. */
@@ -15,6 +16,7 @@ final class SimulationTotals {
     private final long startedAt = System.nanoTime();
     private final Map<FaultKind, Long> faults = new EnumMap<>(FaultKind.class);
     private final StepCoverage stepCoverage = new StepCoverage();
+    private final Map<String, Long> counts = new TreeMap<>();
     private long lastProgress = startedAt;
     private long seeds;
     private int failures;
@@ -40,6 +42,10 @@ final class SimulationTotals {
         }
     }
 
+    synchronized void count(String what, long times) {
+        counts.merge(what, times, Long::sum);
+    }
+
     StepCoverage stepCoverage() {
         return stepCoverage;
     }
@@ -55,6 +61,7 @@ final class SimulationTotals {
     synchronized void print(PrintStream out) {
         double wall = (System.nanoTime() - startedAt) / 1e9;
         stepCoverage.print(out);
+        counts.forEach((what, times) -> out.printf("%,9d %s%n", times, what));
         out.printf("seeds            %,d%n", seeds);
         out.printf("failed           %,d%n", failures);
         out.printf("simulated        %,.2f cluster-hours%n", virtualNanos / 3.6e12);

@@ -6,6 +6,8 @@ import io.fairlead.chaos.SimulationResult;
 import io.fairlead.chaos.join.JoinSimulation;
 import io.fairlead.chaos.join.StepCoverage;
 import io.fairlead.chaos.kv.StoreSimulation;
+import io.fairlead.chaos.operations.OperatorPlan;
+import io.fairlead.chaos.operations.OperatorSimulation;
 import io.fairlead.chaos.registry.RegistrySimulation;
 import io.fairlead.chaos.session.SessionSimulation;
 
@@ -15,7 +17,8 @@ enum StoreKind {
     KV(StoreSimulation.OPTION),
     REGISTRY(RegistrySimulation.OPTION),
     SESSIONS(SessionSimulation.OPTION),
-    JOINS(JoinSimulation.OPTION);
+    JOINS(JoinSimulation.OPTION),
+    OPERATIONS(OperatorSimulation.OPTION);
 
     private final String option;
 
@@ -47,6 +50,7 @@ enum StoreKind {
             case KV -> StoreSimulation.run(scenario, echo);
             case REGISTRY -> RegistrySimulation.run(scenario, echo);
             case JOINS -> JoinSimulation.run(scenario, echo, coverage);
+            case OPERATIONS -> OperatorSimulation.run(OperatorPlan.of(scenario.seed()), echo, (what, count) -> {});
             case SESSIONS -> SessionSimulation.run(scenario, echo);
         };
     }

@@ -113,6 +113,37 @@ public final class SimDisk {
         tree.wipe();
     }
 
+    /** A copy of all files at one point in time, like the snapshot of a volume. */
+    public static final class Image {
+        private final Map<String, ByteBuffer> files = new TreeMap<>();
+
+        private Image() {}
+    }
+
+    /** Copies all files, with their unsynced writes. */
+    public Image takeImage() {
+        Image image = new Image();
+        tree.files().forEach((path, file) -> {
+            ByteBuffer content = ByteBuffer.allocate((int) file.size());
+            file.read(content, 0);
+            image.files.put(path, content.flip());
+        });
+        return image;
+    }
+
+    /** Replaces all files durably with those of an image. */
+    public void restoreImage(Image image) {
+        wipe();
+        image.files.forEach((path, content) -> {
+            SimFile file = new SimFile();
+            file.write(content.duplicate(), 0);
+            file.sync();
+            tree.createDirectories(SimDirectoryTree.directoryOf(path));
+            tree.create(path, file);
+            tree.sync(SimDirectoryTree.directoryOf(path));
+        });
+    }
+
     /** Flips one bit of a file's synced content. */
     public void flipBit(String path, long position, int bit) {
         SimFile file = tree.file(path);

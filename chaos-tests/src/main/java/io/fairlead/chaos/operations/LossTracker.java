@@ -1,0 +1,380 @@
+package io.fairlead.chaos.operations;
+
+import static io.fairlead.chaos.operations.OperatedCluster.ELECTION_MILLIS;
+import static io.fairlead.chaos.operations.OperatedCluster.MILLIS;
+
+import io.fairlead.chaos.operations.OperatedMember.Run;
+import io.fairlead.raft.GroupStoppedException;
+import io.fairlead.raft.Survivor;
+import io.fairlead.raft.core.RaftServer;
+import io.fairlead.raft.message.AppendEntriesReply;
+import io.fairlead.raft.message.Configuration;
+import io.fairlead.raft.message.EntryId;
+import io.fairlead.raft.message.Heartbeat;
+import io.fairlead.raft.message.HeartbeatReply;
+import io.fairlead.raft.message.RaftMessage;
+import io.fairlead.raft.message.RequestVote;
+import io.fairlead.raft.message.RequestVoteReply;
+import io.fairlead.raft.message.RollCall;
+import io.fairlead.raft.message.RollCallReply;
+import io.fairlead.raft.message.Standing;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks what each member has lost and what it can know of that. It recognizes the cases that nothing can prevent, and
+ * checks how members react to all others.
+ *
+ * <ul>
+ *   <li>O3: a member with evidence of its loss stays in repair mode until it has its entries back.
+ *   <li>O4: a member stops or refuses to start only with a cause.
+ *   <li>O5: a member enters repair mode only after a loss.
+ *   <li>O6: a member that has stopped for a conflict keeps its log, and refuses to start again.
+ * </ul>
+ */
+final class LossTracker {
+    /** A member that has received proof of its loss gets this long to record it. */
+    private static final long RECORDING_MILLIS = 30;
+
+    /** How long a planted member must wait for all voters before a majority is enough. */
+    private static final long ROLL_CALL_MILLIS = 5 * ELECTION_MILLIS;
+
+    /** The unavoidable consequences of the faults so far. Each includes those before it. */
+    enum Damage {
+        /** Every check applies. */
+        NONE,
+        /** Too few members are intact to repair the others. No write may be lost, but the group may be unavailable. */
+        QUORUM_LOST,
+        /** A majority has lost its disks, or has started from the seed again. A second history must stay apart. */
+        SECOND_HISTORY,
+        /** A rolled-back member without proof of its loss has been part of a majority that lacks the newer data. */
+        SAME_HISTORY_FORKED
+    }
+
+    /** What is known about one member. */
+    private static final class Record {
+        /** The last fault of the disk, until the member has applied a later write outside repair mode. */
+        @Nullable Action fault;
+
+        long lastWriteBeforeFault;
+        boolean wasFullVoter;
+        boolean wasWhole;
+
+        /** Whether the disk looks intact, and the member has had no proof that it is not. */
+        boolean unaware;
+
+        /** Whether the disk was planted again, and no voter has reported that the group has left the seed. */
+        boolean mayTrustSeed;
+
+        /** Whether the member is the only voter of its own group, although the real group has grown. */
+        boolean stray;
+
+        boolean mayStop;
+        boolean stoppedForConflict;
+
+        /** The highest term and last entry that the member had before its faults, and has had at all. */
+        long lostTerm;
+
+        EntryId lostEntry = EntryId.ZERO;
+        long highestTerm;
+        EntryId highestEntry = EntryId.ZERO;
+
+        /** The highest index that the member has applied in the group's history, and on its present disk. */
+        long appliedInHistory;
+
+        long appliedOnDisk;
+
+        @Nullable RequestVote candidacy;
+
+        final Set<Long> rollCalls = new HashSet<>();
+    }
+
+    private final OperatedCluster cluster;
+    private final Map<Long, Record> records = new HashMap<>();
+    private Damage damage = Damage.NONE;
+
+    /** The member that started the group alone, or 0. */
+    private long founder;
+
+    private long historyId;
+
+    LossTracker(OperatedCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    private Record recordOf(OperatedMember member) {
+        return records.computeIfAbsent(member.id, id -> new Record());
+    }
+
+    Damage damage() {
+        return damage;
+    }
+
+    /** Returns the ID under which the group has applied commands, or 0. */
+    long historyId() {
+        return historyId;
+    }
+
+    /** Begins a history, in which no member has lost anything. {@code alone} is its only voter, or 0. */
+    void beginHistory(long alone) {
+        records.clear();
+        founder = alone;
+        historyId = 0;
+        damage = Damage.NONE;
+    }
+
+    private void allow(Damage consequence, String reason) {
+        if (consequence.compareTo(damage) > 0) {
+            damage = consequence;
+            cluster.trace.recordEvent(0, "unavoidable from now on: " + consequence + ", because", reason);
+        }
+    }
+
+    /** Returns whether the member's states and responses must belong to the group's only history. */
+    boolean mustBeInHistory(OperatedMember member) {
+        return damage.compareTo(Damage.SECOND_HISTORY) < 0 && !recordOf(member).stray;
+    }
+
+    /** Returns whether the member has all that it ever acknowledged, and has been seen outside repair mode. */
+    boolean isIntact(OperatedMember member) {
+        return recordOf(member).fault == null && recordOf(member).wasWhole;
+    }
+
+    /** Returns whether the two other members can repair this one. */
+    boolean canSpare(OperatedMember member) {
+        return cluster.others(member).stream()
+                .allMatch(other -> isIntact(other) && (founder == 0 || recordOf(other).wasFullVoter));
+    }
+
+    /** Returns the faults that are not repaired yet, for a report. */
+    String describeFaults() {
+        StringBuilder text = new StringBuilder();
+        for (OperatedMember member : cluster.members) {
+            Action fault = recordOf(member).fault;
+            text.append(fault == null ? "" : " " + fault + " n" + member.id);
+        }
+        return "unavoidable damage: " + damage + "; unrepaired:" + (text.isEmpty() ? " none" : text);
+    }
+
+    /** Records the fault of a disk. The member is down. */
+    void onFault(OperatedMember member, Action fault, long lastWrite) {
+        Record record = recordOf(member);
+        if (!canSpare(member)) {
+            allow(Damage.QUORUM_LOST, "fewer than two voters are intact");
+            if (member.id == founder && cluster.members.stream().noneMatch(any -> recordOf(any).wasFullVoter)) {
+                allow(fault == Action.ROLL_BACK ? Damage.SAME_HISTORY_FORKED : Damage.SECOND_HISTORY, "it was alone");
+            } else if (cluster.others(member).stream().anyMatch(other -> recordOf(other).fault != null)) {
+                allow(Damage.SECOND_HISTORY, "a majority has lost data");
+            }
+        }
+        if (fault != Action.LOSE_SEGMENT && fault != Action.OLD_DATABASE) {
+            record.unaware = fault == Action.ROLL_BACK;
+            record.mayTrustSeed = fault == Action.REPLANT || fault == Action.REPLANT_WITH_DATABASE;
+            record.stray = false;
+            record.mayStop = false;
+        }
+        record.fault = fault;
+        record.lastWriteBeforeFault = lastWrite;
+        record.lostTerm = record.highestTerm;
+        record.lostEntry = record.highestEntry;
+        record.stoppedForConflict = false;
+        record.appliedOnDisk = 0;
+        cluster.checker.onDiskReplaced(member);
+    }
+
+    /** Records that a member is added to a recovered group with the database of the old one. */
+    void onOldDatabaseKept(OperatedMember member) {
+        recordOf(member).fault = Action.RECOVER_WITH_DATABASE;
+        allowStop(member);
+    }
+
+    /** Records that the member's files do not belong together, or cannot be shown to. */
+    void allowStop(OperatedMember member) {
+        recordOf(member).mayStop = true;
+    }
+
+    /** Returns what {@link #onImageRestored} needs to know about an image of the member's present disk. */
+    Traits traitsOf(OperatedMember member) {
+        Record record = recordOf(member);
+        return new Traits(record.mayStop, record.stray);
+    }
+
+    /** Whether a disk was a cause to stop, and whether it belonged to a second history. */
+    record Traits(boolean mayStop, boolean stray) {}
+
+    void onImageRestored(OperatedMember member, Traits traits) {
+        recordOf(member).mayStop = traits.mayStop();
+        recordOf(member).stray = traits.stray();
+    }
+
+    void onStarted(OperatedMember member, Run run) {
+        Record record = recordOf(member);
+        if (record.stoppedForConflict) {
+            cluster.fail("O6 a conflict is forgotten: n" + member.id + " starts again");
+        }
+        record.rollCalls.clear();
+        Configuration configuration = run.group().configuration();
+        boolean isAlone = configuration.voters().equals(Set.of(member.id)) && !configuration.isJoint();
+        boolean beginsAgain = member.initial.voters().size() == 1
+                && (record.fault == Action.EMPTY || record.fault == Action.LOSE_RAFT_FILES);
+        if (isAlone && (beginsAgain || record.unaware)) {
+            record.stray = true;
+            record.mayStop = true;
+            if (record.unaware && configuration.members().size() > 1) {
+                allow(Damage.SAME_HISTORY_FORKED, "a rolled-back sole voter leads its learners");
+            }
+        }
+        observe(member);
+    }
+
+    void onApplied(OperatedMember member, long index) {
+        Record record = recordOf(member);
+        record.appliedOnDisk = Math.max(record.appliedOnDisk, index);
+        if (!record.stray) {
+            record.appliedInHistory = Math.max(record.appliedInHistory, index);
+            Run run = member.run();
+            historyId = run == null ? historyId : run.server().configuration().historyId();
+        }
+    }
+
+    void onProcessEnding(OperatedMember member, Run run) {
+        Record record = recordOf(member);
+        if (!record.stray) {
+            EntryId last = run.server().entryId(run.server().lastIndex());
+            record.highestTerm = Math.max(record.highestTerm, run.server().term());
+            record.highestEntry = last.isAtLeastAsUpToDateAs(record.highestEntry) ? last : record.highestEntry;
+        }
+    }
+
+    /** Checks the member's repair state. */
+    void observe(OperatedMember member) {
+        Run run = member.run();
+        if (run == null) {
+            return;
+        }
+        Record record = recordOf(member);
+        RaftServer server = run.server();
+        if (server.repairState() != Standing.WHOLE) {
+            if (isIntact(member) && mustBeInHistory(member)) {
+                cluster.fail("O5 repair mode without a loss: " + member);
+            }
+            return;
+        }
+        record.wasWhole = true;
+        record.wasFullVoter = record.wasFullVoter || member.isFullVoter();
+        if (record.fault == null) {
+            return;
+        }
+        if (record.mayTrustSeed) {
+            record.mayTrustSeed = false;
+            record.unaware = cluster.scheduler.now() - run.startedAt() >= ROLL_CALL_MILLIS * MILLIS;
+        }
+        if (!record.unaware && server.lastIndex() < record.appliedInHistory && mustBeInHistory(member)) {
+            cluster.fail("O3 a loss is ignored: after " + record.fault + ", entry " + record.appliedInHistory
+                    + " is missing on " + member);
+        }
+        State state = run.machine().state();
+        if (!record.stray && state.lastWrite() > record.lastWriteBeforeFault && !record.mayStop) {
+            record.fault = null;
+            cluster.count("repairs");
+        }
+    }
+
+    void onReceived(OperatedMember member, RaftMessage message) {
+        Record record = recordOf(member);
+        Run run = member.run();
+        if (run == null) {
+            return;
+        }
+        if (message instanceof RequestVoteReply reply && reply.granted()) {
+            RequestVote candidacy = record.candidacy;
+            if (candidacy != null && candidacy.term() == reply.term()) {
+                checkElection(member, candidacy);
+                checkElection(cluster.member(reply.from()), candidacy);
+            }
+        }
+        boolean lacksEntries = message instanceof Heartbeat heartbeat
+                && heartbeat.term() >= run.server().term()
+                && heartbeat.commitIndex() > run.server().lastIndex();
+        boolean seedIsOld =
+                message instanceof RollCallReply reply && reply.term() > 1 && record.rollCalls.contains(reply.call());
+        if ((record.unaware && lacksEntries) || (record.mayTrustSeed && seedIsOld)) {
+            cluster.after(RECORDING_MILLIS, () -> {
+                if (run.workers().isAlive() && !record.stray) {
+                    record.unaware = false;
+                    record.mayTrustSeed = false;
+                }
+            });
+        }
+    }
+
+    void onSent(OperatedMember member, RaftMessage message) {
+        Record record = recordOf(member);
+        if (record.mayTrustSeed) {
+            observe(member);
+        }
+        if (message instanceof RequestVote request) {
+            record.candidacy = request;
+        } else if (message instanceof RollCall call) {
+            record.rollCalls.add(call.call());
+        } else if (record.unaware && confirmsLeaderBefore(record.lostTerm, message)) {
+            allowFork(member, "follows a leader that it had deposed");
+        }
+    }
+
+    private static boolean confirmsLeaderBefore(long term, RaftMessage message) {
+        return (message instanceof AppendEntriesReply appended
+                        && appended.term() < term
+                        && appended.standing().counts())
+                || (message instanceof HeartbeatReply heard
+                        && heard.term() < term
+                        && heard.standing().counts());
+    }
+
+    /** Recognizes a won election in which the member would not have taken part with the data that it has lost. */
+    private void checkElection(OperatedMember member, RequestVote won) {
+        Record record = recordOf(member);
+        if (record.unaware && (won.term() <= record.lostTerm || !won.last().isAtLeastAsUpToDateAs(record.lostEntry))) {
+            allowFork(member, "elects a leader that lacks its lost data");
+        }
+    }
+
+    private void allowFork(OperatedMember member, String reason) {
+        Action fault = recordOf(member).fault;
+        boolean planted = fault == Action.REPLANT || fault == Action.REPLANT_WITH_DATABASE;
+        allow(planted ? Damage.SECOND_HISTORY : Damage.SAME_HISTORY_FORKED, "n" + member.id + " " + reason);
+    }
+
+    void onStoppedItself(OperatedMember member, Throwable cause) {
+        Record record = recordOf(member);
+        boolean isExpected = cause instanceof GroupStoppedException && (record.mayStop || !mustBeInHistory(member));
+        if (!isExpected && damage != Damage.SAME_HISTORY_FORKED) {
+            cluster.fail(new AssertionError("O4 a stop without a cause: n" + member.id + ": " + cause, cause));
+        }
+        if (cause instanceof GroupStoppedException stop
+                && String.valueOf(stop.getMessage()).contains("conflict")
+                && !record.stoppedForConflict) {
+            record.stoppedForConflict = true;
+            cluster.count("stops for a conflict");
+            checkLogIsKept(member, record);
+        }
+    }
+
+    private void checkLogIsKept(OperatedMember member, Record record) {
+        try {
+            long last = Survivor.in(member.mountOffline())
+                    .group(OperatedCluster.GROUP)
+                    .map(group -> group.last().index())
+                    .orElse(0L);
+            if (last < record.appliedOnDisk && damage != Damage.SAME_HISTORY_FORKED) {
+                cluster.fail("O6 n" + member.id + " has stopped without its entries up to " + record.appliedOnDisk);
+            }
+        } catch (IOException e) {
+            cluster.fail(new AssertionError("O6 n" + member.id + " has stopped with unreadable files: " + e, e));
+        }
+    }
+}
