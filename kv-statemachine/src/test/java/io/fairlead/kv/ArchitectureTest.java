@@ -42,6 +42,7 @@ class ArchitectureTest {
                     KeyRange.class,
                     Feature.class,
                     FeatureLevel.class,
+                    StoreHistory.class,
                     KvError.class,
                     KvOptions.class,
                     KvRequests.class,

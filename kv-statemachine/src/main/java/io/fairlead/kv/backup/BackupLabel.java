@@ -33,8 +33,8 @@ public record BackupLabel(long historyId, long appliedIndex) {
                 numbers.getOrDefault(EtcdBuckets.HISTORY_ID, 0L), numbers.getOrDefault("consistent_index", 0L));
     }
 
-    /** Returns the history ID in hexadecimal, or {@code none}. */
+    /** Returns the history ID in hexadecimal. */
     public String historyText() {
-        return historyId == 0 ? "none" : Long.toHexString(historyId);
+        return Long.toHexString(historyId);
     }
 }

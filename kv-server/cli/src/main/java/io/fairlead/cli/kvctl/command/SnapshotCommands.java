@@ -15,6 +15,7 @@ import io.fairlead.cli.kvctl.output.Table;
 import io.fairlead.cli.kvctl.output.Terminal;
 import io.fairlead.kv.BackupFigures;
 import io.fairlead.kv.KvRestore;
+import io.fairlead.kv.backup.BackupLabel;
 import io.fairlead.kv.proto.SnapshotRequest;
 import io.fairlead.kv.proto.SnapshotResponse;
 import io.fairlead.server.RestoredCluster;
@@ -26,6 +27,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -119,18 +121,21 @@ public final class SnapshotCommands {
             footer = {"  kvctl snapshot status now.db", "  kvctl snapshot status now.db -w table"})
     void status(@Parameters(paramLabel = "FILE", description = "The snapshot file.") Path file) {
         try {
-            session.print(new StatusResult(BackupFigures.of(
-                    BackupStreams.fileOrInput(file, session.terminal().in()))));
+            Path snapshot = BackupStreams.fileOrInput(file, session.terminal().in());
+            session.print(new StatusResult(BackupFigures.of(snapshot), BackupLabel.read(snapshot)));
         } catch (IOException e) {
             throw new CommandException(CommandException.FAILED, FileErrors.describe(e));
         }
     }
 
-    /** The output of {@code kvctl snapshot status}, in etcdutl's format. */
-    private record StatusResult(BackupFigures statistics) implements CommandResult {
+    /** The output of {@code kvctl snapshot status}, in etcdutl's format. Scripts rely on its columns. */
+    private record StatusResult(BackupFigures statistics, BackupLabel label) implements CommandResult {
         @Override
         public void printSimple(Terminal terminal) {
             toTable().printSimple(terminal);
+            if (label.historyId() != 0 && terminal.isStdoutTty()) {
+                terminal.println("History ID: " + label.historyText());
+            }
         }
 
         @Override
@@ -151,16 +156,23 @@ public final class SnapshotCommands {
             fields.printValue("Keys", statistics.keys());
             fields.printValue("Size", statistics.bytes());
             fields.printValue("Version", statistics.version());
+            if (label.historyId() != 0) {
+                fields.printValue("HistoryID", label.historyText());
+            }
         }
 
         @Override
         public Object toJson() {
-            return GoJson.newObject(
+            Map<String, Object> json = GoJson.newObject(
                     "hash", statistics.hash(),
                     "revision", statistics.revision(),
                     "totalKey", statistics.keys(),
                     "totalSize", statistics.bytes(),
                     "version", statistics.version());
+            if (label.historyId() != 0) {
+                json.put("historyId", label.historyText());
+            }
+            return json;
         }
     }
 
