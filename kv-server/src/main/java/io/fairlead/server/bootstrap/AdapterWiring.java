@@ -58,6 +58,7 @@ final class AdapterWiring {
         MemberStats stats = new MemberStats(
                 replica,
                 consensus.store()::dbSizeBytes,
+                storeServices.backups()::otherHistoryFiles,
                 config.dataDirectory(),
                 Version.SERVER,
                 consensus.latencies(),

@@ -139,8 +139,6 @@ public record ConsensusLayer(
                 InitialStoreQuery.PATH, query -> CompletableFuture.completedFuture(creation.describe(group.status())));
         MemberMetrics.register(registry, group, transport::peerStats);
         group.addListener(new LeaderLossLogger(group, members, config.electionTimeout(), creation.isWaiting()));
-        group.addListener(
-                new PeerAddressUpdater(group, config.self().address(), machine.store()::featureLevel, tls.peers()));
         identity.peers().forEach(node::addPeer);
         cluster.forEachName(onMemberName);
         node.start();

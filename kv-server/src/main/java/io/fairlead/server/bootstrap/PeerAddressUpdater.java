@@ -2,91 +2,192 @@ package io.fairlead.server.bootstrap;
 
 import io.fairlead.raft.Membership;
 import io.fairlead.raft.RaftGroup;
-import io.fairlead.raft.RaftListener;
+import io.fairlead.raft.RaftStatus;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Member;
-import io.fairlead.server.HostPort;
+import io.fairlead.raft.spi.Worker;
+import io.fairlead.server.ClusterMember;
 import io.fairlead.server.members.MembershipCoordinator;
-import io.fairlead.server.members.PeerHealthProbe;
+import io.fairlead.server.members.PeerAddressPlan;
+import io.fairlead.server.members.PeerAddressPlan.Occupant;
 import io.fairlead.server.tls.TlsPort;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.IntSupplier;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Updates this member's address in the group configuration when it becomes the leader, since only a leader can change
- * it. Until then, peers use the address that this member sends when it connects.
+ * Corrects peer addresses in the group configuration while this member is the leader: its own, and those of members that
+ * have taken each other's. All change in one step, so no address is listed twice. Until then, peers use the address
+ * that a member sends when it connects.
  *
- * <p>The address comes from options that apply only to the first start, and may be missing or outdated. It is used only
- * if the member has moved: it responds there, and not at its recorded address. A {@code member update} takes precedence.
+ * <p>This member's address comes from options that apply only to the first start, and may be missing or outdated. A
+ * {@code member update} takes precedence.
  *
- * <p><b>Threads:</b> the group's loop, and a short-lived one for the requests.
+ * <p><b>Threads:</b> a dedicated worker, which waits for the requests.
  */
-final class PeerAddressUpdater implements RaftListener {
+final class PeerAddressUpdater implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerAddressUpdater.class);
+    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** While a member is not found, the probes are repeated at doubling intervals up to this one. */
+    private static final long MAX_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    private final ConsensusLayer consensus;
     private final RaftGroup<?> group;
-    private final String address;
-    private final IntSupplier featureLevel;
     private final Optional<TlsPort> tls;
+    private final Worker worker;
+    private final String address;
+
     /** The recorded address when this member started. */
     private final String known;
 
-    /** @param address where peers reach this member, according to its options */
-    PeerAddressUpdater(RaftGroup<?> group, String address, IntSupplier featureLevel, Optional<TlsPort> tls) {
-        this.group = group;
-        this.address = address;
-        this.featureLevel = featureLevel;
+    private volatile boolean isClosed;
+    private volatile CompletableFuture<Optional<Occupant>> response = new CompletableFuture<>();
+    private Situation probed = new Situation(0, 0, Map.of());
+    private boolean isSettled;
+    private long retryNanos;
+    private long retryAtNanos;
+    private CompletionStage<?> change = CompletableFuture.completedFuture(null);
+
+    /** No member can move without changing this. The map has the number of disconnects of each connected peer. */
+    private record Situation(long term, long configurationIndex, Map<Long, Long> connections) {}
+
+    PeerAddressUpdater(ConsensusLayer consensus, Optional<TlsPort> tls) {
+        this.consensus = consensus;
         this.tls = tls;
-        this.known = addressIn(group.configuration());
+        group = consensus.group();
+        address = consensus.config().self().address();
+        known = group.configuration()
+                .member(group.memberId())
+                .map(Member::address)
+                .orElse(address);
+        String self = new Occupant(group.memberId(), address).encode();
+        consensus.peerHandler().add(PeerAddressPlan.PATH, query -> CompletableFuture.completedFuture(self));
+        worker = consensus.workers().start("peer-address");
+        worker.execute(this::repeat);
     }
 
-    private String addressIn(Configuration configuration) {
-        return configuration.member(group.memberId()).map(Member::address).orElse(address);
+    private void repeat() {
+        worker.schedule(INTERVAL_NANOS, this::repeat);
+        check();
+    }
+
+    /** Completes when the corrections that are possible now have been made, or have failed. */
+    CompletableFuture<Void> refresh() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        worker.execute(() -> {
+            check();
+            var unused = change.handle((changed, failure) -> done.complete(null));
+        });
+        return done;
+    }
+
+    private void check() {
+        RaftStatus status = group.status();
+        Configuration current = group.configuration();
+        if (group.isStopped() || status.role() != RaftStatus.Role.LEADER || current.isJoint()) {
+            return;
+        }
+        Map<Long, Long> connections = new TreeMap<>();
+        consensus.peerStats().get().forEach((peer, stats) -> {
+            if (stats.isConnected()) {
+                connections.put(peer, stats.disconnects());
+            }
+        });
+        Situation now = new Situation(status.term(), status.configurationIndex(), connections);
+        if (!now.equals(probed)) {
+            probed = now;
+            retryNanos = INTERVAL_NANOS;
+        } else if (isSettled || System.nanoTime() - retryAtNanos < 0) {
+            return;
+        }
+        correct(current, status.configurationIndex());
+        retryAtNanos = System.nanoTime() + retryNanos;
+        retryNanos = Math.min(2 * retryNanos, MAX_RETRY_NANOS);
+    }
+
+    private void correct(Configuration current, long version) {
+        Map<Long, String> recorded = current.members().stream().collect(Collectors.toMap(Member::id, Member::address));
+        if (recorded.equals(Map.of(group.memberId(), address))) {
+            isSettled = true; // A single member need not ask itself.
+            return;
+        }
+        PeerAddressPlan plan = new PeerAddressPlan(recorded, this::probe);
+        List<String> hints = Stream.concat(
+                        Stream.of(address),
+                        consensus.config().members().stream().map(ClusterMember::address))
+                .toList();
+        boolean isOwnOutdated = !known.equals(address) && known.equals(recorded.get(group.memberId()));
+        Map<Long, String> moves = plan.corrections(hints, isOwnOutdated ? List.of(group.memberId()) : List.of());
+        isSettled = plan.isSettled();
+        int featureLevel = consensus.store().featureLevel();
+        if (isClosed
+                || moves.isEmpty()
+                || !moves.values().stream().allMatch(moved -> MembershipCoordinator.canRecord(moved, featureLevel))) {
+            return;
+        }
+        Membership corrected = new Membership(
+                        members(current, current.voters(), moves), members(current, current.learners(), moves))
+                .withLeaderLease(current.leaderLease());
+        change = group.changeMembershipIfLeader(corrected, version)
+                .thenRun(() -> moves.forEach((member, to) -> logMove(member, recorded, to)));
+    }
+
+    /** Sends the request on another thread, so that a shutdown does not wait for an unreachable member. */
+    private Optional<Occupant> probe(String candidate) {
+        CompletableFuture<Optional<Occupant>> own = new CompletableFuture<>();
+        response = own;
+        if (isClosed) {
+            return Optional.empty();
+        }
+        return own.completeAsync(() -> Occupant.at(candidate, tls), request -> {
+                    Thread thread = new Thread(request, "peer-address-probe");
+                    thread.setDaemon(true);
+                    thread.start();
+                })
+                .exceptionally(failure -> Optional.empty())
+                .join();
+    }
+
+    private void logMove(long member, Map<Long, String> recorded, String to) {
+        if (member == group.memberId()) {
+            LOG.info(
+                    "updated this member's peer address in the cluster membership: from={} to={}",
+                    recorded.get(member),
+                    to);
+        } else {
+            LOG.info(
+                    "updated a member's peer address in the cluster membership: member={} from={} to={}",
+                    Long.toHexString(member),
+                    recorded.get(member),
+                    to);
+        }
+    }
+
+    private static List<Member> members(Configuration current, Collection<Long> ids, Map<Long, String> moves) {
+        return current.members().stream()
+                .filter(member -> ids.contains(member.id()))
+                .map(member -> new Member(
+                        member.id(),
+                        moves.getOrDefault(member.id(), member.address()),
+                        member.incarnation(),
+                        member.priority()))
+                .toList();
     }
 
     @Override
-    public void onLeaderReady(long term) {
-        if (!known.equals(address) && addressIn(group.configuration()).equals(known)) {
-            Thread check = new Thread(this::updateIfMoved, "peer-address");
-            check.setDaemon(true);
-            check.start();
-        }
-    }
-
-    private boolean respondsAt(String candidate) {
-        return PeerHealthProbe.respondsAt(group.memberId(), HostPort.urlsOf(candidate, tls.isPresent()), tls);
-    }
-
-    private void updateIfMoved() {
-        if (!respondsAt(address) || respondsAt(known)) {
-            return;
-        }
-        long version = group.status().configurationIndex();
-        Configuration current = group.configuration();
-        if (!addressIn(current).equals(known)
-                || current.isJoint()
-                || !MembershipCoordinator.canRecord(address, featureLevel.getAsInt())) {
-            return;
-        }
-        Membership corrected = new Membership(members(current, current.voters()), members(current, current.learners()))
-                .withLeaderLease(current.leaderLease());
-        group.changeMembershipIfLeader(corrected, version).whenComplete((changed, failure) -> {
-            if (failure == null) {
-                LOG.info("updated this member's peer address in the cluster membership: from={} to={}", known, address);
-            }
-        });
-    }
-
-    private List<Member> members(Configuration current, Collection<Long> ids) {
-        return current.members().stream()
-                .filter(member -> ids.contains(member.id()))
-                .map(member -> member.id() != group.memberId()
-                        ? member
-                        : new Member(member.id(), address, member.incarnation(), member.priority()))
-                .toList();
+    public void close() {
+        isClosed = true;
+        response.complete(Optional.empty());
+        worker.close();
     }
 }

@@ -49,7 +49,7 @@ public final class ServerRun implements AutoCloseable {
         consensus = ConsensusLayer.start(options, tls, network, registry, startup);
         config = consensus.config();
         RecoveryMarkers.finishForcedRecovery(config.dataDirectory(), config.clusterId(), consensus.group());
-        storeServices = StoreServices.start(consensus, startup);
+        storeServices = StoreServices.start(consensus, tls.peers(), startup);
         // After a crash, any entry of the log may have been served, although it is not known to be committed.
         storeServices
                 .replica()
@@ -62,7 +62,7 @@ public final class ServerRun implements AutoCloseable {
         }
         endpoints = ClientEndpoints.open(consensus, storeServices, tls, adapterPorts, registry, startup);
         PortLogger.log(config);
-        StoreServices.startDeferred(consensus, registry, startup);
+        storeServices.startDeferred(consensus, registry, startup);
         ClusterScaler.start(consensus, tls.peers(), startup);
         caughtUp = consensus.publishMemberInfo(storeServices.maintenance());
         backgroundTasks = startup.backgroundTasks();

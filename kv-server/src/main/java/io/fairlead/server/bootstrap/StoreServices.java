@@ -26,10 +26,12 @@ import io.fairlead.server.replica.TokenMonitor;
 import io.fairlead.server.service.backup.BackupScheduler;
 import io.fairlead.server.service.registry.SelfPreservation;
 import io.fairlead.server.settings.Setting;
+import io.fairlead.server.tls.TlsPort;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -43,8 +45,9 @@ public record StoreServices(
         Replica replica,
         Tokens tokens,
         SelfPreservation selfPreservation,
+        BackupScheduler backups,
         CompletableFuture<Throwable> storeMismatch) {
-    public static StoreServices start(ConsensusLayer consensus, StartupResources startup) {
+    public static StoreServices start(ConsensusLayer consensus, Optional<TlsPort> peerTls, StartupResources startup) {
         ServerConfig config = consensus.config();
         RaftGroup<KvResult> group = consensus.group();
         ClusterRules rules = config.rules();
@@ -68,7 +71,9 @@ public record StoreServices(
                 () -> mismatch.complete(new StoreDiffersException()));
         startup.addBackgroundTask(maintenance::stopBackgroundTasks);
         startup.addComponent(maintenance::close);
-        registerLeaderHandler(consensus, maintenance.leases());
+        PeerAddressUpdater addresses = new PeerAddressUpdater(consensus, peerTls);
+        startup.addBackgroundTask(addresses::close);
+        registerLeaderHandler(consensus, maintenance.leases(), addresses);
         Tokens tokens = tokens(config.auth());
         Replica replica = new Replica(
                 group,
@@ -93,32 +98,34 @@ public record StoreServices(
         startup.addBackgroundTask(new DataAgeTracker(consensus, replica)::close);
         startup.addBackgroundTask(
                 new TokenMonitor(replica, consensus.workers().start("api-tokens"), Clock.systemUTC())::close);
-        return new StoreServices(
-                maintenance,
-                replica,
-                tokens,
-                selfPreservation,
-                mismatch.whenComplete((found, none) -> replica.fence()));
-    }
-
-    /** Starts the services that clients do not wait for. Called after the client ports are open. */
-    public static void startDeferred(ConsensusLayer consensus, PrometheusRegistry registry, StartupResources startup) {
-        ServerConfig config = consensus.config();
-        LearnerPromoter promoter = new LearnerPromoter(
-                consensus.group(), consensus.workers().start("newcomers"), config.electionTimeout());
-        startup.addBackgroundTask(promoter::close);
         BackupScheduler backups = new BackupScheduler(
                 config.rules().backups(),
                 config.name(),
                 consensus.group(),
                 consensus.store(),
                 consensus.members()::list,
-                consensus.workers(),
-                registry);
+                consensus.workers());
         startup.addBackgroundTask(backups::close);
+        return new StoreServices(
+                maintenance,
+                replica,
+                tokens,
+                selfPreservation,
+                backups,
+                mismatch.whenComplete((found, none) -> replica.fence()));
     }
 
-    private static void registerLeaderHandler(ConsensusLayer consensus, LeaseKeeper leases) {
+    /** Starts the services that clients do not wait for. Called after the client ports are open. */
+    public void startDeferred(ConsensusLayer consensus, PrometheusRegistry registry, StartupResources startup) {
+        ServerConfig config = consensus.config();
+        LearnerPromoter promoter = new LearnerPromoter(
+                consensus.group(), consensus.workers().start("newcomers"), config.electionTimeout());
+        startup.addBackgroundTask(promoter::close);
+        backups.start(registry);
+    }
+
+    private static void registerLeaderHandler(
+            ConsensusLayer consensus, LeaseKeeper leases, PeerAddressUpdater addresses) {
         ClusterRules rules = consensus.config().rules();
         MembershipCoordinator coordinator = new MembershipCoordinator(
                 consensus.group(),
@@ -130,7 +137,8 @@ public record StoreServices(
                         consensus.group(),
                         consensus.peerStats(),
                         consensus.raft().leaderPatience(),
-                        rules.reconfigHealthInterval()));
+                        rules.reconfigHealthInterval()),
+                addresses::refresh);
         consensus
                 .group()
                 .answerAsLeader(request -> request.get(request.position()) == Members.FORMAT

@@ -26,6 +26,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,12 +52,14 @@ public final class MembershipCoordinator {
     private final LongSupplier ids;
     private final long timeoutNanos;
     private final VoterHealth health;
+    private final Supplier<CompletableFuture<Void>> refreshAddresses;
 
     /**
      * Creates the coordinator for {@code group}.
      *
      * @param ids supplies random member ids, so that an id is never reused
      * @param timeout how long a change may wait for a concurrent one
+     * @param refreshAddresses corrects the addresses of members that have taken each other's
      */
     public MembershipCoordinator(
             RaftGroup<KvResult> group,
@@ -64,20 +67,46 @@ public final class MembershipCoordinator {
             MembershipPolicy rules,
             LongSupplier ids,
             Duration timeout,
-            VoterHealth health) {
+            VoterHealth health,
+            Supplier<CompletableFuture<Void>> refreshAddresses) {
         this.group = group;
         this.members = members;
         this.rules = rules;
         this.ids = ids;
         this.timeoutNanos = timeout.toNanos();
         this.health = health;
+        this.refreshAddresses = refreshAddresses;
     }
 
     /** Handles a request sent by {@link Members#change}, and returns the encoded result. */
     public CompletionStage<ByteBuffer> handle(ByteBuffer request) {
         CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
-        attempt(MemberChange.decode(request), System.nanoTime() + timeoutNanos, response);
+        MemberChange change = MemberChange.decode(request);
+        long deadlineNanos = System.nanoTime() + timeoutNanos;
+        if (change.kind() == MemberChange.Kind.UPDATE && isTaken(change)) {
+            // The member that is recorded there may have just moved away.
+            var unused = refreshAddresses
+                    .get()
+                    .completeOnTimeout(null, timeoutNanos / 4, TimeUnit.NANOSECONDS)
+                    .thenRun(() -> attempt(change, deadlineNanos, response));
+        } else {
+            attempt(change, deadlineNanos, response);
+        }
         return response;
+    }
+
+    private boolean isTaken(MemberChange change) {
+        List<String> addresses = change.peerUrls().stream()
+                .flatMap(url -> HostPort.addressIn(url).stream())
+                .toList();
+        return isTaken(addresses, change.member(), group.configuration());
+    }
+
+    private static boolean isTaken(List<String> addresses, long member, Configuration current) {
+        return current.members().stream()
+                .filter(other -> other.id() != member)
+                .flatMap(other -> Stream.of(other.address().split(",", -1)))
+                .anyMatch(addresses::contains);
     }
 
     private void attempt(MemberChange change, long deadlineNanos, CompletableFuture<ByteBuffer> response) {
@@ -166,10 +195,7 @@ public final class MembershipCoordinator {
         if (addresses.isEmpty()) {
             throw new MemberException(Reason.BAD_URLS);
         }
-        if (current.members().stream()
-                .filter(other -> other.id() != member)
-                .flatMap(other -> Stream.of(other.address().split(",", -1)))
-                .anyMatch(addresses::contains)) {
+        if (isTaken(addresses, member, current)) {
             throw new MemberException(Reason.KNOWN_URLS);
         }
         String address = String.join(",", addresses);

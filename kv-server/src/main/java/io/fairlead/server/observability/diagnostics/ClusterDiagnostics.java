@@ -49,6 +49,7 @@ public final class ClusterDiagnostics {
         checkup.checkReachability();
         checkup.checkLeader();
         checkup.checkAlarms();
+        checkup.checkBackups(state.path("members"));
         checkup.checkQuota();
         checkup.checkLag();
         checkup.checkLatency();
@@ -136,6 +137,20 @@ public final class ClusterDiagnostics {
                         "The data of one member differs from that of the others (" + error + ")",
                         "stop that member, move its data directory away, and start it again: it resynchronizes"
                                 + " from the other members"));
+    }
+
+    private void checkBackups(JsonNode states) {
+        String names = stream(states)
+                .filter(member -> member.path("otherHistoryBackups").asInt() > 0)
+                .map(member -> member.path("name").asText())
+                .collect(Collectors.joining(", "));
+        if (!names.isEmpty()) {
+            addFinding(
+                    "This cluster was created empty, but there are backups of another cluster on " + names,
+                    "if that cluster lost its data, stop all members, move their data directories away, and start"
+                            + " them with --initial-backup-file (their logs name the newest backup); otherwise move"
+                            + " those backups out of --backup-dir");
+        }
     }
 
     private void checkQuota() {

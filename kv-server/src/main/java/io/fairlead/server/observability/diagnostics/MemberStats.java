@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -15,6 +16,7 @@ import java.util.function.LongSupplier;
  */
 public final class MemberStats implements AutoCloseable {
     private final LongSupplier storeBytes;
+    private final IntSupplier otherHistoryBackups;
     private final Path directory;
     private final String version;
     private final long startedMillis;
@@ -25,6 +27,7 @@ public final class MemberStats implements AutoCloseable {
      * Starts sampling this member every few seconds.
      *
      * @param storeBytes the size of the store
+     * @param otherHistoryBackups the number of backups of a cluster that this one may have replaced
      * @param directory a directory on the store's disk
      * @param version the server version
      * @param worker closed with this object
@@ -32,12 +35,14 @@ public final class MemberStats implements AutoCloseable {
     public MemberStats(
             Replica replica,
             LongSupplier storeBytes,
+            IntSupplier otherHistoryBackups,
             Path directory,
             String version,
             LatencyTracker latencyTracker,
             Clock clock,
             Worker worker) {
         this.storeBytes = storeBytes;
+        this.otherHistoryBackups = otherHistoryBackups;
         this.directory = directory;
         this.version = version;
         this.startedMillis = clock.millis();
@@ -61,6 +66,10 @@ public final class MemberStats implements AutoCloseable {
         } catch (IOException e) {
             return 0;
         }
+    }
+
+    int otherHistoryBackups() {
+        return otherHistoryBackups.getAsInt();
     }
 
     String version() {

@@ -72,6 +72,7 @@ public final class PeerDiagnosticsEndpoints {
                 .put("revision", replica.revision())
                 .put("storeBytes", stats.storeBytes())
                 .put("freeBytes", stats.freeBytes())
+                .put("otherHistoryBackups", stats.otherHistoryBackups())
                 .put("version", stats.version())
                 .put("startedMillis", stats.startedMillis())
                 .put("clockMillis", System.currentTimeMillis())

@@ -34,9 +34,6 @@ import org.slf4j.LoggerFactory;
  * <p><b>Threads:</b> a dedicated worker, which blocks on the disk.
  */
 public final class BackupScheduler implements AutoCloseable {
-    /** The gauge that is above 0 if this cluster may have replaced another by mistake. */
-    public static final String OTHER_HISTORY_METRIC = "fairlead_backup_other_history_files";
-
     private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
     private static final int BLOB_BYTES = 256 << 10;
 
@@ -56,6 +53,7 @@ public final class BackupScheduler implements AutoCloseable {
     private final Duration interval;
     private final BackupFiles files;
     private final Worker worker;
+    private final boolean isOn;
     private volatile @Nullable Instant newest;
     private volatile @Nullable KvBackup inProgress;
     private volatile boolean isClosed;
@@ -70,7 +68,7 @@ public final class BackupScheduler implements AutoCloseable {
     private Duration leaderRetry = Duration.ofSeconds(1);
 
     /**
-     * Starts the schedule if backups are enabled. The first backup starts immediately unless a recent one exists.
+     * Creates a scheduler that has not started.
      *
      * @param name the member's name, used in file names
      * @param members supplies the member list that is stored in the backup
@@ -81,27 +79,36 @@ public final class BackupScheduler implements AutoCloseable {
             RaftGroup<KvResult> group,
             KvStore store,
             Supplier<List<Member>> members,
-            Workers workers,
-            PrometheusRegistry registry) {
+            Workers workers) {
         this.group = group;
         this.store = store;
         this.members = members;
         interval = rules.interval();
         files = new BackupFiles(Path.of(rules.directory()), name, rules.kept());
         worker = workers.start("backups");
-        if (rules.isOn()) {
+        isOn = rules.isOn();
+    }
+
+    /** Starts the schedule if backups are enabled. The first backup starts immediately unless a recent one exists. */
+    public void start(PrometheusRegistry registry) {
+        if (isOn) {
             GaugeWithCallback.builder()
                     .name("fairlead_backup_age_seconds")
                     .help("Seconds since this member's latest backup started; +Inf if it has no backup.")
                     .callback(callback -> callback.call(ageSeconds()))
                     .register(registry);
             GaugeWithCallback.builder()
-                    .name(OTHER_HISTORY_METRIC)
+                    .name("fairlead_backup_other_history_files")
                     .help("Backups of another cluster in --backup-dir, if this cluster was created empty; otherwise 0.")
                     .callback(callback -> callback.call(otherHistoryFiles))
                     .register(registry);
             worker.execute(this::check);
         }
+    }
+
+    /** The number of backups which show that this cluster may have replaced another by mistake. */
+    public int otherHistoryFiles() {
+        return otherHistoryFiles;
     }
 
     private double ageSeconds() {

@@ -5071,6 +5071,10 @@ components:
           type: integer
           format: int64
           description: The free disk space. 0 if it is unknown.
+        otherHistoryBackups:
+          type: integer
+          format: int32
+          description: The number of backups of another cluster in `--backup-dir`, if this cluster was created empty.
         version:
           type: string
           description: The server version.

@@ -92,6 +92,15 @@ class ClusterDiagnosticsTest {
     }
 
     @Test
+    void backups_of_another_history_are_reported() throws Exception {
+        String state = "{\"members\":[{\"name\":\"a\",\"otherHistoryBackups\":3},"
+                + "{\"name\":\"b\",\"otherHistoryBackups\":0}]}";
+
+        assertThat(diagnose(List.of(reachableMember("a", 1), reachableMember("b", 1)), state, EMPTY_JSON, EMPTY_JSON))
+                .containsExactly("This cluster was created empty, but there are backups of another cluster on a");
+    }
+
+    @Test
     void slow_disks_clock_skew_and_low_disk_space_are_reported() throws Exception {
         String hour = "{\"members\":[{\"name\":\"a\",\"syncMillis\":[30,0,50]},{\"name\":\"b\",\"syncMillis\":[1]}]}";
         String state = "{\"members\":[{\"name\":\"a\",\"clockMillis\":5000,\"freeBytes\":100000000},"

@@ -7,11 +7,16 @@ import io.fairlead.kv.KvBackup;
 import io.fairlead.kv.KvOptions;
 import io.fairlead.kv.KvRestore;
 import io.fairlead.kv.KvStateMachine;
+import io.fairlead.kv.StoreHistory;
+import io.fairlead.kv.StoreHistory.Origin;
+import io.fairlead.kv.backup.BackupLabel;
+import io.fairlead.server.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,6 +84,74 @@ class BackupFilesTest {
         Path saved = saveBackup(files, NOON.minusSeconds(60));
 
         assertThat(listBackupFileNames()).containsExactly(saved.getFileName().toString());
+    }
+
+    @Test
+    void backups_of_another_history_and_unreadable_files_are_neither_deleted_nor_replaced() throws IOException {
+        BackupFiles files = new BackupFiles(backups, "n1", 1);
+        Path otherName = saveBackup(new BackupFiles(backups, "n2", 1), NOON.minusSeconds(9));
+        Path earlier = saveBackup(files, NOON);
+        Path unreadable = Files.writeString(backups.resolve("n1-20261224T110000Z.db"), "not a backup");
+        store.setHistoryId(8);
+        BackupOwner owner = BackupOwner.of(store.store());
+        assertThat(files.newest(owner)).isEmpty();
+
+        Path sameSecond = saveBackup(files, NOON);
+        Path newest = saveBackup(files, NOON.plusSeconds(60));
+
+        assertThat(List.of(earlier, unreadable, newest)).allMatch(Files::exists);
+        assertThat(sameSecond).doesNotExist();
+        assertThat(BackupLabel.read(earlier).historyId()).isEqualTo(7);
+        assertThat(files.ofOtherHistories(owner)).containsExactly(earlier, otherName);
+        assertThat(files.newest(owner)).isPresent();
+    }
+
+    @Test
+    void backup_without_an_id_belongs_only_to_a_cluster_that_ran_without_one() {
+        BackupLabel old = new BackupLabel(0, 50);
+        long restored = NOON.plusSeconds(1).toEpochMilli();
+
+        assertThat(owner(0, Origin.EARLIER_RELEASE, 0, 50).owns(old, NOON)).isTrue();
+        assertThat(owner(7, Origin.EARLIER_RELEASE, 0, 90).owns(old, NOON)).isTrue();
+        assertThat(owner(7, Origin.EARLIER_RELEASE, 0, 49).owns(old, NOON)).isFalse();
+        assertThat(owner(7, Origin.EARLIER_RELEASE, restored, 90).owns(old, NOON))
+                .isFalse();
+        assertThat(owner(7, Origin.EMPTY, 0, 90).owns(old, NOON)).isFalse();
+        assertThat(owner(7, Origin.RESTORED, 0, 90).owns(old, NOON)).isFalse();
+        assertThat(owner(0, Origin.UNKNOWN, 0, 0).isKnown()).isFalse();
+    }
+
+    private static BackupOwner owner(long id, Origin origin, long restoredMillis, long appliedIndex) {
+        return new BackupOwner(new StoreHistory(id, origin, restoredMillis), appliedIndex);
+    }
+
+    private Optional<String> objection(String... options) {
+        return EarlierBackups.objection(Settings.parse(Stream.concat(
+                        Stream.of("--data-dir=" + directory.resolve("data"), "--backup-dir=" + backups),
+                        Stream.of(options))
+                .toArray(String[]::new)));
+    }
+
+    @Test
+    void empty_cluster_is_refused_beside_backups_only_with_the_option() throws IOException {
+        String option = "--initial-require-no-backups";
+        assertThat(objection(option)).isEmpty();
+        saveBackup(new BackupFiles(backups, "n2", 1), NOON);
+        Path newest = saveBackup(new BackupFiles(backups, "n1", 1), NOON.plusSeconds(1));
+
+        assertThat(objection(option).orElseThrow()).contains("--initial-backup-file " + newest);
+        assertThat(objection()).isEmpty();
+        assertThat(objection(option + "=false")).isEmpty();
+        assertThat(objection(option, "--initial-backup-file=" + newest)).isEmpty();
+    }
+
+    @Test
+    void empty_cluster_is_refused_without_a_root_password_only_with_the_option() {
+        String option = "--initial-require-auth";
+
+        assertThat(objection(option).orElseThrow()).contains("without authentication");
+        assertThat(objection(option, "--initial-root-password-file=password")).isEmpty();
+        assertThat(objection(option, "--initial-backup-file=backup.db")).isEmpty();
     }
 
     @Test
