@@ -122,6 +122,13 @@ groups:
         annotations:
           summary: "The newest backup is {{ $value | humanizeDuration }} old"
           description: No member has saved a backup in the last 24 hours. Check the logs of the members that have --backup-dir set.
+      - alert: FairleadBackupsOfAnotherCluster
+        expr: max by (job) (fairlead_backup_other_history_files{job="fairlead"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The cluster was created empty, but there are backups of another cluster"
+          description: If that cluster lost its data, restore its newest backup with --initial-backup-file. Otherwise move its backups out of --backup-dir.
       - alert: FairleadNoSpaceAlarm
         expr: max by (job) (fairlead_alarm_active{job="fairlead",alarm="NOSPACE"}) == 1
         for: 1m

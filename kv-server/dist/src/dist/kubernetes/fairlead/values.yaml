@@ -50,7 +50,7 @@ oidc:
   redirectUrl: ""
   groupsClaim: ""
 
-# Scheduled backups. Each of the first three values enables them.
+# Scheduled backups. Each of the first three values enables them. Pods that find backups never create an empty cluster.
 backup:
   enabled: false # on the data volume, unless claim or size is set
   claim: "" # an existing ReadWriteMany claim for all members

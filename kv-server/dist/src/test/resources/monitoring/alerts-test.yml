@@ -186,3 +186,17 @@ tests:
             exp_annotations:
               summary: An API token has expired
               description: Programs that use it are rejected. Find it with 'kvctl token list'. Deploy a new token, then revoke the old one.
+  - name: FairleadBackupsOfAnotherCluster fires only after its condition has begun
+    interval: 1m
+    input_series:
+      - {series: 'fairlead_backup_other_history_files{job="fairlead",instance="n1"}', values: '0x10 24x20'}
+      - {series: 'fairlead_backup_other_history_files{job="fairlead",instance="n2"}', values: '0x30'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: FairleadBackupsOfAnotherCluster}
+      - eval_time: 20m
+        alertname: FairleadBackupsOfAnotherCluster
+        exp_alerts:
+          - exp_labels: {severity: critical, job: fairlead}
+            exp_annotations:
+              summary: The cluster was created empty, but there are backups of another cluster
+              description: If that cluster lost its data, restore its newest backup with --initial-backup-file. Otherwise move its backups out of --backup-dir.

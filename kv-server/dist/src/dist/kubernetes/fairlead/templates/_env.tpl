@@ -63,12 +63,33 @@ ETCD_BACKUP_DIR: /var/backups/fairlead
 ETCD_BACKUP_DIR: /var/lib/fairlead/backups
 {{- end }}
 {{- end }}
+{{- if or (.Values.backup).claim (.Values.backup).size (.Values.backup).enabled (include "fairlead.options" . | fromYaml).BACKUP_DIR }}
+ETCD_INITIAL_REQUIRE_NO_BACKUPS: "true"
+{{- end }}
+{{- if include "fairlead.requiresAuth" . }}
+ETCD_INITIAL_REQUIRE_AUTH: "true"
+{{- end }}
 {{- with .Values.restore }}
 {{- if .claim }}
 ETCD_INITIAL_BACKUP_FILE: {{ print "/var/restore/" (required "restore.claim needs restore.file" .file) | quote }}
 {{- else if .file }}
 {{- if not (isAbs .file) }}{{ fail "restore.file must be an absolute path, unless restore.claim is set" }}{{ end }}
 ETCD_INITIAL_BACKUP_FILE: {{ quote .file }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/*
+Not empty if the cluster has or had a root password or a restore. Its users outlive these values, so it must not start
+again without authentication after they are cleared and all volumes are lost.
+*/}}
+{{- define "fairlead.requiresAuth" -}}
+{{- if or (.Values.auth).secret (.Values.restore).file }}true{{ end }}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "fairlead.name" .) }}
+{{- range ((($set.spec).template).spec).containers }}
+{{- range .env }}
+{{- if has .name (list "ETCD_INITIAL_BACKUP_FILE" "ETCD_INITIAL_ROOT_PASSWORD_FILE") }}true{{ end }}
+{{- if and (eq .name "ETCD_INITIAL_REQUIRE_AUTH") (eq (toString .value) "true") }}true{{ end }}
 {{- end }}
 {{- end }}
 {{- end }}

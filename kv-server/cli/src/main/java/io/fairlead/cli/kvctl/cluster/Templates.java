@@ -54,6 +54,8 @@ public final class Templates {
                 + "peer-client-cert-auth: true\n\n# These apply only while the data directory is empty.\n"
                 + entry("initial-cluster", settings.initialCluster(all))
                 + entry("initial-cluster-token", settings.token())
+                + "# After all data is lost, these prevent an empty cluster, and one without authentication.\n"
+                + "initial-require-no-backups: true\ninitial-require-auth: true\n"
                 + (joins
                         ? entry("initial-cluster-state", "existing")
                         : entry("initial-root-password-file", files + "/root-password"));
