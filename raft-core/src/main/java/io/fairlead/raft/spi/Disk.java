@@ -43,7 +43,7 @@ public interface Disk {
     /**
      * Creates a directory and any missing parent directories.
      *
-     * @param directory the path of the directory, which may already exist
+     * @param directory the path of the directory, which may already exist. New directories survive a power loss
      * @throws IOException if an I/O error occurs
      */
     void createDirectories(String directory) throws IOException;

@@ -81,7 +81,22 @@ public final class NioDisk implements Disk {
 
     @Override
     public void createDirectories(String directory) throws IOException {
-        Files.createDirectories(root.resolve(directory));
+        createDurably(root.resolve(directory).toAbsolutePath());
+    }
+
+    /** A new directory is only an entry of its parent, so a power loss could remove it with all that was synced in it. */
+    private static void createDurably(Path directory) throws IOException {
+        Path parent = directory.getParent();
+        if (parent == null || Files.isDirectory(directory)) {
+            return;
+        }
+        createDurably(parent);
+        Files.createDirectories(directory);
+        if (Files.isReadable(parent)) {
+            try (FileChannel channel = FileChannel.open(parent, StandardOpenOption.READ)) {
+                channel.force(true);
+            }
+        }
     }
 
     @Override
