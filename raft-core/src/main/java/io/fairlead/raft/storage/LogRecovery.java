@@ -125,7 +125,8 @@ final class LogRecovery {
         }
         long committed = state.hardState().commitIndex();
         if (corruption == null && committed > state.lastEntryId().index()) {
-            corruption = describeMissingTail(committed);
+            corruption = describeMissingTail(
+                    committed, "entries up to " + committed + " were committed: later data is missing");
         }
         CorruptionMarker marker = CorruptionMarker.read(disk, directory);
         if (marker != null) {
@@ -269,8 +270,9 @@ final class LogRecovery {
 
     private void detectCorruptionAtSegmentEnd(int segmentNumber, Segment segment, SegmentScanner scanner)
             throws IOException {
+        SegmentFooter.Summary footer = SegmentFooter.read(segment.file, segment.checksumSalt());
         if (segmentNumber < names.size() - 1) {
-            if (SegmentFooter.read(segment.file, segment.checksumSalt()) == null) {
+            if (footer == null) {
                 LOG.warn(
                         "log segment has a corrupt footer, which is harmless because all batches were read:"
                                 + " segment={}",
@@ -282,6 +284,8 @@ final class LogRecovery {
                     scanner.fileSize(),
                     true,
                     "it was cut to " + scanner.fileSize() + " of " + segment.header.fileBytes() + " bytes");
+        } else if (footer != null && footer.hasSuccessor()) {
+            corruption = describeMissingTail(state.lastEntryId().index(), "the segment after it is missing");
         } else if (!closed) {
             classifyTailAsTornOrCorrupt(segmentNumber, segment, scanner);
         }
@@ -311,22 +315,18 @@ final class LogRecovery {
         }
     }
 
-    /**
-     * Describes a log that ends before its commit index, which is the only sign that the newest segment file is
-     * missing.
-     */
-    private Damage describeMissingTail(long committed) {
+    /** Describes a log whose end is missing, and which once had at least the entries up to {@code lastIndex}. */
+    private Damage describeMissingTail(long lastIndex, String evidence) {
         String path = names.isEmpty() ? directory : segmentPath(names.size() - 1);
         long first = state.lastEntryId().index() + 1;
         return new Damage(
                 path,
                 endOffset,
                 first,
-                committed,
+                lastIndex,
                 true,
                 true,
-                path + " ends at offset " + endOffset + " with entry " + (first - 1) + ", but entries up to "
-                        + committed + " were committed: later data is missing");
+                path + " ends at offset " + endOffset + " with entry " + (first - 1) + ", but " + evidence);
     }
 
     /**

@@ -121,8 +121,8 @@ final class Segment implements AutoCloseable {
     }
 
     /** Writes the footer at the end of the file, after the last batch. */
-    void seal(long lastBatch, EntryId last, long end) throws IOException {
-        SegmentFooter footer = new SegmentFooter(lastBatch, last, end, index);
+    void seal(long lastBatch, EntryId last, long end, boolean hasSuccessor) throws IOException {
+        SegmentFooter footer = new SegmentFooter(lastBatch, last, end, index, hasSuccessor);
         long position = Math.max(bytes - footer.encodedLength(), end);
         file.write(footer.encode(salt), position);
         bytes = position + footer.encodedLength();

@@ -8,15 +8,19 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The footer of a sealed segment, with the end offset of its batches and its sparse index. The footer only helps to
- * look up single entries; recovery reads all batches and does not depend on it. See docs/internals/log-format.md.
+ * The footer of a sealed segment, with the end offset of its batches and its sparse index. The index helps to
+ * look up single entries. Recovery reads all batches, and needs the footer only to notice a missing newest segment. See docs/internals/log-format.md.
  *
  * @param lastBatch the number of the last batch
  * @param last the last entry of the log when the segment was sealed
  * @param end the offset after the last batch
  * @param index the segment's index when it was sealed
+ * @param hasSuccessor whether the next segment has been created, so that this one cannot be the newest
  */
-record SegmentFooter(long lastBatch, EntryId last, long end, SegmentIndex index) {
+record SegmentFooter(long lastBatch, EntryId last, long end, SegmentIndex index, boolean hasSuccessor) {
+    /** A bit of the first index, which earlier releases do not use. */
+    private static final long HAS_SUCCESSOR = Long.MIN_VALUE;
+
     private static final long MAGIC = 0x464C_464F_4F54_4552L; // "FLFOOTER" in ASCII
     static final int TRAILER_BYTES = 64;
     private static final int MARK_BYTES = 16;
@@ -36,7 +40,7 @@ record SegmentFooter(long lastBatch, EntryId last, long end, SegmentIndex index)
                 .putLong(lastBatch)
                 .putLong(last.term())
                 .putLong(last.index())
-                .putLong(index.firstIndex())
+                .putLong(index.firstIndex() | (hasSuccessor ? HAS_SUCCESSOR : 0))
                 .putLong(index.lastIndex())
                 .putLong(end)
                 .putInt(index.markCount());
@@ -62,17 +66,22 @@ record SegmentFooter(long lastBatch, EntryId last, long end, SegmentIndex index)
             return null;
         }
         trailer.position(8);
+        long lastBatch = trailer.getLong();
+        EntryId last = new EntryId(trailer.getLong(), trailer.getLong());
+        long first = trailer.getLong();
         return new Summary(
+                lastBatch,
+                last,
+                first & ~HAS_SUCCESSOR,
                 trailer.getLong(),
-                new EntryId(trailer.getLong(), trailer.getLong()),
                 trailer.getLong(),
-                trailer.getLong(),
-                trailer.getLong(),
-                (int) marks);
+                (int) marks,
+                (first & HAS_SUCCESSOR) != 0);
     }
 
     /** The fields of a footer, without the sparse index. */
-    record Summary(long lastBatch, EntryId last, long firstIndex, long lastIndex, long end, int marks) {}
+    record Summary(
+            long lastBatch, EntryId last, long firstIndex, long lastIndex, long end, int marks, boolean hasSuccessor) {}
 
     /** Returns the checksum of the bytes before the buffer's position. */
     private static int computeChecksum(ByteBuffer bytes) {

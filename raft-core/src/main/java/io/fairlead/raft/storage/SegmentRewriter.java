@@ -39,7 +39,7 @@ final class SegmentRewriter {
                     DiskFile target = disk.open(tempPath, true)) {
                 copy = new Segment(oldest.path, header, target);
                 copyEntries(oldest, source, copy, next);
-                copy.seal(next.firstBatch() - 1, next.prev(), copy.usedBytes());
+                copy.seal(next.firstBatch() - 1, next.prev(), copy.usedBytes(), true);
                 copy = copy.withFile(header.withFileBytes(copy.fileSizeBytes()), target);
                 target.write(copy.header.encode(), 0);
                 target.sync();

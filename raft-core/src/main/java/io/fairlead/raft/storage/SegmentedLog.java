@@ -258,10 +258,9 @@ public final class SegmentedLog implements LogStore {
      * and lose the end of the old one, leaving a gap in the log.
      */
     private void rollSegment(int length) throws IOException {
-        activeSegment().seal(lastBatch, state.lastEntryId(), position);
+        activeSegment().seal(lastBatch, state.lastEntryId(), position, false);
         activeSegment().file.sync();
         markSynced();
-        activeSegment().close();
         sizing.updateSpareSize(neededBytes());
         beginSegment(length);
     }
@@ -272,6 +271,9 @@ public final class SegmentedLog implements LogStore {
         int marks = length / SegmentIndex.MARK_EVERY_BYTES + 2;
         Segment segment = files.createSegment(
                 header, (long) SegmentHeader.BYTES + length + marks * 16L + SegmentFooter.TRAILER_BYTES);
+        if (current != null) {
+            markSuccessor(current, segment);
+        }
         segments.updateAndGet(before -> {
             List<Segment> more = new ArrayList<>(before);
             more.add(segment);
@@ -279,6 +281,18 @@ public final class SegmentedLog implements LogStore {
         });
         current = segment;
         position = SegmentHeader.BYTES;
+    }
+
+    /** Records in a full segment that the next one exists. Recovery could not notice otherwise that it is missing. */
+    private void markSuccessor(Segment full, Segment next) throws IOException {
+        try {
+            full.seal(lastBatch, state.lastEntryId(), position, true);
+            full.file.sync();
+            full.close();
+        } catch (IOException e) {
+            next.close();
+            throw e;
+        }
     }
 
     private void markSynced() {

@@ -22,7 +22,7 @@ class SegmentFooterTest {
 
     /** Returns the smallest file that has a footer: it has no entries and no unused space. */
     private static byte[] emptySealedSegmentBytes() {
-        SegmentFooter footer = new SegmentFooter(5, new EntryId(6, 7), START, SegmentIndex.EMPTY);
+        SegmentFooter footer = new SegmentFooter(5, new EntryId(6, 7), START, SegmentIndex.EMPTY, false);
         byte[] bytes = new byte[SIZE];
         footer.encode(SALT).get(bytes, START, footer.encodedLength());
         return bytes;
@@ -38,7 +38,7 @@ class SegmentFooterTest {
     @Test
     void footer_of_empty_segment_round_trips() throws IOException {
         assertThat(readFooterFromBytes(emptySealedSegmentBytes()))
-                .isEqualTo(new Summary(5, new EntryId(6, 7), 1, 0, START, 0));
+                .isEqualTo(new Summary(5, new EntryId(6, 7), 1, 0, START, 0, false));
     }
 
     @Test
