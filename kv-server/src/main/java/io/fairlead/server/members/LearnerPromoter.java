@@ -98,6 +98,7 @@ public final class LearnerPromoter implements RaftListener, AutoCloseable {
     }
 
     private void checkLearners() {
+        long version = group.status().configurationIndex(); // First, so that a change in between fails the promotion.
         Configuration current = group.configuration();
         List<Long> candidates = current.members().stream()
                 .filter(member -> current.learners().contains(member.id()) && isAutoPromoted(member))
@@ -107,7 +108,6 @@ public final class LearnerPromoter implements RaftListener, AutoCloseable {
             return;
         }
         isChecking = true;
-        long version = group.status().configurationIndex();
         var unused = group.followers().handle((followers, failure) -> {
             worker.execute(() -> {
                 List<Long> ready = failure != null
