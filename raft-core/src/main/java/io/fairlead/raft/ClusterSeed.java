@@ -6,6 +6,7 @@ import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.message.Member;
 import io.fairlead.raft.message.SnapshotMeta;
 import io.fairlead.raft.runtime.OfflineGroups;
+import io.fairlead.raft.spi.Disk;
 import io.fairlead.raft.spi.LogStore;
 import io.fairlead.raft.spi.SnapshotStore;
 import io.fairlead.raft.spi.StateMachine;
@@ -19,8 +20,9 @@ import java.util.List;
 
 /**
  * Initializes the data directories of a new cluster from existing state, such as a backup. Each directory contains the
- * state as a snapshot that replaces the first log entry. The cluster is then already bootstrapped, so any majority of
- * its members is enough to start it.
+ * state as a snapshot that replaces the first log entry. Any majority of the members is enough to start
+ * the cluster, after it has waited five election timeouts for the others. A member that finds the cluster beyond the
+ * seed does not vote until it has caught up, because it may have been planted again after losing its disk.
  *
  * <p>The new cluster ID keeps out the members of the cluster that the backup came from, as after a
  * {@link DisasterRecovery}.
@@ -57,10 +59,27 @@ public record ClusterSeed(long clusterId, long configuredId, List<Member> voters
      */
     public void plant(Path dataDirectory, long memberId, long incarnation, StateMachine.Snapshot state)
             throws IOException {
-        NioDisk disk = new NioDisk(dataDirectory);
+        plant(new NioDisk(dataDirectory), dataDirectory.toString(), memberId, incarnation, state);
+    }
+
+    /**
+     * Works like {@link #plant(Path, long, long, StateMachine.Snapshot)}, on any {@link Disk}.
+     *
+     * @param disk a disk whose root is the data directory
+     * @param memberId the ID of one of the voters
+     * @param incarnation a random number that no other data directory uses
+     * @param state the initial state of the group; this method does not close it
+     * @throws IOException if the directory already contains a member's data, or if an I/O error occurs
+     */
+    public void plant(Disk disk, long memberId, long incarnation, StateMachine.Snapshot state) throws IOException {
+        plant(disk, "the directory", memberId, incarnation, state);
+    }
+
+    private void plant(Disk disk, String name, long memberId, long incarnation, StateMachine.Snapshot state)
+            throws IOException {
         if (MemberFile.read(disk).isPresent() || !disk.list("raft").isEmpty()) {
-            throw new IOException(dataDirectory + " already contains a member's data; specify a directory that does"
-                    + " not exist yet");
+            throw new IOException(
+                    name + " already contains a member's data; specify a directory that does" + " not exist yet");
         }
         Stores stores = new FileStores();
         MemberFile.Origin origin = new MemberFile.Origin(configuredId, incarnation);

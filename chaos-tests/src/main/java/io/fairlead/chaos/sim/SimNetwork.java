@@ -87,6 +87,7 @@ public final class SimNetwork {
         deliver(
                 (int) message.to(),
                 groupId,
+                0,
                 message,
                 linkFaults(message.from(), message.to()),
                 scheduler.now(),
@@ -159,21 +160,23 @@ public final class SimNetwork {
             return;
         }
         long base = tasks.now();
+        Transport.@Nullable Receiver sender = receivers[from];
+        long historyTag = sender == null ? 0 : sender.historyTag(groupId);
         long arrival = Math.max(
                 base + link.minDelay + random.exponential(link.meanExtraDelay), link.cloggedUntil + counts.sent % 1000);
         long label = LABEL_DELIVER | ((long) to << 8) | ((long) from << 16);
-        scheduler.scheduleAt(arrival, new Delivery(label, cluster, to, groupId, message, link));
+        scheduler.scheduleAt(arrival, new Delivery(label, cluster, to, groupId, historyTag, message, link));
         if (random.chance(link.duplicate)) {
             counts.duplicated++;
             long again = arrival + random.below(link.duplicateSpread + 1);
-            scheduler.scheduleAt(again, new Delivery(label, cluster, to, groupId, message, link));
+            scheduler.scheduleAt(again, new Delivery(label, cluster, to, groupId, historyTag, message, link));
         }
         if (link.replayLate > 0 && random.chance(link.replayLate)) {
             long late = arrival + 1_000_000_000L + random.below(20_000_000_000L);
             scheduler.scheduleAt(late, label, () -> {
                 if (replaying && isInCluster(cluster, to)) {
                     counts.replayed++;
-                    deliver(to, groupId, message, link, base, "gets a delayed duplicate of");
+                    deliver(to, groupId, historyTag, message, link, base, "gets a delayed duplicate of");
                 }
             });
         }
@@ -197,13 +200,16 @@ public final class SimNetwork {
         private final long cluster;
         private final int to;
         private final long groupId;
+        private final long historyTag;
         private final RaftMessage message;
         private final LinkFaults link;
         private final int connection;
         private final long sentAt;
 
-        Delivery(long label, long cluster, int to, long groupId, RaftMessage message, LinkFaults link) {
+        Delivery(
+                long label, long cluster, int to, long groupId, long historyTag, RaftMessage message, LinkFaults link) {
             super(label);
+            this.historyTag = historyTag;
             this.cluster = cluster;
             this.to = to;
             this.groupId = groupId;
@@ -218,7 +224,7 @@ public final class SimNetwork {
         protected void fire() {
             link.inFlight--;
             if (link.connection == connection && isInCluster(cluster, to)) {
-                deliver(to, groupId, message, link, sentAt, "gets");
+                deliver(to, groupId, historyTag, message, link, sentAt, "gets");
             } else {
                 counts.lost++;
                 trace.recordArrival(to, sentAt, "misses", message);
@@ -226,7 +232,14 @@ public final class SimNetwork {
         }
     }
 
-    private void deliver(int to, long groupId, RaftMessage message, LinkFaults link, long sentAt, String description) {
+    private void deliver(
+            int to,
+            long groupId,
+            long historyTag,
+            RaftMessage message,
+            LinkFaults link,
+            long sentAt,
+            String description) {
         Transport.@Nullable Receiver receiver = receivers[to];
         if (receiver == null || link.blocked) {
             counts.unreachable++;
@@ -235,7 +248,7 @@ public final class SimNetwork {
         }
         counts.delivered++;
         trace.recordArrival(to, sentAt, description, message);
-        receiver.onMessage(groupId, copyMessageBuffers(message));
+        receiver.onMessage(groupId, historyTag, copyMessageBuffers(message));
     }
 
     /** Copies the buffers of a message that the sender owns or the receiver may modify, as a real network would. */

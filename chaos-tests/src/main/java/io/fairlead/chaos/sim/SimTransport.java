@@ -39,8 +39,18 @@ public final class SimTransport implements Transport {
         Receiver learning = new Receiver() {
             @Override
             public void onMessage(long groupId, RaftMessage message) {
+                onMessage(groupId, 0, message);
+            }
+
+            @Override
+            public void onMessage(long groupId, long historyTag, RaftMessage message) {
                 callers.set((int) message.from());
-                newReceiver.onMessage(groupId, message);
+                newReceiver.onMessage(groupId, historyTag, message);
+            }
+
+            @Override
+            public long historyTag(long groupId) {
+                return newReceiver.historyTag(groupId);
             }
 
             @Override

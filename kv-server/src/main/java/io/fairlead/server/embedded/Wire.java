@@ -35,9 +35,19 @@ final class Wire implements Transport {
         transport.start(new Receiver() {
             @Override
             public void onMessage(long groupId, RaftMessage message) {
+                onMessage(groupId, 0, message);
+            }
+
+            @Override
+            public void onMessage(long groupId, long historyTag, RaftMessage message) {
                 if (network.carries(message)) {
-                    receiver.onMessage(groupId, message);
+                    receiver.onMessage(groupId, historyTag, message);
                 }
+            }
+
+            @Override
+            public long historyTag(long groupId) {
+                return receiver.historyTag(groupId);
             }
 
             @Override

@@ -30,10 +30,19 @@ final class AppendEntriesHandler {
 
     private long newestTerm;
 
+    /** The latest term in which this member's disk or this process may have acknowledged an entry. */
+    private long acknowledgedTerm;
+
+    /** An index that the leader of {@link #expectedTerm} has this member's acknowledgment for. */
+    private long expectedIndex;
+
+    private long expectedTerm;
+
     AppendEntriesHandler(RaftServer server) {
         this.server = server;
         this.log = server.log;
         this.self = server.settings.memberId();
+        this.acknowledgedTerm = server.term();
     }
 
     /**
@@ -77,6 +86,9 @@ final class AppendEntriesHandler {
             return;
         }
         long prevIndex = request.prev().index();
+        if (prevIndex <= log.commitIndex() && contradictsCommittedEntry(request)) {
+            return;
+        }
         if (prevIndex < log.commitIndex()) {
             // Committed entries always match the leader's (§5.4.3). Tell the leader to continue after them.
             queueAcknowledgment(request.from(), log.commitIndex(), request.readRound(), request.sentAtNanos());
@@ -92,6 +104,9 @@ final class AppendEntriesHandler {
             server.snapshotHandler.cancelFetchIfObsolete();
             queueAcknowledgment(request.from(), lastNew, request.readRound(), request.sentAtNanos());
         } else {
+            if (expectedTerm == request.term() && prevIndex <= expectedIndex) {
+                server.repair.onAcknowledgmentLost(prevIndex);
+            }
             server.sendWhenTermDurable(newReply(
                     request.from(),
                     false,
@@ -100,6 +115,32 @@ final class AppendEntriesHandler {
                     request.readRound(),
                     request.sentAtNanos()));
         }
+    }
+
+    /**
+     * Returns whether the leader has another entry in the place of a committed one. It may be a deposed leader that this
+     * member has not heard of since a crash.
+     *
+     * @throws HistoryConflict if the leader has committed that entry, which needs a majority that has lost the other
+     */
+    private boolean contradictsCommittedEntry(AppendEntries request) {
+        EntryId id = request.prev();
+        for (int i = 0; !log.contradictsCommitted(id); i++) {
+            if (i == request.entries().size() || id.index() >= log.commitIndex()) {
+                return false;
+            }
+            id = request.entries().get(i).id();
+        }
+        if (request.leaderCommit() >= id.index()) {
+            throw conflictWith(request.from(), id);
+        }
+        return true;
+    }
+
+    static HistoryConflict conflictWith(long leader, EntryId committed) {
+        return new HistoryConflict("the leader, member " + Long.toHexString(leader) + ", has committed entry "
+                + committed + " in the place of another one that this member has committed. The other members have"
+                + " continued from older data, for example from a snapshot of a volume");
     }
 
     /**
@@ -146,6 +187,7 @@ final class AppendEntriesHandler {
 
     /** Queues an acknowledgment of the entries up to {@code index}. It is sent once they are synced. */
     void queueAcknowledgment(long leader, long index, long readRound, long sentAtNanos) {
+        acknowledgedTerm = server.term();
         AppendEntriesReply previous = pendingAcknowledgment;
         long highest = index;
         long round = readRound;
@@ -199,14 +241,15 @@ final class AppendEntriesHandler {
         if (!acceptLeaderMessage(heartbeat.from(), heartbeat.term(), isNewest, now)) {
             return;
         }
-        check(
-                heartbeat.commitIndex() <= log.lastIndex() || server.repair.isActive(),
-                () -> "the leader expects entries up to " + heartbeat.commitIndex()
-                        + " to be on this member, whose log ends at " + log.lastIndex()
-                        + ": acknowledged entries were lost, or two members share the id " + self);
-        // The leader limits the commit index to the entries that this member has acknowledged. In repair mode those may
-        // be lost, so commit only entries that were compared with the leader's log since the restart.
-        long matchingIndex = server.repair.isActive() ? lastIndexMatchingLeader() : heartbeat.commitIndex();
+        // The leader limits the commit index to the entries that this member has acknowledged in its term.
+        expectedTerm = heartbeat.term();
+        expectedIndex = heartbeat.commitIndex();
+        if (expectedIndex > log.lastIndex() || (expectedIndex > 0 && expectedTerm > acknowledgedTerm)) {
+            server.repair.onAcknowledgmentLost(expectedIndex);
+        }
+        // Those entries may be lost, so commit only what is known to match the leader's log. An entry of its term does.
+        boolean isLeadersEntry = !server.repair.isActive() && log.termAt(expectedIndex) == expectedTerm;
+        long matchingIndex = isLeadersEntry ? expectedIndex : lastIndexMatchingLeader();
         commitTo(Math.min(Math.min(heartbeat.commitIndex(), matchingIndex), log.lastIndex()));
         boolean quiesced = isNewest ? server.quiescence.tryQuiesce(heartbeat, now) : server.quiescence.isQuiesced();
         if (heartbeat.sentAtNanos() != 0) {

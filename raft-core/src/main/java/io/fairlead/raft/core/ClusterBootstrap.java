@@ -56,7 +56,8 @@ final class ClusterBootstrap {
     }
 
     private boolean isLogEmpty() {
-        return server.log.lastIndex() == 0 && !server.repairState().hasLost();
+        // A history ID is evidence that the group exists, even before its first entry has arrived.
+        return server.log.lastIndex() == 0 && !server.repairState().hasLost() && server.history.historyId() == 0;
     }
 
     /** Returns whether this member is a voter with an empty disk, and so may take part in bootstrapping. */

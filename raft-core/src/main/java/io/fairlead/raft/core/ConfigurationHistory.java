@@ -51,6 +51,16 @@ final class ConfigurationHistory {
         return history.get(i).id().index();
     }
 
+    /** Returns the index of the first retained configuration with the active history ID; 0 if that is the oldest. */
+    long historyStartIndex() {
+        long historyId = activeConfiguration().configuration().historyId();
+        int i = history.size() - 1;
+        while (i > 0 && history.get(i - 1).configuration().historyId() == historyId) {
+            i--;
+        }
+        return i == 0 ? 0 : history.get(i).id().index();
+    }
+
     void append(EntryId id, Configuration configuration) {
         Invariant.checkAtMost(
                 "configuration index", activeConfiguration().id().index(), "next configuration index", id.index());

@@ -27,6 +27,7 @@ final class GroupDiagnostics {
     /** Returns the diagnostic findings, one per line, with the most important first. */
     static List<String> diagnose(RaftServer server, Elections elections, long now) {
         GroupDiagnostics diagnostics = new GroupDiagnostics(server, elections, now);
+        server.history.describeOtherHistories().forEach(diagnostics::addFinding);
         Leadership leadership = server.leadership();
         if (leadership != null) {
             diagnostics.addLeaderFindings(leadership);
@@ -89,6 +90,10 @@ final class GroupDiagnostics {
                     .mismatchedVoters()
                     .forEach((member, reason) -> addFinding("member " + member + " " + reason
                             + "; bootstrapping waits until both use the same" + " settings"));
+        } else if (server.repair.seedRollCall().isOpen()) {
+            addFinding(
+                    "this member was restored, and does not vote until a majority reports the same state: waiting for"
+                            + " members " + server.repair.seedRollCall().missingVoters());
         } else if (server.repair.isActive()) {
             addFinding("this member is in repair mode (" + server.repairState()
                     + "): until a leader has restored the data that it may have lost, it does not start elections and"

@@ -51,11 +51,9 @@ final class InstallSnapshotHandler {
         SnapshotMeta offered = offer.snapshot();
         EntryId last = offered.lastIncluded();
         if (last.index() <= log.commitIndex()) {
-            long localTerm = log.termAt(last.index());
-            check(
-                    localTerm == TermIndex.UNKNOWN || localTerm == last.term(),
-                    () -> "snapshot " + last + " contradicts the committed entry " + localTerm + ":" + last.index()
-                            + " (State Machine Safety, §5.4.3)");
+            if (log.contradictsCommitted(last)) {
+                throw AppendEntriesHandler.conflictWith(offer.from(), last);
+            }
             appendHandler.queueAcknowledgment(offer.from(), log.commitIndex(), 0, 0);
         } else if (log.contains(last)) {
             appendHandler.recordLogMatch(last.index());

@@ -3,12 +3,10 @@ package io.fairlead.raft.core;
 import io.fairlead.raft.message.AppendEntriesReply;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Entry;
-import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.message.Heartbeat;
 import io.fairlead.raft.message.HeartbeatReply;
 import io.fairlead.raft.message.Member;
 import io.fairlead.raft.message.Refusal;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -33,6 +31,11 @@ final class Leadership {
     private final ReplicatedLog log;
     private final ServerSettings settings;
     private final List<Progress> peers = new ArrayList<>();
+
+    /** The proposals that wait for the history ID to be committed. They are lost with the term, like any uncommitted. */
+    private final List<Entry> heldProposals = new ArrayList<>();
+
+    private long heldBytes;
     private final LeaderReads reads;
     private final SnapshotOffers snapshots;
     private final LogReplicator replication;
@@ -64,8 +67,13 @@ final class Leadership {
         heartbeatDeadline = now;
         priorityTransferAfterNanos = now + 2 * settings.electionTimeoutNanos();
         termStartIndex = log.lastIndex() + 1;
-        if (termStartIndex == 1) {
-            appendInitialConfiguration(now);
+        // A seed replaces the first entries of the log, and has term 1.
+        boolean isNewGroup =
+                log.lastIndex() < log.firstIndex() && log.lastEntryId().term() <= 1;
+        long historyId = historyIdToAssign(isNewGroup);
+        if (termStartIndex == 1 || historyId != 0) {
+            // The first entry is the configuration, so that all members use it regardless of their startup settings.
+            server.logEditor.appendConfiguration(server.configuration().withHistoryId(historyId), now);
         } else {
             // Only an entry of this term can commit those of earlier terms (§5.4.2). Without the no-op, they and all
             // reads would have to wait for the next write (§8).
@@ -73,17 +81,19 @@ final class Leadership {
         }
     }
 
-    /**
-     * Appends the configuration as the first log entry, so that all members use it regardless of their startup
-     * settings.
-     */
-    private void appendInitialConfiguration(long now) {
-        Entry entry = Entry.proposal(
-                EntryKind.CONFIGURATION,
-                0,
-                0,
-                ByteBuffer.wrap(server.configuration().encode()));
-        server.logEditor.append(entry.stamp(server.term(), 1), now);
+    /** Returns the history ID to append, or 0. Its entry repeats the configuration, so that must be settled. */
+    private long historyIdToAssign(boolean isNewGroup) {
+        boolean isSettled = server.configurationEntryId().index() <= log.commitIndex()
+                && !server.configuration().isJoint();
+        return isSettled ? server.history.idToAssign(isNewGroup) : 0;
+    }
+
+    /** Gives a group of an earlier release its history ID, once all its members are upgraded. */
+    private void assignHistoryIfMissing(long now) {
+        long historyId = historyIdToAssign(false);
+        if (historyId != 0 && hasCommittedInTerm() && !membership.isInProgress() && !transfer.isPending()) {
+            server.logEditor.appendConfiguration(server.configuration().withHistoryId(historyId), now);
+        }
     }
 
     /**
@@ -174,11 +184,16 @@ final class Leadership {
             return Refusal.NO_QUORUM;
         }
         int payload = proposal.payloadLength();
-        long uncommittedBytes = uncommittedBytes();
+        long uncommittedBytes = uncommittedBytes() + heldBytes;
         if (payload > 0 && uncommittedBytes > 0 && uncommittedBytes + payload > settings.maxUncommittedBytes()) {
             return Refusal.OVERLOADED;
         }
-        append(proposal);
+        if (server.history.isProvisional()) {
+            heldProposals.add(proposal);
+            heldBytes += payload;
+        } else {
+            append(proposal);
+        }
         return Refusal.NONE;
     }
 
@@ -211,6 +226,7 @@ final class Leadership {
             return;
         }
         peers.removeIf(progress -> tryFinishPeerRemoval(progress, now));
+        assignHistoryIfMissing(now);
         if (!quiescence.updateAndCheckHeartbeatNeeded(now)) {
             heartbeatDeadline = Long.MAX_VALUE;
             return;
@@ -403,6 +419,12 @@ final class Leadership {
     void commitTo(long index, long now) {
         Invariant.checkAtMost("first index of the term", termStartIndex, "new commit index", index);
         log.commitTo(index);
+        server.history.onCommitted();
+        if (!heldProposals.isEmpty() && !server.history.isProvisional()) {
+            heldProposals.forEach(this::append);
+            heldProposals.clear();
+            heldBytes = 0;
+        }
         server.logEditor.reportConfigurationIfCommitted();
         membership.onCommitted(now);
     }

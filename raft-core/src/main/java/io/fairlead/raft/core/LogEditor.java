@@ -9,6 +9,7 @@ import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.message.SnapshotMeta;
+import java.nio.ByteBuffer;
 
 /** Appends to, truncates and resets the log, and keeps the active configuration consistent with it. */
 final class LogEditor {
@@ -42,6 +43,12 @@ final class LogEditor {
             configurations.append(entry.id(), Configuration.decode(entry.payload()));
             onConfigurationChanged(now);
         }
+    }
+
+    /** Appends a configuration as the leader. */
+    void appendConfiguration(Configuration configuration, long now) {
+        Entry entry = Entry.proposal(EntryKind.CONFIGURATION, 0, 0, ByteBuffer.wrap(configuration.encode()));
+        append(entry.stamp(server.term(), log.lastIndex() + 1), now);
     }
 
     /**

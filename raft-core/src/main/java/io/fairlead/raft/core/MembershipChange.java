@@ -2,11 +2,8 @@ package io.fairlead.raft.core;
 
 import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.Configuration;
-import io.fairlead.raft.message.Entry;
-import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.message.Member;
 import io.fairlead.raft.message.Refusal;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -220,8 +217,8 @@ final class MembershipChange {
     }
 
     private void appendConfiguration(Configuration next, long now) {
-        Entry entry = Entry.proposal(EntryKind.CONFIGURATION, 0, 0, ByteBuffer.wrap(next.encode()));
-        server.logEditor.append(entry.stamp(server.term(), server.log.lastIndex() + 1), now);
+        server.logEditor.appendConfiguration(
+                next.withHistoryId(server.configuration().historyId()), now);
     }
 
     /**

@@ -83,6 +83,7 @@ final class MessageDispatcher {
             server.repair.clusterBootstrap().onBootstrapProbe(m);
         } else if (message instanceof RollCallReply m) {
             server.repair.clusterBootstrap().onBootstrapProbeReply(m, now);
+            server.repair.seedRollCall().onReply(m, now);
         }
     }
 

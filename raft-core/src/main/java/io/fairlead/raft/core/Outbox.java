@@ -80,6 +80,15 @@ public interface Outbox {
     /** Reports that this member has durably left repair mode. It now votes and counts toward quorums. */
     void onRepairFinished(String reason);
 
+    /** Durably records that this member has lost acknowledged data, before any later batch is written. */
+    default void recordDataLoss(String evidence) {}
+
+    /** Durably records the confirmed history ID, before any later batch is written. */
+    default void recordHistory(long historyId) {}
+
+    /** Reports a peer with another history, whose messages are dropped. */
+    default void onOtherHistory(String finding) {}
+
     /** Reports that bootstrapping the cluster is waiting for these voters to respond. */
     void onBootstrapWaiting(SortedSet<Long> missingVoters);
 

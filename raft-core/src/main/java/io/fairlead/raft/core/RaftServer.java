@@ -43,6 +43,7 @@ public final class RaftServer {
     final InstallSnapshotHandler snapshotHandler;
     final LogEditor logEditor;
     final RepairMode repair;
+    final HistoryGuard history;
     final DiskStallMonitor disk;
     final FollowerQuiescence quiescence;
 
@@ -80,6 +81,7 @@ public final class RaftServer {
         this.elections = new Elections(this);
         this.forwarder = new ProposalForwarder(this, random.next(), restored);
         this.repair = new RepairMode(this, restored, random.next(), now);
+        this.history = new HistoryGuard(this, restored.history());
         this.dispatcher = new MessageDispatcher(this, elections, forwarder);
         if (eligibility.mayHaveGrantedLease(restored.fresh())) {
             // A lease granted before the restart may still be valid. Voting now could elect a new leader while the old
@@ -91,7 +93,30 @@ public final class RaftServer {
 
     // Inputs from the runtime.
 
-    /** Handles an incoming message. Messages that are addressed to another member are dropped. */
+    /**
+     * Returns whether an incoming message is from this member's history. Call it for every message, before it is
+     * handled here or elsewhere.
+     *
+     * @param historyTag the {@link #historyTag} of the sender, or {@link HistoryTag#ABSENT}
+     * @throws HistoryConflict if this member must stop, because its group has another history
+     */
+    public boolean admits(long historyTag, RaftMessage message, long now) {
+        return message.from() == settings.memberId() || history.admits(historyTag, message, now);
+    }
+
+    /** Returns the {@link HistoryTag} that must accompany the messages of this member. */
+    public long historyTag() {
+        return history.tag();
+    }
+
+    /** Checks the history of an incoming message, and handles it if it is {@linkplain #admits admitted}. */
+    public void onMessage(long historyTag, RaftMessage message, long now) {
+        if (admits(historyTag, message, now)) {
+            onMessage(message, now);
+        }
+    }
+
+    /** Handles an admitted message. Messages that are addressed to another member are dropped. */
     public void onMessage(RaftMessage message, long now) {
         if (message.to() != settings.memberId() || message.from() == settings.memberId()) {
             return;

@@ -25,6 +25,7 @@ final class RepairMode {
     private final ReplicatedLog log;
     private final long processRun;
     private final ClusterBootstrap bootstrap;
+    private final SeedRollCall seedRollCall;
 
     private Standing standing;
     private final @Nullable EntryId lostUpTo;
@@ -42,6 +43,7 @@ final class RepairMode {
         this.lostUpTo = restored.lostUpTo();
         this.processRun = processRun;
         this.bootstrap = new ClusterBootstrap(server, processRun, now);
+        this.seedRollCall = new SeedRollCall(server, processRun, now);
     }
 
     Standing repairState() {
@@ -64,6 +66,23 @@ final class RepairMode {
 
     ClusterBootstrap clusterBootstrap() {
         return bootstrap;
+    }
+
+    SeedRollCall seedRollCall() {
+        return seedRollCall;
+    }
+
+    /**
+     * Enters repair mode, because the leader has an acknowledgment that this member's disk does not show. The disk is
+     * older than the member, so it may lack later terms and votes too.
+     */
+    void onAcknowledgmentLost(long index) {
+        if (!isActive()) {
+            standing = Standing.IN_DOUBT;
+            markerIndex = 0;
+            server.outbox.recordDataLoss("it has acknowledged entry " + index + " in term " + server.term()
+                    + ", which its disk does not show: the disk was rolled back, or a log file is missing");
+        }
     }
 
     /** Records the index of an appended entry if it is this member's repair marker. */
@@ -93,6 +112,9 @@ final class RepairMode {
         bootstrap.sendProbesIfDue(now);
         if (bootstrap.areAllLogsEmpty()) {
             completeBootstrap(now);
+        } else if (seedRollCall.advance(now)) {
+            server.persistent.voteIfNotVoted(server.settings.memberId()); // Marks the seed as used.
+            finishRepair("starting from the seed, because no voter has gone beyond it");
         } else if (server.leader() != 0) {
             proposeMarkerOrFinishRepair(now);
         }
@@ -146,7 +168,7 @@ final class RepairMode {
             return Long.MAX_VALUE;
         }
         return Math.min(
-                bootstrap.nextProbeDeadline(),
+                Math.min(bootstrap.nextProbeDeadline(), seedRollCall.nextProbeDeadline()),
                 server.leader() != 0 && markerIndex == 0 ? nextMarkerAt : Long.MAX_VALUE);
     }
 }

@@ -130,6 +130,14 @@ final class ReplicatedLog {
         return index > lastIndex() || index < beforeFirst.index() ? TermIndex.UNKNOWN : terms.termAt(index);
     }
 
+    /** Returns whether this log has committed another entry at the index of {@code id}. */
+    boolean contradictsCommitted(EntryId id) {
+        // The terms of compacted entries are unknown, but they never decrease along a log.
+        return id.index() < beforeFirst.index()
+                ? id.term() > beforeFirst.term()
+                : id.index() <= commitIndex && !contains(id);
+    }
+
     boolean contains(EntryId id) {
         return id.term() >= 0 && termAt(id.index()) == id.term();
     }

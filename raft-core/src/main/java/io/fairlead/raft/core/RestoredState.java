@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param fresh whether this member has never taken part in the group
  * @param lostUpTo an upper bound for the lost entries, in the up-to-date order of §5.4.1; null if nothing was lost or
  *     the extent is unknown
+ * @param history what the member knows about its history, apart from its log
  */
 public record RestoredState(
         HardState hardState,
@@ -34,7 +35,43 @@ public record RestoredState(
         long appliedIndex,
         Standing standing,
         boolean fresh,
-        @Nullable EntryId lostUpTo) {
+        @Nullable EntryId lostUpTo,
+        History history) {
+
+    /**
+     * The history IDs that a member starts with.
+     *
+     * @param confirmedId the ID of the history that the member's data belongs to, or 0 if only the log can tell
+     * @param isRecorded whether that ID is from {@link Outbox#recordHistory}, as opposed to the state machine
+     * @param newId the random ID that this member gives a group without one if it leads; 0 if it assigns none
+     */
+    public record History(long confirmedId, boolean isRecorded, long newId) {}
+
+    /** Creates the recovered state of a member that has no history ID, and assigns none. */
+    public RestoredState(
+            HardState hardState,
+            EntryId beforeFirst,
+            EntryId last,
+            List<EntryId> terms,
+            List<ConfigurationAt> configurations,
+            List<Entry> tail,
+            long appliedIndex,
+            Standing standing,
+            boolean fresh,
+            @Nullable EntryId lostUpTo) {
+        this(
+                hardState,
+                beforeFirst,
+                last,
+                terms,
+                configurations,
+                tail,
+                appliedIndex,
+                standing,
+                fresh,
+                lostUpTo,
+                new History(0, false, 0));
+    }
 
     /** Creates a recovered state with no known upper bound for lost entries. */
     public RestoredState(

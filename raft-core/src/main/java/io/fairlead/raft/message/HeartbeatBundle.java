@@ -21,8 +21,19 @@ public record HeartbeatBundle(long from, long to, long life, long beat, List<Par
      *
      * @param groupId the group ID
      * @param message a message with the same sender and receiver as the bundle
+     * @param historyTag the group's {@linkplain io.fairlead.raft.spi.Transport.Receiver#historyTag history tag}, or 0
      */
-    public record Part(long groupId, RaftMessage message) {}
+    public record Part(long groupId, RaftMessage message, long historyTag) {
+        /**
+         * Creates a part without a history tag.
+         *
+         * @param groupId the group ID
+         * @param message a message with the same sender and receiver as the bundle
+         */
+        public Part(long groupId, RaftMessage message) {
+            this(groupId, message, 0);
+        }
+    }
 
     /**
      * Creates a bundle with an immutable copy of the list of parts.

@@ -5,6 +5,7 @@ import io.fairlead.raft.NotAcceptedException;
 import io.fairlead.raft.OutcomeUnknownException;
 import io.fairlead.raft.RaftConfig;
 import io.fairlead.raft.RaftException;
+import io.fairlead.raft.core.HistoryTag;
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Refusal;
@@ -62,7 +63,7 @@ final class AdminContext {
     /** Sends a message to a member, which may be this one. It can be lost. */
     void send(long to, AdminMessage message) {
         if (to == self) {
-            inbox.tryQueueMessage(message.wrap(self, to));
+            inbox.tryQueueMessage(HistoryTag.ABSENT, message.wrap(self, to));
         } else {
             group.host().transport().send(group.groupId(), message.wrap(self, to));
         }

@@ -61,6 +61,7 @@ final class Applier<R> {
 
     private EntryId applied;
     private ConfigurationAt configuration;
+    private long historyId;
     private long durableCheckedAt;
     private long uncheckedBytes;
     private long durableIndex;
@@ -124,6 +125,7 @@ final class Applier<R> {
         this.collectedTerm = replayedFrom.term();
         this.collectedIndex = replayedFrom.index();
         this.configuration = configuration;
+        this.historyId = configuration.configuration().historyId();
         this.reports = reports;
         this.failures = failures;
         this.clock = clock;
@@ -270,6 +272,9 @@ final class Applier<R> {
             throw new IllegalStateException(
                     "entry " + entry.id() + " must not follow " + new EntryId(collectedTerm, collectedIndex));
         }
+        if (entry.kind() == EntryKind.CONFIGURATION && index > applied.index()) {
+            enterHistory(Configuration.decode(entry.payload()).historyId());
+        }
         collectedTerm = entry.term();
         collectedIndex = index;
         if (index <= applied.index()) {
@@ -288,6 +293,15 @@ final class Applier<R> {
         }
         if (batch.isFull()) {
             applyBatch();
+        }
+    }
+
+    /** Tells the state machine a new history ID, between the commands before and after it. */
+    private void enterHistory(long id) {
+        if (id != 0 && id != historyId) {
+            applyBatch();
+            historyId = id;
+            stateMachine.setHistoryId(id);
         }
     }
 
@@ -365,8 +379,10 @@ final class Applier<R> {
             // A restore that brings no command would not be repeated after a crash, so it must not begin.
             if (!snapshots.isDurableWithout(snapshot)) {
                 snapshots.restore(snapshot);
+                historyId = snapshot.configuration().historyId();
             }
             applied = last;
+            enterHistory(snapshot.configuration().historyId());
         }
         configuration =
                 new ConfigurationAt(new EntryId(last.term(), snapshot.configurationIndex()), snapshot.configuration());

@@ -45,6 +45,14 @@ final class DataLossDetector {
         context.repairStateFile().write(standing, "began with an empty disk");
     }
 
+    /** Records that the directory was planted. It is either new, or replaces a disk that the member has used. */
+    void recordSeed() throws IOException {
+        if (!isSoleVoter()) {
+            standing = Standing.UNPROVEN;
+            context.repairStateFile().write(standing, "began with a seed");
+        }
+    }
+
     /**
      * Checks the recovered log for data loss, and starts the repair of a corrupt log.
      *
@@ -93,10 +101,14 @@ final class DataLossDetector {
                     Effect.NONE);
         }
         standing = standing == Standing.UNPROVEN || standing == Standing.IN_DOUBT ? Standing.IN_DOUBT : loss;
+        logRepairMode(context.groupId(), memberId, standing, description);
+    }
+
+    static void logRepairMode(long groupId, long memberId, Standing standing, String description) {
         log.error(
                 "member enters repair mode: group={} member={} standing={} cause={}. It does not vote until it has"
                         + " recovered the lost data from its peers",
-                context.groupId(),
+                groupId,
                 memberId,
                 standing,
                 description);

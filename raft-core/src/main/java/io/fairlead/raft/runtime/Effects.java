@@ -214,8 +214,10 @@ final class Effects<R> implements Outbox, Applier.Listener {
 
     @Override
     public void send(RaftMessage message) {
+        long historyTag = server.historyTag();
+        published.publishHistoryTag(historyTag);
         if (HeartbeatBundle.takes(message)) {
-            host.bundler().sendOrQueueHeartbeat(groupId, message);
+            host.bundler().sendOrQueueHeartbeat(groupId, historyTag, message);
         } else {
             host.transport().send(groupId, message);
         }
@@ -223,6 +225,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
 
     @Override
     public void persist(PersistBatch batch) {
+        published.publishHistoryTag(server.historyTag());
         diskMonitor.onWriteQueued(batch.number(), host.clock().nanoTime());
         if (!server.isLeader()) {
             logWriter.countReceivedEntries(batch.entries());
@@ -259,6 +262,26 @@ final class Effects<R> implements Outbox, Applier.Listener {
     @Override
     public void onRepairFinished(String reason) {
         events.onRepaired(reason);
+    }
+
+    @Override
+    public void recordDataLoss(String evidence) {
+        DataLossDetector.logRepairMode(groupId, host.memberId(), Standing.IN_DOUBT, evidence);
+        logWriter.queueRepairMarker(() -> context.repairStateFile().write(Standing.IN_DOUBT, evidence));
+    }
+
+    @Override
+    public void recordHistory(long historyId) {
+        logWriter.queueFileUpdate(() -> context.historyFiles().writeHistoryId(historyId));
+    }
+
+    @Override
+    public void onOtherHistory(String finding) {
+        log.error(
+                "history conflict: group={} member={}; {}. They ignore each other until one of them is emptied",
+                groupId,
+                host.memberId(),
+                finding);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.fairlead.raft.RaftException.Effect;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftListener;
 import io.fairlead.raft.RaftStatus;
+import io.fairlead.raft.core.HistoryConflict;
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Entry;
@@ -144,9 +145,20 @@ public final class Group<R> implements RaftGroup<R> {
     }
 
     /** Accepts an incoming message for this group. Returns false if the message was dropped. */
-    boolean tryAcceptMessage(RaftMessage message) {
+    boolean tryAcceptMessage(long historyTag, RaftMessage message) {
         return effects.snapshotCoordinator().tryHandleChunkMessage(message)
-                || (!loop.isHalted() && inbox.tryQueueMessage(message));
+                || (!loop.isHalted() && inbox.tryQueueMessage(historyTag, message));
+    }
+
+    long historyTag() {
+        return published.historyTag();
+    }
+
+    /** Stops this member like any that has found a history conflict, for evidence from outside its group. */
+    public void reportHistoryConflict(String evidence) {
+        inbox.offer(now -> {
+            throw new HistoryConflict(evidence);
+        });
     }
 
     /**

@@ -92,7 +92,8 @@ final class GroupAddresses {
                         stored.learnersNext(),
                         stored.autoLeave(),
                         stored.leaderLease())
-                .with(stored.sessions());
+                .with(stored.sessions())
+                .withHistoryId(stored.historyId());
     }
 
     private void scheduleAttempt() {

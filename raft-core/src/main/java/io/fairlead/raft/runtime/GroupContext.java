@@ -25,6 +25,7 @@ record GroupContext<R>(
         ConfigurationFile configurationFile,
         NewestConfigurationStore newestConfiguration,
         RepairStateFile repairStateFile,
+        HistoryFiles historyFiles,
         StateMachine<R> stateMachine,
         Sessions sessions,
         GroupWorkers workers,

@@ -2,6 +2,7 @@ package io.fairlead.raft.runtime;
 
 import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.raft.RaftException.Effect;
+import io.fairlead.raft.core.HistoryConflict;
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.ForwardProposals;
 import io.fairlead.raft.message.HeartbeatReply;
@@ -95,7 +96,7 @@ final class GroupLoop<R> {
             int messages = 0;
             for (; i < inputs.size() && !halted; i++) {
                 Object input = inputs.get(i);
-                if (input instanceof RaftMessage) {
+                if (input instanceof Inbox.Received) {
                     messages++;
                 }
                 dispatchInput(input, now);
@@ -106,6 +107,10 @@ final class GroupLoop<R> {
             if (!halted) {
                 finishStep(now);
             }
+        } catch (HistoryConflict conflict) {
+            GroupStoppedException stop = recordConflict(String.valueOf(conflict.getMessage()));
+            inbox.stopGroup(stop);
+            halt(stop);
         } catch (GroupStoppedException e) {
             inbox.stopGroup(e);
             halt(e);
@@ -116,6 +121,13 @@ final class GroupLoop<R> {
         for (; halted && i < inputs.size(); i++) {
             rejectAfterHalt(inputs.get(i));
         }
+    }
+
+    /** Without a log, the other history is that of the state machine, and removing its files must be enough. */
+    private GroupStoppedException recordConflict(String evidence) {
+        return server.lastIndex() == 0 && server.appliedIndex() > 0
+                ? context.historyFiles().foreignStateException(evidence)
+                : context.historyFiles().recordConflict(evidence);
     }
 
     /** Reports to the core how late the timer is. A long delay indicates a process pause. */
@@ -131,13 +143,9 @@ final class GroupLoop<R> {
     private void dispatchInput(Object input, long now) {
         if (input instanceof Proposal<?> proposal) {
             pendingRequests.addToBatch(proposal);
-        } else if (input instanceof ForwardProposals forwarded && server.isLeader()) {
-            pendingRequests.addToBatch(forwarded);
-        } else if (input instanceof RaftMessage message) {
-            if (!adminRequests.tryHandleMessage(message, now)
-                    && !leaderRequests.tryHandleMessage(message, server.isLeader(), now)) {
-                recordRoundTrip(message, now);
-                server.onMessage(message, now);
+        } else if (input instanceof Inbox.Received received) {
+            if (server.admits(received.historyTag(), received.message(), now)) {
+                dispatchMessage(received.message(), now);
             }
         } else if (input instanceof LoopTask task) {
             task.run(now);
@@ -147,6 +155,16 @@ final class GroupLoop<R> {
             request.task().run(now);
         } else if (input instanceof Inbox.Stop stop) {
             halt(stop.cause());
+        }
+    }
+
+    private void dispatchMessage(RaftMessage message, long now) {
+        if (message instanceof ForwardProposals forwarded && server.isLeader()) {
+            pendingRequests.addToBatch(forwarded);
+        } else if (!adminRequests.tryHandleMessage(message, now)
+                && !leaderRequests.tryHandleMessage(message, server.isLeader(), now)) {
+            recordRoundTrip(message, now);
+            server.onMessage(message, now);
         }
     }
 

@@ -30,7 +30,7 @@ final class HeartbeatBundler {
     /** A queued group message or node heartbeat. */
     private sealed interface Item {}
 
-    private record Message(long groupId, RaftMessage message) implements Item {}
+    private record Message(long groupId, long historyTag, RaftMessage message) implements Item {}
 
     private record NodeHeartbeatItem(long to, long processRun, long sequence) implements Item {}
 
@@ -62,9 +62,9 @@ final class HeartbeatBundler {
     }
 
     /** Sends a heartbeat or heartbeat response, in a bundle if possible. It must pass {@link HeartbeatBundle#takes}. */
-    void sendOrQueueHeartbeat(long groupId, RaftMessage message) {
+    void sendOrQueueHeartbeat(long groupId, long historyTag, RaftMessage message) {
         if (hasSeveralGroups.getAsBoolean()) {
-            stage.offer(new Message(groupId, message));
+            stage.offer(new Message(groupId, historyTag, message));
         } else {
             transport.send(groupId, message);
         }
@@ -82,7 +82,7 @@ final class HeartbeatBundler {
             if (item instanceof Message m) {
                 bundles.computeIfAbsent(m.message().to(), to -> new Bundle())
                         .parts
-                        .add(new Part(m.groupId(), m.message()));
+                        .add(new Part(m.groupId(), m.message(), m.historyTag()));
             } else if (item instanceof NodeHeartbeatItem heartbeat) {
                 Bundle bundle = bundles.computeIfAbsent(heartbeat.to(), to -> new Bundle());
                 bundle.processRun = heartbeat.processRun();

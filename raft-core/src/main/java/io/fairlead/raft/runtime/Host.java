@@ -2,6 +2,7 @@ package io.fairlead.raft.runtime;
 
 import io.fairlead.raft.Membership;
 import io.fairlead.raft.RaftConfig;
+import io.fairlead.raft.core.HistoryTag;
 import io.fairlead.raft.core.SplitMix;
 import io.fairlead.raft.message.AppendEntries;
 import io.fairlead.raft.message.AppendEntriesReply;
@@ -240,6 +241,8 @@ public final class Host implements Transport.Receiver {
         Configuration configuration =
                 Memberships.toConfiguration(initial, Configuration.empty()).with(sessions);
         storedGroups.prepareToOpen(groupId, configuration);
+        HistoryFiles historyFiles = new HistoryFiles(disk, directory, groupId, context.memberId());
+        historyFiles.requireNoConflict();
         Stores.LogSettings settings = new Stores.LogSettings(
                 context.config().segmentBytes(),
                 0, // The applier reads the entries that it replays, one batch at a time.
@@ -267,6 +270,7 @@ public final class Host implements Transport.Receiver {
                     ConfigurationFile.forLogStart(disk, directory, sessions),
                     NewestConfigurationStore.open(disk, directory),
                     new RepairStateFile(disk, directory),
+                    historyFiles,
                     stateMachine,
                     sessions,
                     new GroupWorkers(
@@ -321,12 +325,23 @@ public final class Host implements Transport.Receiver {
     }
 
     @Override
+    public long historyTag(long groupId) {
+        Group<?> group = groups.get(groupId);
+        return group == null ? HistoryTag.ABSENT : group.historyTag();
+    }
+
+    @Override
     public void onMessage(long groupId, RaftMessage message) {
+        onMessage(groupId, HistoryTag.ABSENT, message);
+    }
+
+    @Override
+    public void onMessage(long groupId, long historyTag, RaftMessage message) {
         if (message instanceof HeartbeatBundle bundle) {
             if (bundle.life() != 0 && nodeHeartbeat != null) {
                 nodeHeartbeat.onHeartbeat(bundle.from(), bundle.life(), bundle.beat());
             }
-            bundle.parts().forEach(part -> onMessage(part.groupId(), part.message()));
+            bundle.parts().forEach(part -> onMessage(part.groupId(), part.historyTag(), part.message()));
             return;
         }
         if (message instanceof AppendEntriesReply reply) {
@@ -336,7 +351,7 @@ public final class Host implements Transport.Receiver {
         if (group == null
                 || lacksMemoryFor(message)
                 || message.to() != context.memberId()
-                || !group.tryAcceptMessage(message)) {
+                || !group.tryAcceptMessage(historyTag, message)) {
             droppedMessages.increment();
             log.trace("message dropped: member={} group={} message={}", context.memberId(), groupId, message);
         }

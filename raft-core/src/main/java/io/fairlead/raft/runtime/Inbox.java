@@ -41,6 +41,9 @@ final class Inbox implements FailureHandler {
     /** An input that stops the group, for example after a failure or the removal of this member. */
     record Stop(Throwable cause) {}
 
+    /** An incoming message, with the history tag of its sender. */
+    record Received(long historyTag, RaftMessage message) {}
+
     /**
      * Creates the input queue of a group.
      *
@@ -53,12 +56,12 @@ final class Inbox implements FailureHandler {
     }
 
     /** Queues an incoming message. Returns false if the queue is full and the message was dropped. */
-    boolean tryQueueMessage(RaftMessage message) {
+    boolean tryQueueMessage(long historyTag, RaftMessage message) {
         if (queuedMessages.incrementAndGet() > MAX_QUEUED_MESSAGES) {
             queuedMessages.decrementAndGet();
             return false;
         }
-        stage.offer(message);
+        stage.offer(new Received(historyTag, message));
         return true;
     }
 

@@ -95,8 +95,8 @@ final class JoinHandler {
                     State.FINISHED,
                     Refusal.REMOVED,
                     "member " + joiner.id()
-                            + " was removed from the group; to join again, delete its data with RaftNode.deleteGroup,"
-                            + " or use a new member ID and an empty data directory");
+                            + " was removed from the group; to join again, delete its data with RaftNode.deleteGroup"
+                            + " and the files of its state machine, or use a new member ID and an empty data directory");
         }
         if (known != null && known.address().equals(joiner.address()) && !hasOtherDisk(known, joiner.incarnation())) {
             return admitted(joiner.id());

@@ -51,7 +51,7 @@ final class LogWriter {
     /** The size of the queued entries that were received from a leader. */
     private final AtomicLong receivedBytes = new AtomicLong();
 
-    /** Holds {@link PersistBatch}es and {@link SpaceTask}s. */
+    /** Holds {@link PersistBatch}es, {@link FileUpdate}s and {@link SpaceTask}s. */
     private final Stage<Object> stage;
 
     private final InlineSyncPolicy inlineSync;
@@ -67,6 +67,11 @@ final class LogWriter {
     private enum SpaceTask {
         SCHEDULE_TRIM,
         TRIM
+    }
+
+    /** A durable change of a file that must precede all later batches. */
+    interface FileUpdate {
+        void write() throws IOException;
     }
 
     /** Updates the metadata files that accompany the log. Each change is durable when its method returns. */
@@ -150,6 +155,19 @@ final class LogWriter {
         }
     }
 
+    /** Queues a change of a file, which is durable before any later batch is written. */
+    void queueFileUpdate(FileUpdate update) {
+        stage.offer(update);
+    }
+
+    /** Queues the marker of a repair that begins now. Only the end of that repair deletes it. */
+    void queueRepairMarker(FileUpdate marker) {
+        queueFileUpdate(() -> {
+            mustClearRepairMarkers = false;
+            marker.write();
+        });
+    }
+
     /** Closes the log after any write in progress, and then calls {@code done} with the error, or with null. */
     void close(CompletionCallback done) {
         // Go through the loop first, so that a write that is scheduled there finishes before the log closes. Batches
@@ -197,6 +215,8 @@ final class LogWriter {
             Object task = tasks.get(i);
             if (task instanceof PersistBatch batch) {
                 queuedBatches.add(batch);
+            } else if (task instanceof FileUpdate update) {
+                update.write();
             } else if (task == SpaceTask.TRIM) {
                 space.trim();
             } else {

@@ -1,6 +1,8 @@
 package io.fairlead.raft.runtime;
 
+import io.fairlead.raft.core.HistoryTag;
 import io.fairlead.raft.core.RestoredState.ConfigurationAt;
+import io.fairlead.raft.core.SplitMix;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
@@ -180,12 +182,18 @@ public final class OfflineGroups {
             }
             if (!endsWithForcedConfiguration(found, member.clusterId())) {
                 StoredState stored = StoredState.load(disk, directory, found, snapshots);
-                entries.append(buildSingleVoterLogWrite(stored, member));
+                entries.append(buildSingleVoterLogWrite(stored, member, newHistoryId(member, groupId)));
                 entries.sync();
             }
         }
+        new HistoryFiles(disk, directory, groupId, member.memberId()).startNewHistory(newHistoryId(member, groupId));
         // Leave repair mode: any lost votes or acknowledgments were given to members that are now removed.
         new RepairStateFile(disk, directory).delete();
+    }
+
+    /** The new incarnation is random, and a recovery that is repeated after a crash has the same. */
+    private static long newHistoryId(MemberFile member, long groupId) {
+        return HistoryTag.newHistoryId(new SplitMix(member.incarnation() ^ member.clusterId() ^ groupId).nextId());
     }
 
     private static boolean endsWithForcedConfiguration(Recovered found, long clusterId) {
@@ -198,7 +206,7 @@ public final class OfflineGroups {
      * Returns a log write that starts a new term and makes this member the only voter. The configuration takes effect
      * as soon as it is in the log (§6).
      */
-    private static LogStore.Write buildSingleVoterLogWrite(StoredState stored, MemberFile member) {
+    private static LogStore.Write buildSingleVoterLogWrite(StoredState stored, MemberFile member, long historyId) {
         long term = Math.max(stored.hardState.term(), stored.last.term()) + 1;
         Configuration before = stored.configuration;
         Member self = before.member(member.memberId()).orElseGet(() -> Member.of(member.memberId(), ""));
@@ -207,7 +215,7 @@ public final class OfflineGroups {
         SortedSet<Long> ids = new TreeSet<>(List.of(self.id()));
         SortedSet<Long> none = new TreeSet<>();
         Configuration configuration = new Configuration(
-                List.of(soleVoter), ids, none, none, none, false, before.leaderLease(), before.sessions());
+                List.of(soleVoter), ids, none, none, none, false, before.leaderLease(), before.sessions(), historyId);
         // The entry's source is the new cluster ID, so that a recovery that is repeated after a crash recognizes it.
         Entry entry = Entry.proposal(
                         EntryKind.CONFIGURATION, member.clusterId(), 1, ByteBuffer.wrap(configuration.encode()))

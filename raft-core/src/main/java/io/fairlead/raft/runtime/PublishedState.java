@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * steps.
  */
 final class PublishedState {
+    private volatile long historyTag;
+
     private final AtomicReference<RaftStatus> status;
     private final AtomicReference<Configuration> configuration;
     private final AtomicLong appliedIndex;
@@ -38,6 +40,7 @@ final class PublishedState {
 
     /** Publishes the core's status if it has changed. Called by the loop after each step. */
     void publish(RaftServer server) {
+        publishHistoryTag(server.historyTag());
         RaftStatus last = status.getPlain();
         String name = server.role();
         if (!name.equals(roleName)) {
@@ -159,5 +162,16 @@ final class PublishedState {
                 last.role() == Role.STOPPED ? stopCause : null,
                 failures.count(),
                 failures.last());
+    }
+
+    /** Publishes the tag for outgoing messages. Call it before a message is sent that depends on it. */
+    void publishHistoryTag(long tag) {
+        if (historyTag != tag) {
+            historyTag = tag;
+        }
+    }
+
+    long historyTag() {
+        return historyTag;
     }
 }

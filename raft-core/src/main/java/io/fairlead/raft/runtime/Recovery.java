@@ -2,6 +2,7 @@ package io.fairlead.raft.runtime;
 
 import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.raft.InvalidConfigException;
+import io.fairlead.raft.core.HistoryTag;
 import io.fairlead.raft.core.RestoredState;
 import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.core.UnknownMemberMessage;
@@ -47,7 +48,7 @@ record Recovery(
      *
      * @param initial the configuration for bootstrapping a new group; ignored if this member has already joined
      * @throws IOException if the disk fails
-     * @throws GroupStoppedException if the group's only voter has lost data
+     * @throws GroupStoppedException if the group's only voter has lost data, or the state is from another history
      * @throws InvalidConfigException if this member is not among the initial members
      */
     static Recovery recover(GroupContext<?> context, Configuration initial) throws IOException {
@@ -57,14 +58,24 @@ record Recovery(
         RecoveredSnapshot found = RecoveredSnapshot.find(context.snapshots(), context.log(), recovered, durableIndex);
         @Nullable SnapshotMeta snapshot = found.meta();
         Optional<ConfigurationAt> written = context.configurationFile().read();
-        boolean empty = recovered.damage() == null
-                && recovered.last().index() == 0
-                && recovered.hardState().equals(HardState.INITIAL);
-        boolean fresh = empty && written.isEmpty() && snapshot == null;
-        boolean bootstraps = fresh
-                || (empty
-                        && hasNeverBootstrapped(context, snapshot)
-                        && !initial.members().isEmpty());
+        StartDecision.DiskState disk = new StartDecision.DiskState(
+                recovered.hardState(),
+                recovered.last(),
+                recovered.damage() != null,
+                snapshot,
+                written.isPresent(),
+                context.repairStateFile().read().orElse(null),
+                context.historyFiles().readHistoryId(),
+                durableIndex,
+                durableIndex == 0 ? 0 : context.stateMachine().historyId());
+        StartDecision decision = StartDecision.of(self, !initial.members().isEmpty(), disk);
+        if (decision == StartDecision.REFUSE_STATE) {
+            throw context.historyFiles()
+                    .foreignStateException("its state machine has applied entries up to " + durableIndex
+                            + ", but it has no Raft files that show which cluster they are from");
+        }
+        boolean fresh = disk.isFresh();
+        boolean bootstraps = decision == StartDecision.BOOTSTRAP;
         if (bootstraps && !initial.members().isEmpty() && initial.member(self).isEmpty()) {
             throw new InvalidConfigException(List.of(UnknownMemberMessage.format(self, initial.members())
                     + ", or use an empty membership to join a group whose leader adds this member"));
@@ -76,6 +87,10 @@ record Recovery(
             requireMatchingSessionMode(context, base);
             requireMatchingSessionMode(context, newest);
         }
+        if (decision == StartDecision.RESUME) {
+            StateRecovery.requireSameHistory(
+                    context, disk, configurationHistory(newerConfiguration(base, snapshot), recovered));
+        }
         DataLossDetector lossDetector = new DataLossDetector(
                 context, context.newestConfiguration().pickNewer(newest).configuration());
         if (bootstraps) {
@@ -84,8 +99,10 @@ record Recovery(
                 context.configurationFile().write(base);
             }
             lossDetector.recordEmptyDisk();
+        } else if (decision == StartDecision.START_FROM_SEED) {
+            lossDetector.recordSeed();
         } else {
-            lossDetector.startRepairIfLogLost(empty);
+            lossDetector.startRepairIfLogLost(disk.isLogEmpty());
         }
         if (written.isEmpty() || base.configuration().sessions() == Sessions.UNKNOWN) {
             context.configurationFile().write(base);
@@ -94,15 +111,32 @@ record Recovery(
             // The member may have crashed after syncing the log but before updating this file.
             context.newestConfiguration().storeIfNewer(newest);
         }
-        long applied = restoreStateMachine(context, found, durableIndex);
+        long applied;
+        if (decision == StartDecision.START_FROM_SEED
+                && snapshot != null
+                && context.snapshots().hasContents(snapshot)) {
+            snapshot = StateRecovery.restoreSeed(context, snapshot);
+            found = new RecoveredSnapshot(snapshot, false);
+            applied = snapshot.lastIncluded().index();
+        } else {
+            applied = StateRecovery.restore(context, found, durableIndex);
+        }
         Recovered log = reconcileLog(context.log(), recovered, snapshot, applied, lossDetector);
         Standing standing = lossDetector.repairState();
         EntryId appliedId = new EntryId(termAt(applied, log), applied);
         EntryId replayedFrom = standing.hasLost() ? log.beforeFirst() : appliedId;
         List<ConfigurationAt> configurations = configurationHistory(newerConfiguration(base, snapshot), log);
+        ConfigurationAt appliedConfiguration = configurationAt(replayedFrom.index(), configurations);
+        long appliedHistoryId = appliedConfiguration.configuration().historyId();
+        if (!standing.hasLost() && appliedHistoryId != 0 && appliedHistoryId != disk.stateHistoryId()) {
+            context.stateMachine().setHistoryId(appliedHistoryId);
+        }
+        // State that is ahead of all Raft files may be kept only if the leader has its history.
+        long historyId =
+                disk.historyId() == 0 && applied > log.last().index() ? disk.stateHistoryId() : disk.historyId();
         LOG.info(
                 "Raft log recovered: group={} member={} first={} last={} term={} applied={} snapshot={} fresh={}"
-                        + " standing={}",
+                        + " standing={} history={}",
                 context.groupId(),
                 context.host().memberId(),
                 log.beforeFirst().index() + 1,
@@ -111,7 +145,8 @@ record Recovery(
                 applied,
                 snapshot == null ? 0 : snapshot.lastIncluded().index(),
                 fresh,
-                standing);
+                standing,
+                Long.toHexString(historyId));
         return new Recovery(
                 new RestoredState(
                         log.hardState(),
@@ -123,10 +158,14 @@ record Recovery(
                         applied,
                         standing,
                         fresh,
-                        lostEntriesUpperBound(recovered.damage(), log.hardState())),
+                        lostEntriesUpperBound(recovered.damage(), log.hardState()),
+                        new RestoredState.History(
+                                historyId,
+                                disk.historyId() != 0,
+                                HistoryTag.newHistoryId(context.random().nextId()))),
                 appliedId,
                 replayedFrom,
-                configurationAt(replayedFrom.index(), configurations),
+                appliedConfiguration,
                 written.map(at -> at.id().index()).orElse(0L),
                 found);
     }
@@ -230,19 +269,6 @@ record Recovery(
     }
 
     /**
-     * Returns whether a member with an empty log has never completed a bootstrap. Such a member has acknowledged
-     * nothing, so it may restart with different initial members, for example to replace one that never started.
-     */
-    private static boolean hasNeverBootstrapped(GroupContext<?> context, @Nullable SnapshotMeta snapshot)
-            throws IOException {
-        return snapshot == null
-                && context.repairStateFile()
-                        .read()
-                        .filter(Standing.UNPROVEN::equals)
-                        .isPresent();
-    }
-
-    /**
      * Returns an upper bound on the last entry that corruption may have destroyed, or null if there is no corruption or
      * no known bound. No lost entry can have a term above the member's current term.
      */
@@ -269,34 +295,6 @@ record Recovery(
                         new EntryId(snapshot.lastIncluded().term(), snapshot.configurationIndex()),
                         snapshot.configuration())
                 : base;
-    }
-
-    /**
-     * Restores the snapshot if the state machine is behind it, for example after an interrupted installation. Returns
-     * the applied index.
-     */
-    private static long restoreStateMachine(GroupContext<?> context, RecoveredSnapshot found, long durableIndex)
-            throws IOException {
-        SnapshotMeta snapshot = found.meta();
-        if (snapshot == null) {
-            return durableIndex;
-        }
-        if (found.isRedundant()) {
-            return Math.max(durableIndex, snapshot.lastIncluded().index());
-        }
-        try {
-            context.stateSnapshots().restore(snapshot);
-        } catch (IOException e) {
-            throw new IOException(
-                    "cannot restore the snapshot at index "
-                            + snapshot.lastIncluded().index() + ": " + e
-                            + (context.stateSnapshots().usesFiles()
-                                    ? ""
-                                    : "; check that restore() reads what writeTo() wrote, and that writeTo() closes the streams that it wraps")
-                            + ". If the snapshot is unusable, replace this member",
-                    e);
-        }
-        return snapshot.lastIncluded().index();
     }
 
     /** Returns whether the log contains this entry, or has been compacted beyond its index. */

@@ -142,6 +142,8 @@ final class StateSnapshots {
             }
         }
         lastCommandIndex = SnapshotIds.lastCommandIndex(snapshot);
+        // A seed may contain the ID of the group that it was taken from.
+        stateMachine.setHistoryId(snapshot.configuration().historyId());
     }
 
     private SnapshotFiles prepareDirectory(String name) throws IOException {

@@ -129,6 +129,29 @@ public interface Transport extends AutoCloseable {
         void onMessage(long groupId, RaftMessage message);
 
         /**
+         * Called instead of {@link #onMessage(long, RaftMessage)} by a transport that carries history tags. A receiver
+         * that wraps another must forward this method and {@link #historyTag}.
+         *
+         * @param groupId the group ID
+         * @param historyTag the sender's {@link #historyTag}, or 0 if it has sent none
+         * @param message the message
+         */
+        default void onMessage(long groupId, long historyTag, RaftMessage message) {
+            onMessage(groupId, message);
+        }
+
+        /**
+         * {@return the number that states which history this member's messages belong to, or 0 if there is none} A
+         * transport calls it during {@link Transport#send}, on that thread, and delivers the result with the message.
+         * Otherwise the members cannot tell a second group that was created with the same IDs from their own.
+         *
+         * @param groupId the group ID of the message
+         */
+        default long historyTag(long groupId) {
+            return 0;
+        }
+
+        /**
          * Called when the connection to a member broke or could not be established. Earlier messages may be lost.
          *
          * @param memberId the ID of the unreachable member

@@ -1,7 +1,6 @@
 package io.fairlead.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fairlead.raft.message.AppendEntries;
 import io.fairlead.raft.message.AppendEntriesReply;
@@ -10,6 +9,7 @@ import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.Heartbeat;
 import io.fairlead.raft.message.HeartbeatReply;
 import io.fairlead.raft.message.Refusal;
+import io.fairlead.raft.message.Standing;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -116,10 +116,29 @@ class CommitmentScenariosTest {
 
     /** A heartbeat that commits beyond the end of the log means that the member has lost acknowledged entries. */
     @Test
-    void heartbeat_with_a_commit_index_beyond_the_log_stops_the_member() {
+    void heartbeat_with_a_commit_index_beyond_the_log_starts_a_repair() {
         ScriptedCluster cluster = ScriptedCluster.of("1 term=1: 1\n2:\n3:");
-        assertThatThrownBy(() -> cluster.raftServer(1).onMessage(new Heartbeat(2, 1, 1, 5, 0, 1), cluster.now()))
-                .hasMessageContaining("acknowledged entries were lost");
+        cluster.raftServer(1).onMessage(new Heartbeat(2, 1, 1, 5, 0, 1), cluster.now());
+        assertThat(cluster.raftServer(1).repairState()).isEqualTo(Standing.IN_DOUBT);
+    }
+
+    @Test
+    void heartbeat_that_relies_on_a_forgotten_term_starts_a_repair_and_commits_nothing() {
+        ScriptedCluster cluster = ScriptedCluster.of("1 term=1: 1 1 1\n2:\n3:");
+        cluster.raftServer(1).onMessage(new Heartbeat(2, 1, 2, 2, 0, 1), cluster.now());
+        assertThat(cluster.raftServer(1).repairState()).isEqualTo(Standing.IN_DOUBT);
+        assertThat(cluster.raftServer(1).commitIndex()).isZero();
+    }
+
+    @Test
+    void outdated_entries_in_the_place_of_acknowledged_ones_are_not_committed_and_start_a_repair() {
+        ScriptedCluster cluster = ScriptedCluster.of("1 term=2: 1 1 1\n2:\n3:");
+        RaftServer follower = cluster.raftServer(1);
+        follower.onMessage(new Heartbeat(2, 1, 2, 3, 0, 1), cluster.now());
+        assertThat(follower.commitIndex()).isZero();
+
+        follower.onMessage(new AppendEntries(2, 1, 2, new EntryId(2, 3), 3, 0, 2, List.of()), cluster.now());
+        assertThat(follower.repairState()).isEqualTo(Standing.IN_DOUBT);
     }
 
     @Test

@@ -67,8 +67,15 @@ class LogMatchingScenariosTest {
     @Test
     void committed_entries_are_never_replaced() {
         ScriptedCluster cluster = ScriptedCluster.of("1 term=3: 1 2 |\n2:\n3:");
-        AppendEntriesReply reply = deliverAppend(cluster, appendRequest(3, new EntryId(1, 1), 0, 3));
-        assertThat(reply.success()).as("what is committed is known to match").isTrue();
+        cluster.clearSentMessages()
+                .deliver(appendRequest(3, new EntryId(1, 1), 0, 3))
+                .runUntilIdle();
+        assertThat(cluster.sentMessages(AppendEntriesReply.class))
+                .as("a deposed leader gets no acknowledgment")
+                .isEmpty();
+        assertThatThrownBy(() ->
+                        cluster.raftServer(1).onMessage(appendRequest(3, new EntryId(1, 1), 2, 3), cluster.now()))
+                .isInstanceOf(HistoryConflict.class);
         assertThat(cluster.formatLog(1)).isEqualTo("1 2 |");
         assertThatThrownBy(() -> cluster.raftServer(1).log.truncateFrom(2)).isInstanceOf(InvariantViolation.class);
     }
@@ -101,15 +108,29 @@ class LogMatchingScenariosTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, 1, ok", "2, 2, ok", "3, 1, no", "3, 2, ok", "4, 1, no", "4, 2, ok", "5, 2, no"})
+    @CsvSource({
+        "2, 1, ok",
+        "2, 2, ok",
+        "2, 3, dropped",
+        "3, 1, dropped",
+        "3, 2, ok",
+        "4, 1, dropped",
+        "4, 2, ok",
+        "5, 2, no"
+    })
     void append_consistency_check_works_at_the_snapshot_boundary(long prevIndex, long prevTerm, String expected) {
         ScriptedCluster cluster = ScriptedCluster.of("1 term=2: 1 1 2 2 |\n2:\n3:");
         cluster.runUntilIdle();
         cluster.member(1).snapshotAndCompactLog(3);
         assertThat(cluster.formatLog(1)).isEqualTo("..3 2 |");
-        boolean belowCommit = prevIndex < 4;
-        AppendEntriesReply reply = deliverAppend(cluster, appendRequest(2, new EntryId(prevTerm, prevIndex), 0));
-        assertThat(reply.success() ? "ok" : "no").isEqualTo(belowCommit ? "ok" : expected);
+        cluster.clearSentMessages()
+                .deliver(appendRequest(2, new EntryId(prevTerm, prevIndex), 0))
+                .runUntilIdle();
+        assertThat(cluster.sentMessages(AppendEntriesReply.class).stream()
+                        .map(reply -> reply.success() ? "ok" : "no")
+                        .findFirst()
+                        .orElse("dropped"))
+                .isEqualTo(expected);
         assertThat(cluster.formatLog(1)).isEqualTo("..3 2 |");
     }
 

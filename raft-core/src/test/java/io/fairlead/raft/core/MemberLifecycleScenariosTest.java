@@ -188,7 +188,7 @@ class MemberLifecycleScenariosTest {
         SnapshotMeta wrong =
                 new SnapshotMeta(1, new EntryId(1, 2), cluster.raftServer(1).configuration(), 0, 0, 0);
         assertThatThrownBy(() -> cluster.raftServer(1).onMessage(new InstallSnapshot(2, 1, 2, wrong), cluster.now()))
-                .hasMessageContaining("contradicts the committed entry");
+                .isInstanceOf(HistoryConflict.class);
     }
 
     @Test

@@ -25,10 +25,10 @@ class HeartbeatBundlerTest {
 
     @Test
     void group_and_node_heartbeats_share_one_frame_per_destination() {
-        bundler.sendOrQueueHeartbeat(10, newHeartbeat(2));
-        bundler.sendOrQueueHeartbeat(11, newHeartbeat(3));
-        bundler.sendOrQueueHeartbeat(12, newHeartbeat(2));
-        bundler.sendOrQueueHeartbeat(13, new HeartbeatReply(1, 2, 5, 0, 7, 0));
+        bundler.sendOrQueueHeartbeat(10, 0, newHeartbeat(2));
+        bundler.sendOrQueueHeartbeat(11, 0, newHeartbeat(3));
+        bundler.sendOrQueueHeartbeat(12, 0, newHeartbeat(2));
+        bundler.sendOrQueueHeartbeat(13, 0, new HeartbeatReply(1, 2, 5, 0, 7, 0));
         bundler.offerNodeHeartbeat(2, 99, 4);
         runQueuedTasks();
 
@@ -50,7 +50,7 @@ class HeartbeatBundlerTest {
     @Test
     void node_with_one_group_sends_heartbeats_without_bundling() {
         hasSeveralGroups = false;
-        bundler.sendOrQueueHeartbeat(10, newHeartbeat(2));
+        bundler.sendOrQueueHeartbeat(10, 0, newHeartbeat(2));
 
         assertThat(sent).containsExactly(newHeartbeat(2));
         assertThat(tasks).isEmpty();
@@ -59,7 +59,7 @@ class HeartbeatBundlerTest {
     @Test
     void heartbeats_beyond_the_frame_limit_are_split_into_several_frames() {
         for (int i = 0; i < HeartbeatBundle.MAX_PARTS; i++) {
-            bundler.sendOrQueueHeartbeat(i, newHeartbeat(2));
+            bundler.sendOrQueueHeartbeat(i, 0, newHeartbeat(2));
         }
         bundler.offerNodeHeartbeat(2, 99, 4);
         tasks.removeFirst().run();

@@ -39,13 +39,13 @@ class InboxTest {
     @Test
     void messages_are_dropped_when_the_inbox_is_full() {
         int accepted = 0;
-        while (inbox.tryQueueMessage(MESSAGE)) {
+        while (inbox.tryQueueMessage(0, MESSAGE)) {
             accepted++;
         }
         assertThat(accepted).isEqualTo(16_384);
         inbox.onMessagesProcessed(1);
-        assertThat(inbox.tryQueueMessage(MESSAGE)).isTrue();
-        assertThat(inbox.tryQueueMessage(MESSAGE)).isFalse();
+        assertThat(inbox.tryQueueMessage(0, MESSAGE)).isTrue();
+        assertThat(inbox.tryQueueMessage(0, MESSAGE)).isFalse();
     }
 
     @Test
@@ -55,7 +55,7 @@ class InboxTest {
         inbox.queueAppliedReport(REPORT);
         worker.advanceTime(1);
         assertThat(steps).isEmpty();
-        inbox.tryQueueMessage(MESSAGE);
+        inbox.tryQueueMessage(0, MESSAGE);
         worker.advanceTime(1);
         assertThat(steps).containsExactly(3);
 
@@ -87,7 +87,7 @@ class InboxTest {
         worker.advanceTime(1);
         assertThat(steps).isEmpty();
 
-        inbox.tryQueueMessage(MESSAGE);
+        inbox.tryQueueMessage(0, MESSAGE);
         worker.advanceTime(1);
         assertThat(steps).containsExactly(3);
     }

@@ -90,7 +90,11 @@ final class MemoryNetwork {
             }
             Receiver remoteReceiver = target.receiver;
             if (remoteReceiver != null) {
-                remoteReceiver.onMessage(groupId, copyForDelivery(message));
+                // A test may deliver a message through another transport than its sender's.
+                MemoryTransport source = ports.get(message.from());
+                Receiver sender = source == null ? null : source.receiver;
+                remoteReceiver.onMessage(
+                        groupId, sender == null ? 0 : sender.historyTag(groupId), copyForDelivery(message));
             }
         }
 

@@ -10,7 +10,6 @@ import io.fairlead.raft.message.Member;
 import io.fairlead.raft.message.SnapshotMeta;
 import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.spi.SnapshotStore;
-import io.fairlead.raft.spi.Worker;
 import io.fairlead.raft.storage.NioDisk;
 import io.fairlead.raft.storage.SnapshotDirectory;
 import java.io.IOException;
@@ -317,7 +316,7 @@ class StateOnDiskTest {
                     .config(cluster.config)
                     .dataDirectory(home)
                     .transport(cluster.newTransport(id))
-                    .workers(name -> new SteppedWorker())
+                    .workers(name -> new SteppedWorker(cluster.time))
                     .loops(1)
                     .clock(cluster.time)
                     .randomness(random::nextLong)
@@ -359,38 +358,6 @@ class StateOnDiskTest {
                         .filter(file -> home.relativize(file).toString().matches(".*(snapshot|staging).*(?<!\\.meta)"))
                         .toList();
             }
-        }
-    }
-
-    /** A worker in the cluster's virtual time that can be closed without the others. */
-    private final class SteppedWorker implements Worker {
-        private boolean running;
-        private boolean closed;
-
-        @Override
-        public void execute(Runnable task) {
-            schedule(0, task);
-        }
-
-        @Override
-        public Timer schedule(long delayNanos, Runnable task) {
-            return cluster.time.schedule(delayNanos, () -> {
-                if (!closed) {
-                    running = true;
-                    task.run();
-                    running = false;
-                }
-            });
-        }
-
-        @Override
-        public boolean isCurrent() {
-            return running;
-        }
-
-        @Override
-        public void close() {
-            closed = true;
         }
     }
 }

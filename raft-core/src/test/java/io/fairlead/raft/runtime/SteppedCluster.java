@@ -43,7 +43,7 @@ final class SteppedCluster {
     /** The requests of all calls, in order. */
     final List<byte[]> calls = new ArrayList<>();
 
-    private final MemoryNetwork network = new MemoryNetwork();
+    final MemoryNetwork network = new MemoryNetwork();
     private final Transport wire = network.newTransport(0);
     private final Map<Long, SteppedNode> nodes = new TreeMap<>();
     private Predicate<RaftMessage> holds = message -> false;

@@ -95,7 +95,7 @@ final class InboundConnection {
         if (message == null) {
             context.counters().recordDrop(DropCause.UNKNOWN_MESSAGE);
         } else {
-            context.receiver().onMessage(messages.lastDecodedGroupId(), message);
+            context.receiver().onMessage(messages.lastDecodedGroupId(), messages.lastDecodedHistoryTag(), message);
         }
     }
 

@@ -190,7 +190,7 @@ final class Link implements OutboundConnection.Owner {
         while (next != null && (batch.readableBytes() == 0 || batch.readableBytes() + next.size <= BATCH_BYTES)) {
             queued.remove();
             released += next.size;
-            if (encoder.encode(next.groupId, next.message, maxFrameBytes, batch)) {
+            if (encoder.encode(next.groupId, next.historyTag, next.message, maxFrameBytes, batch)) {
                 frames++;
             } else {
                 dropMessage(next, DropCause.TOO_LARGE);

@@ -1,5 +1,6 @@
 package io.fairlead.raft.netty;
 
+import io.fairlead.raft.message.HeartbeatBundle;
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.netty.codec.Hello;
 import io.fairlead.raft.spi.Transport;
@@ -228,20 +229,24 @@ public final class NettyTransport implements Transport {
     @Override
     public void send(long groupId, RaftMessage message) {
         assert message.from() == config.memberId() : message;
+        RunningState state = running;
         Peer peer = findPeer(message.to());
         if (peer == null && advertisedAddresses.containsKey(message.to())) {
             peer = connectToAdvertisedAddress(message.to());
         }
         if (peer == null) {
             counters.recordDrop(DropCause.UNKNOWN_PEER);
-            RunningState state = running;
             if (state != null) {
                 state.context.receiver().onNotSent(groupId, message);
             }
             return;
         }
         Link link = peer.linkForLane(Lane.of(message));
-        link.send(new OutboundMessage(link, groupId, message, OutboundMessage.estimateEncodedSize(message)));
+        long historyTag = state == null || message instanceof HeartbeatBundle
+                ? 0
+                : state.context.receiver().historyTag(groupId);
+        link.send(
+                new OutboundMessage(link, groupId, historyTag, message, OutboundMessage.estimateEncodedSize(message)));
     }
 
     @Override

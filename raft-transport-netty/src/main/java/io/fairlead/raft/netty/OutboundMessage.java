@@ -18,20 +18,22 @@ import org.jspecify.annotations.Nullable;
 /** An outbound message, which is also a linked-list node of the {@link SendQueue}. */
 final class OutboundMessage {
     /** An upper bound for the size of a message's fixed fields, including the frame header and the group ID. */
-    private static final int FIELDS_BYTES = 112;
+    private static final int FIELDS_BYTES = 122;
 
     private static final int BYTES_PER_MEMBER = 320;
-    private static final int BYTES_PER_PART = 72;
+    private static final int BYTES_PER_PART = 81;
 
     final Link link;
     final long groupId;
+    final long historyTag;
     final RaftMessage message;
     /** The estimated frame size, which is never much smaller than the actual size. */
     final int size;
 
     @Nullable OutboundMessage next;
 
-    OutboundMessage(Link link, long groupId, RaftMessage message, int size) {
+    OutboundMessage(Link link, long groupId, long historyTag, RaftMessage message, int size) {
+        this.historyTag = historyTag;
         this.link = link;
         this.groupId = groupId;
         this.message = message;

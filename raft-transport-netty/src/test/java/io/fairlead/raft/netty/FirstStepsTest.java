@@ -122,9 +122,9 @@ class FirstStepsTest {
 
         startJoiningMember(4);
         String address = addresses[3];
+        long version = leader.status().configurationIndex(); // Read it first, so that no change goes unnoticed.
         Membership present = Membership.of(leader.configuration());
-        CompletionStage<Configuration> grown = leader.changeMembership(
-                present.withVoter(4, address), leader.status().configurationIndex());
+        CompletionStage<Configuration> grown = leader.changeMembership(present.withVoter(4, address), version);
         present = Membership.of(awaitResult(grown));
 
         startJoiningMember(5);

@@ -34,7 +34,7 @@ class LinkTest {
         for (int i = 0; i < count; i++) {
             // Each message is larger than the last, so the backlog never appears to shrink.
             SnapshotChunk message = new SnapshotChunk(1, 2, 9, 0, ByteBuffer.allocate(bytes + i), 0);
-            link.send(new OutboundMessage(link, 1, message, OutboundMessage.estimateEncodedSize(message)));
+            link.send(new OutboundMessage(link, 1, 0, message, OutboundMessage.estimateEncodedSize(message)));
         }
         channel.runPendingTasks();
 

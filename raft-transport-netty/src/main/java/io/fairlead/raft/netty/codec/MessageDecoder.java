@@ -56,13 +56,14 @@ public final class MessageDecoder {
     private static final InstallSnapshotReply.Status[] STATUSES = InstallSnapshotReply.Status.values();
     private static final Schema SNAPSHOT_META = new Schema(FIXED64, VARINT, VARINT, BYTES, VARINT, VARINT, FIXED32);
     private static final Schema FRAME;
-    private static final Schema BUNDLE_PART = new Schema(VARINT, BYTES, BYTES);
+    private static final Schema BUNDLE_PART = new Schema(VARINT, BYTES, BYTES, FIXED64);
     private static final Schema[] SCHEMAS = new Schema[Wire.FRAME_FIELDS + 1];
 
     static {
         int[] frame = new int[Wire.FRAME_FIELDS];
         java.util.Arrays.fill(frame, BYTES);
         frame[Wire.GROUP - 1] = VARINT;
+        frame[Wire.HISTORY_TAG - 1] = FIXED64;
         FRAME = new Schema(frame);
         SCHEMAS[Wire.APPEND_ENTRIES] = new Schema(VARINT, VARINT, VARINT, VARINT, VARINT, FIXED64, VARINT, BYTES);
         SCHEMAS[Wire.APPEND_ENTRIES_REPLY] =
@@ -94,6 +95,7 @@ public final class MessageDecoder {
     private final FieldReader in = new FieldReader();
     private final PayloadDecoder payload = new PayloadDecoder();
     private long group;
+    private long historyTag;
 
     /** Creates a decoder for the frames that member {@code from} sends to member {@code to}. */
     public MessageDecoder(long from, long to) {
@@ -106,6 +108,11 @@ public final class MessageDecoder {
         return group;
     }
 
+    /** Returns the history tag of the most recently decoded message, or 0 if it had none. */
+    public long lastDecodedHistoryTag() {
+        return historyTag;
+    }
+
     /**
      * Decodes one frame.
      *
@@ -115,6 +122,7 @@ public final class MessageDecoder {
     public @Nullable RaftMessage decode(Frame frame) {
         int type = in.parseFields(frame.array(), frame.offset(), frame.endOffset(), FRAME);
         group = in.getLong(Wire.GROUP);
+        historyTag = in.getLong(Wire.HISTORY_TAG);
         if (type == 0) {
             payload.verifyChecksum(frame, 0);
             return null;
@@ -238,13 +246,14 @@ public final class MessageDecoder {
         for (int i = 0; i < ranges.length; i += 2) {
             int type = in.parseFields(array, ranges[i], ranges[i] + ranges[i + 1], BUNDLE_PART);
             long groupId = in.getLong(Wire.GROUP);
+            long partTag = in.getLong(Wire.PART_HISTORY_TAG);
             int messageType = type == Wire.PART_HEARTBEAT ? Wire.HEARTBEAT : Wire.HEARTBEAT_REPLY;
             if (type != 0) {
                 int start = in.fieldOffset(type);
                 in.parseFields(array, start, start + in.fieldLength(type), SCHEMAS[messageType]);
                 RaftMessage message = decodeMessage(messageType, frame);
                 if (message != null) {
-                    parts.add(new HeartbeatBundle.Part(groupId, message));
+                    parts.add(new HeartbeatBundle.Part(groupId, message, partTag));
                 }
             }
         }

@@ -50,19 +50,25 @@ public final class MessageEncoder {
     private int payloadLength;
     private boolean payloadHasOwnChecksum;
 
+    /** Appends one frame without a history tag to {@code out}. */
+    public boolean encode(long group, RaftMessage message, int maxFrameBytes, ByteBuf out) {
+        return encode(group, 0, message, maxFrameBytes, out);
+    }
+
     /**
      * Appends one frame to {@code out}.
      *
      * @param maxFrameBytes the largest body that the receiver accepts
      * @return false if the body is too large, in which case nothing is written
      */
-    public boolean encode(long group, RaftMessage message, int maxFrameBytes, ByteBuf out) {
+    public boolean encode(long group, long historyTag, RaftMessage message, int maxFrameBytes, ByteBuf out) {
         fields.clear();
         entries = List.of();
         payloadLength = 0;
         payloadHasOwnChecksum = true;
         int type = writeMessage(message);
         fields.writeLengthAndTag(type, fields.length() + payloadLength);
+        fields.writeFixed64(Wire.HISTORY_TAG, historyTag); // Before the message, whose payload ends the frame.
         fields.writeVarint(Wire.GROUP, group);
         long length = (long) fields.length() + payloadLength;
         if (length > maxFrameBytes) {
@@ -192,6 +198,8 @@ public final class MessageEncoder {
         fields.writeVarint(3, bundle.beat());
         for (int i = parts.size() - 1; i >= 0; i--) {
             HeartbeatBundle.Part part = parts.get(i);
+            int end = fields.length();
+            fields.writeFixed64(Wire.PART_HISTORY_TAG, part.historyTag());
             int before = fields.length();
             if (part.message() instanceof Heartbeat heartbeat) {
                 writeHeartbeat(heartbeat);
@@ -203,7 +211,7 @@ public final class MessageEncoder {
                 throw new IllegalArgumentException("a heartbeat bundle cannot contain " + part.message());
             }
             fields.writeVarint(Wire.GROUP, part.groupId());
-            fields.writeLengthAndTag(Wire.BUNDLE_PARTS, fields.length() - before);
+            fields.writeLengthAndTag(Wire.BUNDLE_PARTS, fields.length() - end);
         }
         fields.writeFixed64(1, bundle.life());
     }

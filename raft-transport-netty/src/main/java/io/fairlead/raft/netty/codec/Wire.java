@@ -46,13 +46,15 @@ public final class Wire {
     static final int ROLL_CALL_REPLY = 21;
     static final int LEADER_QUESTION = 22;
     static final int LEADER_ANSWER = 23;
+    static final int HISTORY_TAG = 24;
 
     /** The number of fields in the protobuf schema of a frame. */
-    static final int FRAME_FIELDS = 23;
+    static final int FRAME_FIELDS = 24;
 
     static final int BUNDLE_PARTS = 2;
     static final int PART_HEARTBEAT = 2;
     static final int PART_HEARTBEAT_REPLY = 3;
+    static final int PART_HISTORY_TAG = 4;
 
     private Wire() {}
 }

@@ -94,6 +94,23 @@ class CodecTest {
         }
 
         @Test
+        void history_tags_of_frames_and_bundle_parts_round_trip() {
+            Heartbeat heartbeat = new Heartbeat(1, 2, 3, 4, 0, 5);
+            HeartbeatBundle bundle =
+                    new HeartbeatBundle(1, 2, 0, 0, List.of(new HeartbeatBundle.Part(6, heartbeat, -7)));
+            MessageDecoder decoder = new MessageDecoder(1, 2);
+            for (RaftMessage message : List.of(heartbeat, bundle)) {
+                ByteBuf out = bufferWithMagic();
+                new MessageEncoder().encode(6, Long.MAX_VALUE, message, 1 << 10, out);
+                List<RaftMessage> decoded = new ArrayList<>();
+                new FrameAssembler(1 << 10).readFrames(out, frame -> decoded.add(decoder.decode(frame)));
+
+                assertThat(decoded).containsExactly(message);
+                assertThat(decoder.lastDecodedHistoryTag()).isEqualTo(Long.MAX_VALUE);
+            }
+        }
+
+        @Test
         void golden_frames_decode_to_expected_messages() throws IOException {
             Map<String, String> golden = readGoldenFrames();
             for (RaftMessage message : Samples.fixedMessages()) {
