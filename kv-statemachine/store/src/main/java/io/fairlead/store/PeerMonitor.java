@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds members that have moved, stores their new addresses, and finds out why there is no leader. It sends nothing
- * while there is a leader and the stored addresses match the settings.
+ * while there is a leader, the stored addresses match the settings, and no member rejects the connection.
  *
  * <p><b>Threads:</b> the worker. Any thread may call {@link #problem}.
  */
@@ -52,7 +52,9 @@ final class PeerMonitor {
                 .filter(member ->
                         member.id() != group.memberId() && !member.address().isEmpty())
                 .forEach(member -> addresses.add(member.address()));
-        boolean listsStrangers = addresses.addAll(settings.peers());
+        boolean listsStrangers = addresses.addAll(settings.peers())
+                || members.members().stream()
+                        .anyMatch(member -> transport.problemWith(member.id()).isPresent());
         boolean hasMoved = members.member(group.memberId())
                 .filter(self -> !self.address().equals(settings.address()))
                 .isPresent();
@@ -60,7 +62,7 @@ final class PeerMonitor {
                 || group.status().leader() == 0
                 || (listsStrangers && ticks++ % TICKS_BETWEEN_CHECKS_OF_STRANGERS == 0)) {
             var unused = transport
-                    .survey(addresses)
+                    .survey(addresses, members)
                     .thenComposeAsync(this::onSurvey, worker::execute)
                     .whenComplete((done, failure) -> worker.schedule(TICK_NANOS, this::tick));
         } else {

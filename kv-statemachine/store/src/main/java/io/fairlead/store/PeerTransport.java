@@ -1,22 +1,26 @@
 package io.fairlead.store;
 
+import io.fairlead.raft.message.Configuration;
+import io.fairlead.raft.message.Member;
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.netty.NettyTransport;
 import io.fairlead.raft.netty.NettyTransportConfig;
 import io.fairlead.raft.spi.Transport;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /** The transport of a member, which also exchanges {@link PeerInfo} on the peer port. <b>Threads:</b> any. */
 final class PeerTransport extends ForwardingTransport {
     private static final long INFO_GROUP = -1;
-    private static final byte[] INFO_REQUEST = {1};
+    private static final byte INFO_REQUEST = 1;
 
     static {
         // Netty's Flight Recorder events are slow to set up. The property is private to the store if Netty is
@@ -28,6 +32,7 @@ final class PeerTransport extends ForwardingTransport {
     }
 
     private volatile Supplier<PeerInfo> info;
+    private volatile LongConsumer onExpectedId = id -> {};
 
     /** The replies of the peers, and the reasons why the others did not reply, by the address that was called. */
     record Survey(SortedMap<String, PeerInfo> replies, SortedMap<String, String> failures) {}
@@ -70,11 +75,21 @@ final class PeerTransport extends ForwardingTransport {
         info = source;
     }
 
+    /** Sets the receiver of the member IDs that other stores have for this address. It is called on an event loop. */
+    void reportExpectedIdsTo(LongConsumer receiver) {
+        onExpectedId = receiver;
+    }
+
     /** Asks all addresses at once. The future never fails, and completes within the timeouts of a connection. */
     CompletableFuture<Survey> survey(Collection<String> addresses) {
+        return survey(addresses, Configuration.empty());
+    }
+
+    /** Also tells each process which of the members it should be. Earlier releases ignore that. */
+    CompletableFuture<Survey> survey(Collection<String> addresses, Configuration members) {
         Survey survey = new Survey(new ConcurrentSkipListMap<>(), new ConcurrentSkipListMap<>());
         CompletableFuture<?>[] calls = addresses.stream()
-                .map(address -> call(address, INFO_GROUP, INFO_REQUEST)
+                .map(address -> call(address, INFO_GROUP, request(address, members))
                         .thenAccept(bytes -> survey.replies().put(address, PeerInfo.decode(bytes)))
                         .whenComplete((done, failure) -> {
                             if (failure != null) {
@@ -83,6 +98,26 @@ final class PeerTransport extends ForwardingTransport {
                         }))
                 .toArray(CompletableFuture<?>[]::new);
         return CompletableFuture.allOf(calls).handle((done, failure) -> survey);
+    }
+
+    private static byte[] request(String address, Configuration members) {
+        long expectedId = members.members().stream()
+                .filter(member -> member.address().equals(address))
+                .mapToLong(Member::id)
+                .findFirst()
+                .orElse(0);
+        return ByteBuffer.allocate(1 + Long.BYTES)
+                .put(INFO_REQUEST)
+                .putLong(expectedId)
+                .array();
+    }
+
+    private byte[] answer(byte[] request) {
+        long expectedId = request.length > Long.BYTES ? ByteBuffer.wrap(request).getLong(1) : 0;
+        if (expectedId != 0) {
+            onExpectedId.accept(expectedId);
+        }
+        return info.get().encode();
     }
 
     private static String describe(String address, Throwable failure) {
@@ -96,6 +131,16 @@ final class PeerTransport extends ForwardingTransport {
             @Override
             public void onMessage(long groupId, RaftMessage message) {
                 node.onMessage(groupId, message);
+            }
+
+            @Override
+            public void onMessage(long groupId, long historyTag, RaftMessage message) {
+                node.onMessage(groupId, historyTag, message);
+            }
+
+            @Override
+            public long historyTag(long groupId) {
+                return node.historyTag(groupId);
             }
 
             @Override
@@ -116,7 +161,7 @@ final class PeerTransport extends ForwardingTransport {
             @Override
             public CompletableFuture<byte[]> onCall(long groupId, long callerId, byte[] request) {
                 return groupId == INFO_GROUP
-                        ? CompletableFuture.completedFuture(info.get().encode())
+                        ? CompletableFuture.completedFuture(answer(request))
                         : node.onCall(groupId, callerId, request);
             }
         });

@@ -23,6 +23,7 @@ import io.fairlead.raft.RaftStatus;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Refusal;
 import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.runtime.Group;
 import io.fairlead.raft.runtime.ThreadWorkers;
 import io.fairlead.raft.spi.Metrics;
 import io.fairlead.raft.spi.Worker;
@@ -117,6 +118,9 @@ final class Replica implements AutoCloseable {
             closeSteps.push(worker::close);
             peers = new PeerMonitor(settings, group, transport, worker);
             transport.answerWith(this::describe);
+            if (directory.wasCreatedAlone()) {
+                transport.reportExpectedIdsTo(this::stopIfReplacingMember);
+            }
             node.start();
             start(directory);
         } catch (RuntimeException | Error e) {
@@ -142,6 +146,17 @@ final class Replica implements AutoCloseable {
             worker.execute(peers::tick);
         }
         worker.execute(directory.isJoining() ? () -> join(directory) : this::catchUp);
+    }
+
+    /** The IDs of a new store are random, so Raft cannot tell that it has taken the place of another store's member. */
+    private void stopIfReplacingMember(long expectedId) {
+        if (expectedId != group.memberId()
+                && group.configuration().members().size() == 1
+                && group instanceof Group<KvResult> running) {
+            running.reportHistoryConflict("it has created a new store at " + settings.address()
+                    + ", where another store has a member. To take that member's place, it needs peers() and an empty"
+                    + " directory");
+        }
     }
 
     private PeerInfo describe() {

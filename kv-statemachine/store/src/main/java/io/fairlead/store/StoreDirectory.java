@@ -27,6 +27,7 @@ final class StoreDirectory implements AutoCloseable {
     private static final String LOCK = "fairlead-store.lock";
     private static final String NEW_ID = "id";
     private static final String JOINING = "joining";
+    private static final String CREATED_ALONE = "created-alone";
 
     private final SecureRandom random = new SecureRandom();
     private final StoreSettings settings;
@@ -104,6 +105,9 @@ final class StoreDirectory implements AutoCloseable {
             machine.closeWithoutFlush();
         }
         DurableFiles.deleteTree(source);
+        if (backup == null && members.size() == 1) {
+            DurableFiles.write(staging.resolve(CREATED_ALONE), "");
+        }
         DurableFiles.move(staging, data);
     }
 
@@ -123,6 +127,11 @@ final class StoreDirectory implements AutoCloseable {
                 DurableFiles.deleteTree(file);
             }
         }
+    }
+
+    /** Returns whether this member has created an empty store without asking any peer. */
+    boolean wasCreatedAlone() {
+        return Files.exists(data.resolve(CREATED_ALONE));
     }
 
     boolean isJoining() {

@@ -127,6 +127,27 @@ class StoreRecoveryTest {
     }
 
     @Test
+    void first_member_that_creates_a_second_store_after_losing_its_disk_stops() throws IOException {
+        try (StoreCluster cluster = StoreCluster.start(root, 3)) {
+            put(cluster.store(0), "a");
+            cluster.stop(0);
+            DurableFiles.deleteTree(cluster.directory(0));
+            FairleadStore.Builder alone =
+                    FairleadStore.builder(cluster.directory(0)).address(cluster.address(0));
+
+            assertThat(cluster.open(0, alone).stopped().toCompletableFuture())
+                    .failsWithin(StoreCluster.HANG_GUARD)
+                    .withThrowableThat()
+                    .withMessageContaining("where another store has a member");
+            cluster.stop(0);
+            assertThat(failureOf(alone::open)).hasMessageContaining("history conflict");
+
+            DurableFiles.deleteTree(cluster.directory(0));
+            assertThat(count(cluster.restart(0))).isEqualTo(1);
+        }
+    }
+
+    @Test
     void a_restore_happens_once_advances_revisions_and_keeps_old_members_out() throws IOException {
         Path backup = root.resolve("backups/store.db");
         try (StoreCluster old = StoreCluster.start(root.resolve("old"), 3);
