@@ -24,6 +24,7 @@ import org.rocksdb.WriteOptions;
 /** A map in RocksDB. A command is the text {@code KEY VALUE}, and its result is whether it was valid. */
 final class RocksMap implements FileStateMachine<Boolean> {
     private static final byte[] INDEX_KEY = bytes("index");
+    private static final byte[] HISTORY_KEY = bytes("history");
     private static final String DATA_PREFIX = "data/";
 
     private final Options options = new Options().setCreateIfMissing(true);
@@ -85,6 +86,26 @@ final class RocksMap implements FileStateMachine<Boolean> {
         try {
             byte[] index = db.get(flushedOnly, INDEX_KEY);
             return index == null ? 0 : ByteBuffer.wrap(index).getLong();
+        } catch (RocksDBException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Override
+    public long historyId() {
+        try {
+            byte[] id = db.get(HISTORY_KEY);
+            return id == null ? 0 : ByteBuffer.wrap(id).getLong();
+        } catch (RocksDBException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Override
+    public void setHistoryId(long historyId) {
+        try {
+            byte[] id = ByteBuffer.allocate(Long.BYTES).putLong(historyId).array();
+            db.put(withoutLog, HISTORY_KEY, id);
         } catch (RocksDBException e) {
             throw new IllegalStateException(e);
         }
