@@ -261,6 +261,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
 
     @Override
     public void onRepairFinished(String reason) {
+        published.publish(server); // A listener may read the status.
         events.onRepaired(reason);
     }
 
