@@ -29,6 +29,7 @@ final class HistoryGuard {
     private long confirmedId;
 
     private boolean isRecorded;
+    private TermLeader lastLeader;
 
     /** The latest tag of each peer that sends tags. */
     private final SortedMap<Long, Long> peerTags = new TreeMap<>();
@@ -38,6 +39,7 @@ final class HistoryGuard {
         this.newHistoryId = restored.newId();
         this.confirmedId = restored.confirmedId();
         this.isRecorded = restored.isRecorded();
+        this.lastLeader = restored.lastLeader();
     }
 
     long historyId() {
@@ -87,6 +89,10 @@ final class HistoryGuard {
                 .orElse(newHistoryId);
     }
 
+    void onAppended(Entry entry) {
+        lastLeader = TermLeader.of(entry, lastLeader);
+    }
+
     /** Called when this member has committed an entry as the leader. */
     void onCommitted() {
         if (!isRecorded && isConfirmed()) {
@@ -111,16 +117,22 @@ final class HistoryGuard {
         }
         boolean isChanged = recordPeerTag(message.from(), tag);
         long senderId = HistoryTag.historyId(tag);
-        if (senderId == 0) {
-            return true;
-        }
-        if (historyId() != 0 && historyId() != senderId) {
+        if (senderId != 0 && historyId() != 0 && historyId() != senderId) {
             if (isConfirmed()) {
                 return admitsFromOtherHistory(tag, message, isChanged);
             }
             discardIfMistakenForLeaders(message, now);
         }
-        // The leader's tag counts more than the log, which begins with earlier IDs after a disaster recovery.
+        if (isSecondLeaderOfTerm(message)) {
+            if (server.leader() != 0) {
+                return false; // A member that has a leader stays with it, so that a working majority does not stop.
+            }
+            throw new HistoryConflict("member " + Long.toHexString(message.from()) + " leads term " + lastLeader.term()
+                    + ", but this member has entries that member " + Long.toHexString(lastLeader.leader())
+                    + " wrote as its leader. The other members have continued from older data, for example from a"
+                    + " snapshot of a volume");
+        }
+        // The leader's tag takes precedence over the log, which begins with earlier IDs after a disaster recovery.
         if (!isRecorded
                 && HistoryTag.isConfirmed(tag)
                 && leaderTerm(message) >= server.term()
@@ -128,6 +140,12 @@ final class HistoryGuard {
             record(senderId);
         }
         return true;
+    }
+
+    private boolean isSecondLeaderOfTerm(RaftMessage message) {
+        return message.from() != lastLeader.leader()
+                && leaderTerm(message) == lastLeader.term()
+                && server.log.lastEntryId().term() == lastLeader.term();
     }
 
     private boolean recordPeerTag(long peer, long tag) {

@@ -3,10 +3,12 @@ package io.fairlead.raft.core;
 import io.fairlead.raft.message.AppendEntriesReply;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Entry;
+import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.message.Heartbeat;
 import io.fairlead.raft.message.HeartbeatReply;
 import io.fairlead.raft.message.Member;
 import io.fairlead.raft.message.Refusal;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -77,7 +79,9 @@ final class Leadership {
         } else {
             // Only an entry of this term can commit those of earlier terms (§5.4.2). Without the no-op, they and all
             // reads would have to wait for the next write (§8).
-            append(Entry.noOp());
+            Entry noOp = TermLeader.entry(EntryKind.NO_OP, settings.memberId(), ByteBuffer.allocate(0));
+            append(noOp);
+            server.history.onAppended(noOp);
         }
     }
 

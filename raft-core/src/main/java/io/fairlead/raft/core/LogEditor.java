@@ -39,6 +39,7 @@ final class LogEditor {
                 "a leader may append only entries of its term (§5.3)");
         log.append(entry);
         server.repair.recordIfRepairMarker(entry);
+        server.history.onAppended(entry);
         if (entry.kind() == EntryKind.CONFIGURATION) {
             configurations.append(entry.id(), Configuration.decode(entry.payload()));
             onConfigurationChanged(now);
@@ -47,7 +48,8 @@ final class LogEditor {
 
     /** Appends a configuration as the leader. */
     void appendConfiguration(Configuration configuration, long now) {
-        Entry entry = Entry.proposal(EntryKind.CONFIGURATION, 0, 0, ByteBuffer.wrap(configuration.encode()));
+        Entry entry = TermLeader.entry(
+                EntryKind.CONFIGURATION, server.settings.memberId(), ByteBuffer.wrap(configuration.encode()));
         append(entry.stamp(server.term(), log.lastIndex() + 1), now);
     }
 

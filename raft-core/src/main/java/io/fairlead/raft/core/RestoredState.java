@@ -39,13 +39,14 @@ public record RestoredState(
         History history) {
 
     /**
-     * The history IDs that a member starts with.
+     * What a member knows about its history at startup.
      *
      * @param confirmedId the ID of the history that the member's data belongs to, or 0 if only the log can tell
      * @param isRecorded whether that ID is from {@link Outbox#recordHistory}, as opposed to the state machine
      * @param newId the random ID that this member gives a group without one if it leads; 0 if it assigns none
+     * @param lastLeader the leader that wrote the last term of the log
      */
-    public record History(long confirmedId, boolean isRecorded, long newId) {}
+    public record History(long confirmedId, boolean isRecorded, long newId, TermLeader lastLeader) {}
 
     /** Creates the recovered state of a member that has no history ID, and assigns none. */
     public RestoredState(
@@ -70,7 +71,7 @@ public record RestoredState(
                 standing,
                 fresh,
                 lostUpTo,
-                new History(0, false, 0));
+                new History(0, false, 0, TermLeader.UNKNOWN));
     }
 
     /** Creates a recovered state with no known upper bound for lost entries. */

@@ -5,9 +5,11 @@ import io.fairlead.raft.InvalidConfigException;
 import io.fairlead.raft.core.HistoryTag;
 import io.fairlead.raft.core.RestoredState;
 import io.fairlead.raft.core.RestoredState.ConfigurationAt;
+import io.fairlead.raft.core.TermLeader;
 import io.fairlead.raft.core.UnknownMemberMessage;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Configuration.Sessions;
+import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.message.SnapshotMeta;
@@ -162,12 +164,22 @@ record Recovery(
                         new RestoredState.History(
                                 historyId,
                                 disk.historyId() != 0,
-                                HistoryTag.newHistoryId(context.random().nextId()))),
+                                HistoryTag.newHistoryId(context.random().nextId()),
+                                readLastLeader(context.log(), log))),
                 appliedId,
                 replayedFrom,
                 appliedConfiguration,
                 written.map(at -> at.id().index()).orElse(0L),
                 found);
+    }
+
+    private static TermLeader readLastLeader(LogStore entries, Recovered log) throws IOException {
+        if (log.terms().isEmpty() || log.damage() != null) {
+            return TermLeader.UNKNOWN;
+        }
+        long first = log.terms().get(log.terms().size() - 1).index();
+        List<Entry> found = first > log.beforeFirst().index() ? entries.read(first, first + 1, 1) : List.of();
+        return found.isEmpty() ? TermLeader.UNKNOWN : TermLeader.of(found.get(0), TermLeader.UNKNOWN);
     }
 
     /**

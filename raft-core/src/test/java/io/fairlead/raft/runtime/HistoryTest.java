@@ -191,6 +191,28 @@ class HistoryTest {
     }
 
     @Test
+    void member_whose_term_a_rolled_back_voter_has_given_to_a_second_leader_stops() throws IOException {
+        startThree();
+        stopAll();
+        Image old = second.takeImage();
+        first.start();
+        second.start();
+        first.write("b");
+        long term = first.group.status().term();
+        stopAll();
+        second.rollBack(old);
+        third.start();
+        cluster.advanceTime(Duration.ofMillis(300));
+        second.start();
+        third.write("c");
+        assertThat(third.group.status().term()).isEqualTo(term);
+        first.start();
+
+        first.awaitConflict();
+        assertThat(third.read()).isEqualTo("a c");
+    }
+
+    @Test
     void missing_newest_segment_is_noticed_at_startup() throws IOException {
         startThree();
         Replica follower = followers().get(0);
