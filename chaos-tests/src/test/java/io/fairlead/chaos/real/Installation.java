@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -17,13 +16,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 /** The processes of a cluster with TLS. Unlike in {@link Cluster}, the list of members changes. */
 final class Installation {
     final Path directory;
     final Tls tls;
-    final List<Member> members = new ArrayList<>();
+    final List<Member> members = new CopyOnWriteArrayList<>();
 
     /** The build that members run from their next start. */
     BuildLauncher build;

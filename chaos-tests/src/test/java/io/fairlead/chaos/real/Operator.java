@@ -9,29 +9,38 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.fairlead.chaos.real.ApiDataVerifier.Batch;
+import io.fairlead.chaos.real.ConcurrentWriters.Copy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /** Carries out the procedures in {@code docs/operations}, with the tools that they name. */
 final class Operator {
     private static final int SIZE = 3;
 
-    private record Backup(String file, List<Batch> batches) {}
+    private record Backup(String file, List<Batch> batches, Copy writes) {}
 
     private final Installation cluster;
     private final ApiDataVerifier verifier;
+    private final ConcurrentWriters writers;
     private final BuildLauncher tested;
     private final SplittableRandom random;
     private final List<Backup> backups = new ArrayList<>();
 
-    Operator(Installation cluster, ApiDataVerifier verifier, BuildLauncher tested, long seed) {
+    Operator(
+            Installation cluster,
+            ApiDataVerifier verifier,
+            ConcurrentWriters writers,
+            BuildLauncher tested,
+            long seed) {
         this.cluster = cluster;
         this.verifier = verifier;
+        this.writers = writers;
         this.tested = tested;
         this.random = new SplittableRandom(seed).split();
     }
@@ -75,7 +84,8 @@ final class Operator {
 
     private void writeAndVerify() throws Exception {
         verifier.writeBatchThroughAllApis(randomRunningMember());
-        cluster.assertMembersHaveSameState();
+        writers.verifyAllMembers();
+        writers.whilePaused(cluster::assertMembersHaveSameState);
         verifier.verifyAllMembers();
     }
 
@@ -92,6 +102,7 @@ final class Operator {
             sendUntilSuccess(
                     member, ANONYMOUS, "GET /readyz"); // After this linearizable read, the member accepts logins.
         }
+        writers.start();
     }
 
     private void createMissingMembers() {
@@ -106,6 +117,7 @@ final class Operator {
             member.stop();
             cluster.startAndAwaitReady(List.of(member));
             verifier.verifyAllMembers();
+            writers.verifyAllMembers();
         }
     }
 
@@ -138,14 +150,18 @@ final class Operator {
         Member member = randomRunningMember();
         String[] save = {"--user=root:root", "snapshot", "save", file};
         boolean withKvctl = random.nextInt(3) == 0;
-        await("a backup").ignoreExceptionsMatching(Operator::isTransientFailure).untilAsserted(() -> {
-            if (withKvctl) {
-                runKvctl(member, save);
-            } else {
-                runEtcdctl(member, save);
-            }
-        });
-        Backup backup = new Backup(file, verifier.acknowledgedBatches());
+        Copy writes = writers.copyOf(
+                member,
+                () -> await("a backup")
+                        .ignoreExceptionsMatching(Operator::isTransientFailure)
+                        .untilAsserted(() -> {
+                            if (withKvctl) {
+                                runKvctl(member, save);
+                            } else {
+                                runEtcdctl(member, save);
+                            }
+                        }));
+        Backup backup = new Backup(file, verifier.acknowledgedBatches(), writes);
         backups.add(backup);
         return backup;
     }
@@ -177,10 +193,15 @@ final class Operator {
 
     private void restoreToEarlierRevision() throws Exception {
         List<Batch> kept = verifier.acknowledgedBatches();
-        var revision = sendAndParseJson(randomRunningMember(), "POST /v3/kv/range {'key':'eA=='}")
-                .requiredAt("/header/revision");
+        Member member = randomRunningMember();
+        AtomicReference<String> revision = new AtomicReference<>();
+        Copy writes = writers.copyOf(
+                member,
+                () -> revision.set(sendAndParseJson(member, "POST /v3/kv/range {'key':'eA=='}")
+                        .requiredAt("/header/revision")
+                        .asText()));
         verifier.writeBatchThroughAllApis(randomRunningMember());
-        restoreWithBackupTool(new Backup(takeBackup().file(), kept), "--revision=" + revision.asText());
+        restoreWithBackupTool(new Backup(takeBackup().file(), kept, writes), "--revision=" + revision.get());
     }
 
     private void restoreAllMembersAtOnce(Backup backup) throws Exception {
@@ -218,6 +239,7 @@ final class Operator {
             Files.createDirectories(cluster.directory.resolve(member.name()));
         }
         verifier.resetExpectedBatches(backup.batches());
+        writers.resetTo(backup.writes());
     }
 
     private void runRestoreTool(String tool, String... arguments) throws Exception {
@@ -270,15 +292,19 @@ final class Operator {
         return member;
     }
 
-    /** Forces a new cluster from one survivor. No write may be lost, because the survivor has applied all of them. */
+    /** Forces a new cluster from one survivor. Only writes that it had not received may be lost. */
     private void forceNewCluster(boolean withTool) throws Exception {
         Member survivor = randomRunningMember();
         List<String> lost = new ArrayList<>();
-        for (Member member : cluster.membersExcept(survivor)) {
-            var id = sendAndParseJson(member, "POST /v3/maintenance/status {}").requiredAt("/header/member_id");
-            lost.add(Long.toHexString(Long.parseUnsignedLong(id.asText())));
-        }
-        cluster.killAll();
+        Copy writes = writers.copyOf(survivor, () -> {
+            for (Member member : cluster.membersExcept(survivor)) {
+                var id = sendAndParseJson(member, "POST /v3/maintenance/status {}")
+                        .requiredAt("/header/member_id");
+                lost.add(Long.toHexString(Long.parseUnsignedLong(id.asText())));
+            }
+            cluster.killAll();
+        });
+        writers.resetTo(writes);
         if (withTool) {
             tested.runTool(
                     BuildLauncher.FORCE_NEW_CLUSTER,

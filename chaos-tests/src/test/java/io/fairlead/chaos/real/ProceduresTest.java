@@ -19,7 +19,8 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests random sequences of operational procedures, such as backup, restore and upgrade, on real processes.
+ * Tests random sequences of operational procedures, such as backup, restore and upgrade, on real processes, while
+ * clients write.
  * docs/testing/overview.md lists the system properties.
  */
 @Tag("extended")
@@ -53,15 +54,17 @@ class ProceduresTest {
         Path directory = Files.createTempDirectory("procedures-" + seed + "-");
         Installation cluster = new Installation(directory, first, serverOptionsFor(steps));
         int done = 0;
-        try (ApiDataVerifier verifier = new ApiDataVerifier(cluster, HOST)) {
-            Operator operator = new Operator(cluster, verifier, tested, seed);
+        try (ApiDataVerifier verifier = new ApiDataVerifier(cluster, HOST);
+                ConcurrentWriters writers = new ConcurrentWriters(cluster)) {
+            Operator operator = new Operator(cluster, verifier, writers, tested, seed);
             for (Step step : steps) {
                 long start = System.nanoTime();
                 operator.performStepAndVerify(step);
                 done++;
                 long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds();
                 System.out.printf(
-                        "seed %d, step %d of %d: %s passed in %d s%n", seed, done, steps.size(), step, seconds);
+                        "seed %d, step %d of %d: %s passed in %d s, %d concurrent writes so far%n",
+                        seed, done, steps.size(), step, seconds, writers.acknowledgedWrites());
             }
         } catch (Exception | AssertionError e) {
             String message = "seed %d failed in step %d of %s, with logs in %s: %s"

@@ -62,6 +62,11 @@ final class Requests {
         return response.body();
     }
 
+    /** Sends a request as root, once. If it returns false, the request may still take effect. */
+    static boolean isAcknowledged(Member member, String request) throws InterruptedException {
+        return sendOnce(member, basicAuthHeader(Cluster.ROOT), request).status() == 200;
+    }
+
     static JsonNode sendAndParseJson(Member member, String request) throws IOException, InterruptedException {
         return JSON.readTree(sendUntilSuccess(member, request));
     }
