@@ -8,6 +8,8 @@ etcdctl put greeting hello
 await compgen -G 'backups/*.db'
 kv-backup verify backups/*.db
 # expect: .db: ok, revisions 1 to
+kvctl snapshot status backups/*.db -w fields
+# expect: "HistoryID" : "
 etcdctl put greeting mistake
 # run: snapshot restore
 # expect: backup.db: ok, revisions 1 to 3
