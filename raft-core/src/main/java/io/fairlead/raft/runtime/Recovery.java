@@ -90,8 +90,8 @@ record Recovery(
             requireMatchingSessionMode(context, newest);
         }
         if (decision == StartDecision.RESUME) {
-            StateRecovery.requireSameHistory(
-                    context, disk, configurationHistory(newerConfiguration(base, snapshot), recovered));
+            found = StateRecovery.requireSameHistory(
+                    context, disk, found, configurationHistory(newerConfiguration(base, snapshot), recovered));
         }
         DataLossDetector lossDetector = new DataLossDetector(
                 context, context.newestConfiguration().pickNewer(newest).configuration());

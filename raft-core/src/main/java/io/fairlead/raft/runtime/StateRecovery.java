@@ -71,35 +71,54 @@ final class StateRecovery {
     }
 
     /**
-     * Rejects state that is ahead of the snapshot, and has a history ID that the log does not have from there on.
+     * Replaces or rejects stored state whose history ID the log does not have from the state's index on. Returns the
+     * snapshot to start from.
      *
      * @param configurations the known configurations, oldest first
      */
-    static void requireSameHistory(
-            GroupContext<?> context, StartDecision.DiskState disk, List<ConfigurationAt> configurations) {
-        SnapshotMeta snapshot = disk.snapshot();
+    static RecoveredSnapshot requireSameHistory(
+            GroupContext<?> context,
+            StartDecision.DiskState disk,
+            RecoveredSnapshot found,
+            List<ConfigurationAt> configurations)
+            throws IOException {
+        long expected = findOtherHistoryId(disk, configurations);
+        if (expected == 0) {
+            return found;
+        }
+        SnapshotMeta snapshot = found.meta();
+        if (snapshot != null && disk.stateIndex() <= snapshot.lastIncluded().index()) {
+            // A crash can come between a restore or a disaster recovery, and the storing of the new ID.
+            if (context.snapshots().hasContents(snapshot)) {
+                return new RecoveredSnapshot(snapshot, false);
+            }
+            if (disk.stateIndex() < snapshot.configurationIndex()
+                    && snapshot.configuration().members().size() == 1) {
+                return found;
+            }
+        }
+        throw context.historyFiles()
+                .foreignStateException("its state machine has the history " + Long.toHexString(disk.stateHistoryId())
+                        + ", but its log " + Long.toHexString(expected));
+    }
+
+    /** Returns the history ID of the Raft files if the state's contradicts it, and otherwise 0. */
+    private static long findOtherHistoryId(StartDecision.DiskState disk, List<ConfigurationAt> configurations) {
         long stateId = disk.stateHistoryId();
-        if (stateId == 0
-                || stateId == disk.historyId()
-                || (snapshot != null
-                        && disk.stateIndex() <= snapshot.lastIncluded().index())) {
-            return;
+        if (stateId == 0 || stateId == disk.historyId()) {
+            return 0;
         }
         long expected = disk.historyId();
         for (int i = configurations.size() - 1; i >= 0; i--) {
             long id = configurations.get(i).configuration().historyId();
             if (id == stateId) {
-                return;
+                return 0;
             }
             expected = expected == 0 ? id : expected;
             if (configurations.get(i).id().index() <= disk.stateIndex()) {
                 break;
             }
         }
-        if (expected != 0) {
-            throw context.historyFiles()
-                    .foreignStateException("its state machine has the history " + Long.toHexString(stateId)
-                            + ", but its log " + Long.toHexString(expected));
-        }
+        return expected;
     }
 }

@@ -326,6 +326,18 @@ class HistoryTest {
         assertThatThrownBy(third::start).hasMessageContaining("its state machine has the history");
     }
 
+    @Test
+    void database_of_another_history_is_replaced_by_a_snapshot_that_would_otherwise_be_redundant() {
+        startThree();
+        cluster.awaitResult(third.group.takeSnapshot());
+        third.stop();
+        third.words.historyId++;
+        third.words.text = "other";
+        third.start();
+
+        assertThat(third.read()).isEqualTo("a");
+    }
+
     private void startThree() {
         all.forEach(Replica::start);
         first.write("a");
