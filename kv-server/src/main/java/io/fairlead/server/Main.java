@@ -18,8 +18,8 @@ public final class Main {
     private Main() {}
 
     /**
-     * The entry point of {@code bin/kv-server}. The exit code is 0 after a clean stop, 2 for invalid options, 1 for
-     * other startup failures, and 3 for a fatal error while running.
+     * The entry point of {@code bin/kv-server}. The exit code is 0 after a clean stop, 2 for invalid options or a data
+     * directory that must not be used with them, 1 for other startup failures, and 3 for a fatal error while running.
      */
     public static void main(String[] arguments) throws InterruptedException {
         run(Program.KV_SERVER, arguments);

@@ -1,5 +1,6 @@
 package io.fairlead.server;
 
+import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.server.common.Internal;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -9,8 +10,8 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /**
- * Suggests remedies for failures of the environment, such as a full disk. The data is intact in these cases, and must
- * be kept.
+ * Suggests remedies for failures of the environment, such as a full disk or the data directory of another cluster. The
+ * data is intact in these cases, and must be kept.
  */
 public final class Remedy {
     private Remedy() {}
@@ -33,6 +34,10 @@ public final class Remedy {
     @Internal
     public static String of(Throwable failure, Path data) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof GroupStoppedException stopped && stopped.isHistoryConflict()) {
+                return "for this server, move the whole directory " + data + " aside, and start it with all current"
+                        + " members in --initial-cluster and with --initial-cluster-state existing";
+            }
             String text = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
             if (cause instanceof AccessDeniedException || text.contains("permission denied")) {
                 return accessDeniedMessage(data, data);

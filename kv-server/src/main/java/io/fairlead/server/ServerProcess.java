@@ -1,6 +1,8 @@
 package io.fairlead.server;
 
+import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.server.bootstrap.ForcedRecovery;
+import io.fairlead.server.bootstrap.RefusedStartException;
 import io.fairlead.server.bootstrap.ServerRun;
 import io.fairlead.server.settings.Program;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +19,9 @@ import org.slf4j.LoggerFactory;
 final class ServerProcess {
     private static final Logger LOG = LoggerFactory.getLogger(ServerProcess.class);
     private static final int EXIT_FATAL = 3;
+
+    /** The status of invalid options, after which the systemd unit does not restart the process. */
+    private static final int EXIT_REFUSED = 2;
 
     private final Program program;
     private final ServerConfig config;
@@ -46,7 +51,7 @@ final class ServerProcess {
                 System.exit(0);
             } else {
                 System.err.println(program.label() + ": " + e.getMessage());
-                System.exit(1);
+                System.exit(needsOperator(e) ? EXIT_REFUSED : 1);
             }
             return false;
         }
@@ -78,8 +83,15 @@ final class ServerProcess {
             logRemoved();
             new Thread(() -> System.exit(0), "removed").start(); // Calls in flight complete first.
         } else {
-            Runtime.getRuntime().halt(EXIT_FATAL);
+            Runtime.getRuntime().halt(needsOperator(failure) ? EXIT_REFUSED : EXIT_FATAL);
         }
+    }
+
+    /** Whether every restart would end in the same way. */
+    private static boolean needsOperator(Throwable failure) {
+        Throwable cause = failure instanceof StartException ? failure.getCause() : failure;
+        return failure instanceof RefusedStartException
+                || (cause instanceof GroupStoppedException stopped && stopped.isHistoryConflict());
     }
 
     private void logRemoved() {

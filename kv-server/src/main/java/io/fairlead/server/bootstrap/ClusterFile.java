@@ -65,6 +65,11 @@ public final class ClusterFile {
         return oneLine(name).equals(names.get(member));
     }
 
+    /** Returns the stored name of a member; empty if there is none. */
+    synchronized String nameOf(long member) {
+        return names.getOrDefault(member, "");
+    }
+
     /** Returns whether the name of another member than {@code self} is stored. */
     synchronized boolean hasPeerNames(long self) {
         return names.keySet().stream().anyMatch(member -> member != self);

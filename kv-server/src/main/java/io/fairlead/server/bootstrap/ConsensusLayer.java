@@ -6,7 +6,6 @@ import io.fairlead.kv.KvStateMachine;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.maintenance.StoreMaintenance;
 import io.fairlead.kv.proto.Member;
-import io.fairlead.raft.Membership;
 import io.fairlead.raft.RaftConfig;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftNode;
@@ -15,9 +14,7 @@ import io.fairlead.raft.netty.NettyTransportConfig;
 import io.fairlead.raft.netty.PeerStats;
 import io.fairlead.raft.spi.Metrics;
 import io.fairlead.raft.spi.Transport;
-import io.fairlead.raft.spi.Worker;
 import io.fairlead.raft.spi.Workers;
-import io.fairlead.server.ClusterMember;
 import io.fairlead.server.ServerConfig;
 import io.fairlead.server.Version;
 import io.fairlead.server.common.JitCompiler;
@@ -52,7 +49,8 @@ import org.slf4j.LoggerFactory;
  * @param onMemberName receives the names that members publish
  * @param isJoining whether the member had no data and has found its cluster
  * @param awaitsCreation whether the member has started by waiting for {@link ClusterCreation}
- * @param needsRestart completes if a member without data must restart: true to join its cluster, false to create it
+ * @param needsRestart completes if a member without data must restart: true to join its cluster, false to create it.
+ *     Fails if it must stop
  */
 public record ConsensusLayer(
         ServerConfig config,
@@ -87,33 +85,36 @@ public record ConsensusLayer(
             StartupResources startup)
             throws IOException {
         ClusterSearch search = new ClusterSearch(options, tls.peers());
-        ClusterCreation creation = new ClusterCreation(options, tls.peers());
-        MemberIdentity identity = creation.resolve(search);
-        ServerConfig config = identity.config();
+        ServerConfig config = search.config();
+        ClusterFile cluster = ClusterFile.read(config.dataDirectory());
+        boolean isJoining = !search.peers().isEmpty();
+        boolean awaitsCreation = search.awaitsCreation();
         RaftConfig raft = raftConfig(config);
         registerLogNames(config);
         CompletableFuture<Members> membersFuture = new CompletableFuture<>();
         PeerHttpHandler peerHandler = new PeerHttpHandler(
-                config.clusterId(), () -> membersFuture.thenApply(Members::list).getNow(List.of()), Version.PAGE);
+                config.clusterId(),
+                () -> membersFuture
+                        .thenApply(known -> withStoredNames(known.list(), cluster))
+                        .getNow(List.of()),
+                Version.PAGE);
         LatencyTracker latencies =
                 new LatencyTracker(new RaftMetrics(registry, DataDirectory.KV_GROUP), DataDirectory.KV_GROUP);
         NettyTransport transport = transport(config, tls.peers(), peerHandler);
-        RaftNode node = openNode(config, raft, latencies, network.apply(creation.guard(transport)));
+        RaftNode node = openNode(config, raft, latencies, network.apply(search.guard(transport)));
         startup.track(node);
-        ClusterFile cluster = ClusterFile.read(config.dataDirectory());
         cluster.saveTokenIfAbsent(config.clusterToken());
-        if (identity.isFromCluster()) {
+        if (isJoining) {
             // A restart during the resynchronization recognizes the directory by this name.
             cluster.saveName(config.self().id(), config.name());
         }
-        Membership membership = creation.isRequested() ? Membership.of() : membership(config);
         KvStateMachine machine = KvStateMachine.open(
                 config.dataDirectory().resolve("kv"),
                 storeOptions()
                         .withCompaction(
                                 config.rules().compactionBatchLimit(),
                                 config.rules().compactionSleepInterval()));
-        RaftGroup<KvResult> group = node.openGroup(DataDirectory.KV_GROUP, membership, machine);
+        RaftGroup<KvResult> group = node.openGroup(DataDirectory.KV_GROUP, search.initialMembers(), machine);
         startup.track(group);
         boolean isUpgradedFromPreview = DataDirectory.upgradeFromPreview(config.dataDirectory());
         machine.store().onFeatureLevel(level -> recordFeatureLevel(config, level));
@@ -136,21 +137,13 @@ public record ConsensusLayer(
                 query -> CompletableFuture.completedFuture(Boolean.toString(
                         ClusterSearch.acceptsToken(config, cluster, query.getOrDefault("token", "")))));
         peerHandler.add(
-                InitialStoreQuery.PATH, query -> CompletableFuture.completedFuture(creation.describe(group.status())));
+                InitialStoreQuery.PATH, query -> CompletableFuture.completedFuture(search.describe(group.status())));
         MemberMetrics.register(registry, group, transport::peerStats);
-        group.addListener(new LeaderLossLogger(group, members, config.electionTimeout(), creation.isWaiting()));
-        identity.peers().forEach(node::addPeer);
+        group.addListener(new LeaderLossLogger(group, members, config.electionTimeout(), awaitsCreation));
+        search.peers().forEach(node::addPeer);
         cluster.forEachName(onMemberName);
         node.start();
-        CompletableFuture<Boolean> needsRestart = new CompletableFuture<>();
-        if (group.status().lastIndex() == 0
-                && !cluster.hasPeerNames(config.self().id())
-                && !search.peerUrls().isEmpty()) {
-            Worker worker = node.workers().start("cluster-search");
-            startup.addBackgroundTask(worker::close);
-            creation.awaitPeers(group, worker, () -> needsRestart.complete(false));
-            search.repeat(config, group, worker, () -> needsRestart.complete(true));
-        }
+        CompletableFuture<Boolean> needsRestart = search.repeat(group, node.workers(), startup);
 
         return new ConsensusLayer(
                 config,
@@ -163,8 +156,8 @@ public record ConsensusLayer(
                 latencies,
                 transport::peerStats,
                 onMemberName.andThen((id, name) -> persistName(cluster, id, name)),
-                identity.isFromCluster(),
-                creation.isWaiting(),
+                isJoining,
+                awaitsCreation,
                 needsRestart);
     }
 
@@ -198,6 +191,17 @@ public record ConsensusLayer(
                 .setName(config.name())
                 .addAllClientURLs(config.advertiseClientUrls())
                 .build();
+    }
+
+    /** After a crash, the store may lack names until a leader is elected. An empty peer needs them to find itself. */
+    private static List<Member> withStoredNames(List<Member> members, ClusterFile cluster) {
+        return members.stream()
+                .map(member -> member.getName().isEmpty()
+                        ? member.toBuilder()
+                                .setName(cluster.nameOf(member.getID()))
+                                .build()
+                        : member)
+                .toList();
     }
 
     private static void registerLogNames(ServerConfig config) {
@@ -294,17 +298,5 @@ public record ConsensusLayer(
                 .loops(1)
                 .metrics(metrics)
                 .build();
-    }
-
-    /** The initial members; none unless the options are those from which the IDs were derived. */
-    private static Membership membership(ServerConfig config) {
-        List<io.fairlead.raft.message.Member> voters = config.joining()
-                        || !config.members().contains(config.self())
-                        || ClusterMember.clusterId(config.members()) != config.clusterId()
-                ? List.of()
-                : config.members().stream()
-                        .map(member -> io.fairlead.raft.message.Member.of(member.id(), member.address()))
-                        .toList();
-        return new Membership(voters, List.of());
     }
 }

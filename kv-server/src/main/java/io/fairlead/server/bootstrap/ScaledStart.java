@@ -62,7 +62,11 @@ record ScaledStart(ServerConfig config, Optional<TlsPort> tls) {
     }
 
     private CompletableFuture<Optional<JoinInfo>> fetchMembers() {
-        return CommittedMembers.fetch(new ClusterSearch(config, tls).peerUrls(), tls);
+        return CommittedMembers.fetch(
+                ClusterSearch.peersOf(config).stream()
+                        .flatMap(peer -> peer.peerUrls().stream())
+                        .toList(),
+                tls);
     }
 
     private boolean listsOwnUrl(JoinInfo cluster) {

@@ -129,7 +129,11 @@ public final class ServerRun implements AutoCloseable {
 
     /** Reports when this run cannot continue. */
     public void reportTo(MemberSupervisor.Reports reports) {
-        var unusedRestart = consensus.needsRestart().thenAccept(isJoining -> {
+        var unusedRestart = consensus.needsRestart().whenComplete((isJoining, refusal) -> {
+            if (refusal != null) {
+                reports.failed(refusal);
+                return;
+            }
             LOG.info(
                     isJoining
                             ? "found the running cluster; restarting to join it"

@@ -13,6 +13,8 @@ import io.fairlead.server.Server;
 import io.fairlead.server.ServerConfig;
 import io.fairlead.server.Settings;
 import io.fairlead.server.members.InitialStoreQuery;
+import io.fairlead.server.members.PeerQuery;
+import io.fairlead.server.members.PeerReply;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import java.io.IOException;
@@ -106,8 +108,13 @@ class ClusterCreationTest {
 
     private Optional<String> objectionOf(int peer, String... ownFlags) {
         ServerConfig config = config(peer, 3, ownFlags);
+        PeerReply reply = new PeerQuery(config.self(), List.of(config.self()), "", Optional.empty())
+                .run()
+                .join()
+                .replies()
+                .get(0);
         return InitialStoreQuery.objection(
-                config.self(), InitialStore.read(config).fingerprint(), Optional.empty());
+                reply.name(), reply.initialStore(), InitialStore.read(config).fingerprint());
     }
 
     private String backupFlag(String password, String... flags) throws IOException {

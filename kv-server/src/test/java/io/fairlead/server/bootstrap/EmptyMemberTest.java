@@ -1,6 +1,7 @@
 package io.fairlead.server.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.fairlead.kv.FeatureLevel;
@@ -10,10 +11,13 @@ import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.maintenance.DurableFiles;
 import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
+import io.fairlead.server.Remedy;
 import io.fairlead.server.RestoredCluster;
 import io.fairlead.server.Server;
 import io.fairlead.server.ServerConfig;
 import io.fairlead.server.Settings;
+import io.fairlead.server.StartException;
+import io.fairlead.server.bootstrap.entry.Ids;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import java.io.IOException;
@@ -25,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -45,6 +50,7 @@ class EmptyMemberTest {
 
     private final List<Integer> ports = Stream.generate(FreePort::next).limit(6).toList();
     private final Map<Integer, Server> running = new HashMap<>();
+    private int addressShift;
 
     @AfterEach
     void stopAll() {
@@ -52,7 +58,7 @@ class EmptyMemberTest {
     }
 
     private String peerUrl(int member) {
-        return "http://127.0.0.1:" + ports.get(3 + member);
+        return "http://127.0.0.1:" + ports.get(3 + (member + addressShift) % 3);
     }
 
     private String initialClusterOption(int... members) {
@@ -63,8 +69,8 @@ class EmptyMemberTest {
         return directory.resolve("n" + member);
     }
 
-    private ServerConfig buildServerConfig(int member, String members, String token) {
-        return Settings.parse(
+    private ServerConfig buildServerConfig(int member, String members, String token, String... flags) {
+        Stream<String> common = Stream.of(
                 "--name=n" + member,
                 "--data-dir=" + dataDirectory(member),
                 "--listen-client-urls=http://127.0.0.1:" + ports.get(member),
@@ -73,10 +79,11 @@ class EmptyMemberTest {
                 "--initial-cluster-token=" + token,
                 "--bcrypt-cost=4",
                 "--election-timeout=1000");
+        return Settings.parse(Stream.concat(common, Stream.of(flags)).toArray(String[]::new));
     }
 
-    private Server startMember(int member, String members) {
-        Server server = Server.start(buildServerConfig(member, members, "production"));
+    private Server startMember(int member, String members, String... flags) {
+        Server server = Server.start(buildServerConfig(member, members, "production", flags));
         running.put(member, server);
         return server;
     }
@@ -154,19 +161,19 @@ class EmptyMemberTest {
         startMember(0, initialClusterOption(0));
         sendExpectingOk(0, "PUT", "/v1/kv/a", "kept");
         String both = initialClusterOption(0, 1);
-        assertThat(findIdentityInRunningCluster(buildServerConfig(1, both, "production")))
+        assertThat(findPeersInRunningCluster(buildServerConfig(1, both, "production")))
                 .as("before it is added")
                 .isEmpty();
 
         sendExpectingOk(0, "POST", "/v3/cluster/member/add", "{\"peerURLs\":[\"" + peerUrl(1) + "\"]}");
-        assertThat(findIdentityInRunningCluster(buildServerConfig(1, both, "staging")))
+        assertThat(findPeersInRunningCluster(buildServerConfig(1, both, "staging")))
                 .isEmpty();
         startMember(1, both);
         awaitReady(1);
 
         assertThat(sendExpectingOk(1, "GET", "/v1/kv/a?raw", "").body()).isEqualTo("kept");
         stopAll();
-        assertThat(UnusedIdentity.isIn(dataDirectory(1))).isFalse();
+        assertThat(StoredIdentity.read(dataDirectory(1), false).isUsed()).isTrue();
     }
 
     @Test
@@ -184,7 +191,84 @@ class EmptyMemberTest {
         assertThat(sendExpectingOk(1, "GET", "/v1/kv/a?raw", "").body()).isEqualTo("own");
     }
 
-    private static Optional<MemberIdentity> findIdentityInRunningCluster(ServerConfig options) {
-        return new ClusterSearch(options, Optional.empty()).find().join();
+    @Test
+    void empty_member_that_starts_first_at_the_address_of_another_returns_as_itself() throws IOException {
+        IntStream.range(0, 3).forEach(member -> startMember(member, initialClusterOption(0, 1, 2)));
+        awaitReady(0);
+        sendExpectingOk(0, "PUT", "/v1/kv/a", "kept");
+        for (int member = 0; member < 3; member++) {
+            Path names = dataDirectory(member).resolve(ClusterFile.NAME);
+            await().atMost(TIMEOUT).until(() -> Files.readAllLines(names).size() == 4);
+        }
+        stopAll();
+        Optional<Ids> own = StoredIdentity.read(dataDirectory(0), false).ids();
+        DurableFiles.deleteTree(dataDirectory(0));
+        addressShift = 1;
+
+        IntStream.range(0, 3).forEach(member -> startMember(member, initialClusterOption(0, 1, 2)));
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(
+                                sendExpectingOk(0, "GET", "/v1/kv/a?raw", "").body())
+                        .isEqualTo("kept"));
+
+        assertThat(StoredIdentity.read(dataDirectory(0), false).ids()).isEqualTo(own);
+    }
+
+    @Test
+    void members_that_must_not_create_a_cluster_wait_for_their_peers_and_stop_if_those_are_empty() {
+        String guard = "--initial-require-auth";
+        assertThatThrownBy(() -> startMember(0, initialClusterOption(0), guard))
+                .isInstanceOf(RefusedStartException.class)
+                .hasMessageContaining("--initial-require-auth");
+        CompletableFuture<Throwable> failure = new CompletableFuture<>();
+        startMember(0, initialClusterOption(0, 1), guard).onFailure(failure::complete);
+
+        Server unguarded = startMember(1, initialClusterOption(0, 1));
+
+        assertThat(failure).succeedsWithin(TIMEOUT).isInstanceOf(RefusedStartException.class);
+        assertThat(unguarded.led()).isNotDone();
+    }
+
+    @Test
+    void directory_without_its_member_file_is_refused_and_left_unchanged() throws IOException {
+        startMember(0, initialClusterOption(0));
+        stopAll();
+        Files.delete(dataDirectory(0).resolve("member"));
+
+        assertThatThrownBy(() -> startMember(0, initialClusterOption(0, 1)))
+                .isInstanceOf(RefusedStartException.class)
+                .hasMessageContaining(dataDirectory(0).toString())
+                .hasMessageContaining("move the whole directory aside");
+        assertThat(dataDirectory(0).resolve("member")).doesNotExist();
+    }
+
+    @Test
+    void kept_store_of_another_history_stops_its_member_and_the_message_names_the_directory() throws IOException {
+        String both = initialClusterOption(0, 1);
+        startMember(1, initialClusterOption(1));
+        sendExpectingOk(1, "PUT", "/v1/kv/a", "other");
+        stopMember(1);
+        for (String name : List.of("member", "raft", ClusterFile.NAME)) {
+            DurableFiles.deleteTree(dataDirectory(1).resolve(name));
+        }
+        startMember(0, initialClusterOption(0));
+        sendExpectingOk(0, "POST", "/v3/cluster/member/add", "{\"peerURLs\":[\"" + peerUrl(1) + "\"]}");
+
+        CompletableFuture<Throwable> failure = new CompletableFuture<>();
+        try {
+            startMember(1, both).onFailure(failure::complete);
+        } catch (StartException e) {
+            failure.complete(e); // The leader was faster than the rest of the start.
+        }
+
+        assertThat(failure).succeedsWithin(TIMEOUT);
+        assertThat(Remedy.describe(failure.join(), dataDirectory(1)))
+                .contains("history conflict", "move the whole directory " + dataDirectory(1) + " aside");
+    }
+
+    private static Map<Long, String> findPeersInRunningCluster(ServerConfig options) throws IOException {
+        DataDirectory.prepare(options.dataDirectory());
+        return new ClusterSearch(options, Optional.empty()).peers();
     }
 }

@@ -57,7 +57,7 @@ class ExchangedAddressesTest {
     }
 
     private Map<Long, List<String>> recordedUrls() throws IOException {
-        return JoinInfo.fetch(List.of(peerUrl(0)), Optional.empty()).peerUrls();
+        return JoinInfo.fetchFrom(peerUrl(0), Optional.empty()).peerUrls();
     }
 
     private HttpTester.HttpResult update(long member, String url) {

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,8 @@ class RestartOptionsTest {
     }
 
     private JoinInfo fetchJoinInfo() throws IOException {
-        return JoinInfo.fetch(List.of(unixSocketUrl("a2")), Optional.empty());
+        JoinInfo listed = JoinInfo.fetchFrom(unixSocketUrl("a2"), Optional.empty());
+        return new JoinInfo(listed.clusterId(), listed.peerUrls(), Map.of()); // Names are published later.
     }
 
     private String httpGetOverUnixSocket(String path) throws IOException {

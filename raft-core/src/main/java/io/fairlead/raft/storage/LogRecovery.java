@@ -174,7 +174,8 @@ final class LogRecovery {
             header = readHeader(file, name);
             if (header != null && !header.owner().equals(owner)) {
                 throw new IOException(path + " belongs to " + header.owner() + ", not to " + owner
-                        + ": the file is from another log. Remove it from this directory");
+                        + ": the file is from another log. If it was copied here, remove it. Otherwise move the whole"
+                        + " data directory aside, together with the state machine's files");
             }
         } finally {
             if (header == null || !header.owner().equals(owner)) {

@@ -256,7 +256,7 @@ class DurableLogTest {
         assertThatIOException()
                 .isThrownBy(() -> SegmentedLog.open(disk, "log", another))
                 .withMessageContaining("belongs to member 2 (incarnation 7) in group 1 of cluster 1, not to member 3")
-                .withMessageContaining("Remove it from this directory");
+                .withMessageContaining("move the whole data directory aside");
         assertThat(disk.openFilePaths()).as("of another log").isEmpty();
 
         for (String step : List.of("create", "write", "sync", "rename", "sync directory log")) {
