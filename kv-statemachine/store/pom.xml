@@ -52,7 +52,11 @@
       </plugin>
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration><legacyMode>true</legacyMode></configuration> <!-- the module descriptor fits only the shaded jar -->
+        <configuration>
+          <legacyMode>true</legacyMode> <!-- the module descriptor fits only the shaded jar -->
+          <sourceFileIncludes>io/fairlead/store/*.java</sourceFileIncludes>
+          <additionalOptions>--source-path '${project.basedir}/src/main/java'</additionalOptions>
+        </configuration>
       </plugin>
       <plugin>
         <!-- Otherwise a second build would shade the shaded jar, and keep its outdated classes. -->

@@ -1,58 +1,49 @@
 package io.fairlead.store;
 
 import io.fairlead.raft.message.Member;
+import io.fairlead.store.firststart.FirstStartRules;
+import io.fairlead.store.firststart.FirstStartRules.Action;
+import io.fairlead.store.firststart.FirstStartRules.Decision;
+import io.fairlead.store.firststart.FirstStartRules.Options;
+import io.fairlead.store.firststart.FirstStartRules.Peer;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the place of a process with an empty directory, by asking its peers. The first rule that applies decides:
- *
- * <ol>
- * <li>A peer has created a store with this process's new ID: it creates its own copy.
- * <li>A store with a leader has a member at this address: that member has lost its disk. The process takes its ID,
- * and does not vote until it is repaired.
- * <li>There is a store with a leader: the process joins it.
- * <li>All peers are empty and have the same plan: the one with the lowest address creates the store.
- * </ol>
- *
- * <p>IDs are random, and the transport checks them. The members of two stores therefore never mix, even if one store
- * was restored at the addresses of the other.
+ * Queries the peers of a process with an empty directory, and carries out what {@link FirstStartRules} decides.
  *
  * <p><b>Threads:</b> one at a time; methods block on the disk. Any thread may call {@link #problem}.
  */
 final class FirstStart implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FirstStart.class);
 
-    private final StoreSettings settings;
     private final StoreDirectory directory;
-    private final long backupDigest;
+    private final Options options;
     private final long id;
     private final PeerTransport transport;
 
     /** The addresses that the listed peers use for themselves, which may be spelled differently. */
     private final Map<String, String> ownNames = new HashMap<>();
 
-    private List<String> leaders = List.of();
+    private Collection<String> alsoQueried = List.of();
     private volatile String problem = "no peer has answered yet";
 
     FirstStart(StoreSettings settings, StoreDirectory directory) throws IOException {
-        this.settings = settings;
         this.directory = directory;
-        backupDigest = verifyBackup(settings);
+        long backupDigest = verifyBackup(settings);
+        options = optionsOf(settings, backupDigest);
         id = directory.newId(backupDigest);
         transport = PeerTransport.listenWithoutNode(settings, id);
         publishPlan();
@@ -60,8 +51,11 @@ final class FirstStart implements AutoCloseable {
 
     /** Creates the store of a member without peers. */
     static void createAlone(StoreSettings settings, StoreDirectory directory) throws IOException {
-        long id = directory.newId(verifyBackup(settings));
-        directory.createOriginal(id, List.of(Member.of(id, settings.address())));
+        long backupDigest = verifyBackup(settings);
+        long id = directory.newId(backupDigest);
+        carryOut(
+                FirstStartRules.decide(optionsOf(settings, backupDigest), id, new TreeMap<>(), new TreeMap<>()),
+                directory);
     }
 
     private static long verifyBackup(StoreSettings settings) throws IOException {
@@ -69,102 +63,60 @@ final class FirstStart implements AutoCloseable {
         return backup == null ? 0 : Backups.verify(backup);
     }
 
-    private String publishPlan() {
-        SortedSet<String> members = new TreeSet<>(Set.of(settings.address()));
-        settings.peers().forEach(peer -> members.add(ownNames.getOrDefault(peer, peer)));
-        String plan = settings.joinsOnly()
-                ? "join()"
-                : "the peers " + members
-                        + (settings.backup() == null
-                                ? ""
-                                : " and a backup with the checksum " + Long.toHexString(backupDigest));
-        transport.answerWith(() -> PeerInfo.withoutData(id, settings.address(), plan));
-        return plan;
+    private static Options optionsOf(StoreSettings settings, long backupDigest) {
+        String backup = settings.backup() == null ? "" : Long.toHexString(backupDigest);
+        return new Options(settings.address(), settings.peers(), settings.joinsOnly(), backup);
+    }
+
+    private void publishPlan() {
+        PeerInfo info = PeerInfo.withoutData(id, options.address(), FirstStartRules.plan(options, ownNames));
+        transport.answerWith(() -> info);
     }
 
     CompletableFuture<PeerTransport.Survey> askPeers() {
-        return transport.survey(Stream.concat(settings.peers().stream(), leaders.stream())
+        return transport.survey(Stream.concat(options.peers().stream(), alsoQueried.stream())
+                .filter(address -> !address.isEmpty() && !address.equals(options.address()))
                 .distinct()
                 .toList());
     }
 
     /** Creates the member if the replies allow it, and returns whether they did. */
     boolean tryCreate(PeerTransport.Survey survey) throws IOException {
-        survey.replies().forEach((address, peer) -> ownNames.put(address, peer.address()));
-        for (PeerInfo peer : survey.replies().values()) {
-            if (peer.isOriginal() && peer.members().contains(id)) {
-                directory.createOriginal(id, peer.members().members());
-                return true;
-            }
-        }
-        for (PeerInfo peer : survey.replies().values()) {
-            if (peer.leader() == peer.id()) {
-                return tryEnter(peer, survey);
-            }
-        }
-        // A follower may still list a member that was removed, so only the leader's reply counts.
-        leaders = survey.replies().values().stream()
-                .flatMap(peer -> peer.members().member(peer.leader()).stream())
-                .map(Member::address)
-                .distinct()
-                .toList();
-        if (!leaders.isEmpty()) {
-            problem = "waiting for the leader at " + String.join(" or ", leaders);
-            return false;
-        }
-        return tryCreateStore(survey);
-    }
-
-    private boolean tryEnter(PeerInfo peer, PeerTransport.Survey survey) throws IOException {
-        Optional<Long> previous = peer.members().members().stream()
-                .filter(member -> member.address().equals(settings.address()))
-                .map(Member::id)
-                .findFirst();
-        if (survey.replies().values().stream()
-                .anyMatch(other -> other.id() != id && previous.equals(Optional.of(other.id())))) {
-            problem = "a running member has the address " + settings.address() + ": give each member its own";
-            return false;
-        }
-        if (settings.backup() != null) {
-            LOG.warn("the backup is not restored, because the peers have a running store: peer={}", peer.address());
-        }
-        directory.createEmpty(previous.orElse(id), previous.isEmpty());
-        return true;
-    }
-
-    private boolean tryCreateStore(PeerTransport.Survey survey) throws IOException {
-        String plan = publishPlan();
-        survey.replies().keySet().retainAll(settings.peers());
-        List<String> obstacles = new ArrayList<>(survey.failures().values());
-        SortedMap<String, Member> members =
-                new TreeMap<>(Map.of(settings.address(), Member.of(id, settings.address())));
+        SortedMap<String, Peer> replies = new TreeMap<>();
         survey.replies().forEach((address, peer) -> {
-            Member other = members.put(peer.address(), Member.of(peer.id(), peer.address()));
-            if (peer.plan().isEmpty()) {
-                obstacles.add(
-                        address
-                                + " belongs to a store without a leader: start its other members, or restore a backup into empty directories on all members");
-            } else if (settings.joinsOnly()) {
-                obstacles.add(address + " has no store yet");
-            } else if (other != null && other.id() != peer.id()) {
-                obstacles.add("two members have the address " + peer.address());
-            } else if (!peer.plan().equals(plan)) {
-                obstacles.add(address + " was started with " + peer.plan() + ", but this member with " + plan);
-            }
+            ownNames.put(address, peer.address());
+            replies.put(address, peerOf(peer));
         });
-        if (!obstacles.isEmpty()) {
-            problem = (settings.joinsOnly()
-                            ? "found no store to join: "
-                            : "a member without data needs a running store, or all its peers to create one: ")
-                    + String.join("; ", obstacles);
+        publishPlan();
+        Decision decision = FirstStartRules.decide(options, id, replies, survey.failures());
+        if (decision.action() == Action.WAIT) {
+            alsoQueried = decision.members().values();
+            problem = decision.problem();
             return false;
         }
-        if (!members.firstKey().equals(settings.address())) {
-            problem = "waiting for " + members.firstKey() + " to create the store";
-            return false;
+        if (decision.action() != Action.CREATE && !options.backup().isEmpty()) {
+            LOG.warn("the backup is not restored, because the peers have a running store: peers={}", replies.keySet());
         }
-        directory.createOriginal(id, List.copyOf(members.values()));
+        carryOut(decision, directory);
         return true;
+    }
+
+    private static Peer peerOf(PeerInfo peer) {
+        Map<Long, String> members = new LinkedHashMap<>();
+        peer.members().members().forEach(member -> members.put(member.id(), member.address()));
+        Set<Long> voters = Set.copyOf(peer.members().voters());
+        return new Peer(peer.id(), peer.address(), peer.leader(), peer.isOriginal(), members, voters, peer.plan());
+    }
+
+    private static void carryOut(Decision decision, StoreDirectory directory) throws IOException {
+        if (decision.action() == Action.CREATE) {
+            List<Member> members = decision.members().entrySet().stream()
+                    .map(member -> Member.of(member.getKey(), member.getValue()))
+                    .toList();
+            directory.createOriginal(decision.id(), members);
+        } else {
+            directory.createEmpty(decision.id(), decision.action() == Action.JOIN);
+        }
     }
 
     /** Describes what the process is waiting for. */
