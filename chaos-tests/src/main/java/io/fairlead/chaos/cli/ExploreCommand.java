@@ -1,5 +1,6 @@
 package io.fairlead.chaos.cli;
 
+import io.fairlead.chaos.firststart.FirstStartCheck;
 import io.fairlead.chaos.modelcheck.Bounds;
 import io.fairlead.chaos.modelcheck.Bounds.Event;
 import io.fairlead.chaos.modelcheck.Explorer;
@@ -71,6 +72,13 @@ final class ExploreCommand implements Callable<Integer> {
             description = "Determines the order of messages for --operations (default: ${DEFAULT-VALUE}).")
     private long seed;
 
+    @Option(
+            names = "--first-start",
+            paramLabel = "N",
+            description = "Instead, check how three empty servers or stores enter a cluster, with up to N operators'"
+                    + " faults. --states applies to each set of options.")
+    private int firstStartFaults = -1;
+
     private int exploreOperations(PrintWriter out) {
         long startedAt = System.nanoTime();
         OperatorExplorer.Result result = OperatorExplorer.explore(operations, storages, seed);
@@ -84,6 +92,9 @@ final class ExploreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
+        if (firstStartFaults >= 0) {
+            return FirstStartCheck.exploreAll(firstStartFaults, states, out) ? 0 : 1;
+        }
         if (operations > 0) {
             return exploreOperations(out);
         }

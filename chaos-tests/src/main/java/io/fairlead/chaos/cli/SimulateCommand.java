@@ -5,6 +5,7 @@ import io.fairlead.chaos.Scenario;
 import io.fairlead.chaos.Shrinker;
 import io.fairlead.chaos.SimulationResult;
 import io.fairlead.chaos.faults.Fault;
+import io.fairlead.chaos.firststart.FirstStartCheck;
 import io.fairlead.chaos.operations.OperatorPlan;
 import io.fairlead.chaos.operations.OperatorSimulation;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -79,6 +81,12 @@ final class SimulateCommand implements Callable<Integer> {
             description = "Stop after this number of failed seeds (default: ${DEFAULT-VALUE}).")
     private int maxFailures;
 
+    @Option(
+            names = "--first-start",
+            description = "Instead, simulate how three empty servers or stores enter a cluster, with operators' faults"
+                    + " and a model of consensus. Only --seeds and --start apply.")
+    private boolean firstStart;
+
     private final SimulationTotals totals = new SimulationTotals();
     private final AtomicLong nextSeed = new AtomicLong();
 
@@ -91,6 +99,12 @@ final class SimulateCommand implements Callable<Integer> {
             seeds.resolveOptions();
         } catch (IllegalArgumentException invalid) {
             throw new ParameterException(spec.commandLine(), invalid.getMessage(), invalid);
+        }
+        if (firstStart) {
+            System.out.printf("seeds %d to %d%n", seeds.firstSeed(), seeds.endSeed() - 1);
+            Optional<String> violation = FirstStartCheck.simulate(seeds.firstSeed(), seeds.endSeed());
+            System.out.println(violation.orElse("all seeds passed"));
+            return violation.isPresent() ? 1 : 0;
         }
         nextSeed.set(seeds.firstSeed());
         int workers =
