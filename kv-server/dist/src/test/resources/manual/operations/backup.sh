@@ -9,7 +9,7 @@ await compgen -G 'backups/*.db'
 kv-backup verify backups/*.db
 # expect: .db: ok, revisions 1 to
 kvctl snapshot status backups/*.db -w fields
-# expect: "HistoryID" : "
+# expect: "HistoryID" :
 etcdctl put greeting mistake
 # run: snapshot restore
 # expect: backup.db: ok, revisions 1 to 3

@@ -95,12 +95,7 @@ class ClusterCommandsTest {
                 "there is no Prometheus: apt-get install prometheus");
         int client = FreePort.next();
         int peer = FreePort.next();
-        succeed(cluster("init 127.0.0.1 127.0.0.2 127.0.0.3 --client-port=" + client + " --peer-port=" + peer
-                + " --metrics-port=" + FreePort.next()));
-        succeed(shell(". ./kvctl.env && env | grep ^KVCTL_"))
-                .lines()
-                .map(line -> line.split("=", 2))
-                .forEach(pair -> environment.put(pair[0], pair[1]));
+        init("127.0.0.1 127.0.0.2 127.0.0.3", client, peer);
         startMembers("127.0.0.1", "127.0.0.2", "127.0.0.3");
         succeed(kvctl("put greeting hello"));
         assertThat(kvctl("get greeting --user=").err()).contains("user name is empty");
@@ -135,6 +130,67 @@ class ClusterCommandsTest {
                 .contains(",\"4\"]"));
     }
 
+    @Test
+    @Tag("extended")
+    void lost_disks_never_lead_to_an_empty_or_open_cluster() throws Exception {
+        String[] hosts = {"127.0.0.1", "127.0.0.2", "127.0.0.3"};
+        init(String.join(" ", hosts), FreePort.next(), FreePort.next());
+        startMembers(hosts);
+        succeed(kvctl("put greeting hello"));
+        succeed(kvctl("snapshot save", root().resolve("saved.db").toString(), "--endpoints=" + firstEndpoint()));
+        eventually(() -> succeed(shell("for host in hosts/*; do ls $host/backups/*.db || exit; done")));
+
+        // One lost disk, and the peers start later.
+        stop();
+        succeed(shell("rm -r hosts/127.0.0.1/data"));
+        launch(hosts[0]);
+        awaitLog(hosts[0], "--initial-backup-file");
+        startMembers(hosts[1], hosts[2]);
+        awaitReady(hosts[0]);
+
+        stop();
+        succeed(shell("rm -r hosts/*/data"));
+        assertRefusal(hosts, "has backups of an earlier one");
+
+        // The steps of the manual.
+        succeed(shell("sed -i '/^initial-root-password-file/d' hosts/*/local.yaml"
+                + " && echo \"initial-backup-file: \\\"$PWD/saved.db\\\"\" | tee -a hosts/*/local.yaml"));
+        startMembers(hosts);
+        assertThat(succeed(kvctl("get greeting"))).contains("hello");
+        succeed(shell("sed -i '/^initial-backup-file/d' hosts/*/local.yaml"));
+
+        stop();
+        succeed(shell("rm -r hosts/*/data hosts/*/backups"));
+        assertRefusal(hosts, "without authentication");
+    }
+
+    private String firstEndpoint() {
+        return environment.getOrDefault("KVCTL_ENDPOINTS", "").split(",", 2)[0];
+    }
+
+    private void assertRefusal(String[] hosts, String reason) throws Exception {
+        launch(hosts);
+        for (String host : hosts) {
+            awaitLog(host, reason);
+        }
+        assertThat(kvctl("put anonymous 1 --user= --command-timeout=2s").exitCode())
+                .isNotZero();
+        stop();
+    }
+
+    private void awaitLog(String host, String text) {
+        eventually(() -> assertThat(directory.resolve(host + ".log")).content().contains(text));
+    }
+
+    private void init(String hosts, int client, int peer) throws Exception {
+        succeed(cluster("init " + hosts + " --client-port=" + client + " --peer-port=" + peer + " --metrics-port="
+                + FreePort.next()));
+        succeed(shell(". ./kvctl.env && env | grep ^KVCTL_"))
+                .lines()
+                .map(line -> line.split("=", 2))
+                .forEach(pair -> environment.put(pair[0], pair[1]));
+    }
+
     private Path root() {
         return directory.resolve("the team's $files");
     }
@@ -160,6 +216,11 @@ class ClusterCommandsTest {
     }
 
     private void startMembers(String... hosts) throws IOException {
+        launch(hosts);
+        awaitReady(hosts);
+    }
+
+    private void launch(String... hosts) throws IOException {
         for (String host : hosts) {
             start(
                     host,
@@ -173,6 +234,9 @@ class ClusterCommandsTest {
                     "io.fairlead.server.Main",
                     "--config-file=" + root().resolve("hosts/" + host + "/local.yaml"));
         }
+    }
+
+    private void awaitReady(String... hosts) {
         for (String host : hosts) {
             String url = "$(sed -n 's/^listen-metrics-urls: \"\\(.*\\)\"/\\1/p' hosts/" + host + "/local.yaml)/readyz";
             eventually(() ->
