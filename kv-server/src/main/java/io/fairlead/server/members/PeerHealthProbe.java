@@ -41,17 +41,6 @@ public final class PeerHealthProbe {
         return urls.stream().anyMatch(this::followsOtherLeader);
     }
 
-    /** Returns whether the given member responds at one of the URLs. Blocks. */
-    public static boolean respondsAt(long member, List<String> urls, Optional<TlsPort> tls) {
-        try {
-            return PeerResponse.fetch(urls, PeerHttpHandler.MEMBER_ID, tls)
-                    .body()
-                    .equals(Long.toUnsignedString(member));
-        } catch (IOException | IllegalArgumentException e) {
-            return false;
-        }
-    }
-
     private boolean followsOtherLeader(String url) {
         try {
             PeerResponse response = PeerResponse.fetch(List.of(url), PeerHttpHandler.STATE, tls);
