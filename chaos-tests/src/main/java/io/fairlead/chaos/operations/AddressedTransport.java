@@ -32,8 +32,19 @@ final class AddressedTransport implements Transport {
         network.start(new Receiver() {
             @Override
             public void onMessage(long groupId, RaftMessage message) {
-                observe(message);
-                receiver.onMessage(groupId, message);
+                onMessage(groupId, 0, message);
+            }
+
+            @Override
+            public void onMessage(long groupId, long historyTag, RaftMessage message) {
+                callers.add(message.from());
+                cluster.losses.onReceived(member, historyTag, message);
+                receiver.onMessage(groupId, historyTag, message);
+            }
+
+            @Override
+            public long historyTag(long groupId) {
+                return receiver.historyTag(groupId);
             }
 
             @Override
@@ -46,11 +57,6 @@ final class AddressedTransport implements Transport {
                 receiver.onUnreachable(memberId);
             }
         });
-    }
-
-    private void observe(RaftMessage message) {
-        callers.add(message.from());
-        cluster.losses.onReceived(member, message);
     }
 
     @Override

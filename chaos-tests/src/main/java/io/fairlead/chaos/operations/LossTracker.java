@@ -7,9 +7,11 @@ import io.fairlead.chaos.operations.OperatedMember.Run;
 import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.raft.Survivor;
 import io.fairlead.raft.core.RaftServer;
+import io.fairlead.raft.message.AppendEntries;
 import io.fairlead.raft.message.AppendEntriesReply;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.EntryId;
+import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.message.Heartbeat;
 import io.fairlead.raft.message.HeartbeatReply;
 import io.fairlead.raft.message.RaftMessage;
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>O4: a member stops or refuses to start only with a cause.
  *   <li>O5: a member enters repair mode only after a loss.
  *   <li>O6: a member that has stopped for a conflict keeps its log, and refuses to start again.
+ *   <li>O9: no command follows a history ID that a later leader may still remove.
  * </ul>
  */
 final class LossTracker {
@@ -76,6 +79,15 @@ final class LossTracker {
         boolean mayStop;
         boolean stoppedForConflict;
 
+        /** Whether the member has received no leader's message since a term got its second leader. */
+        boolean awaitsLeader;
+
+        /** When this process was first seen in repair mode, or -1. */
+        long repairingSince = -1;
+
+        /** Whether the last process ended in repair mode, before it had committed anything new. */
+        boolean mustResumeRepair;
+
         /** The highest term and last entry that the member had before its faults, and has had at all. */
         long lostTerm;
 
@@ -87,6 +99,7 @@ final class LossTracker {
         long appliedInHistory;
 
         long appliedOnDisk;
+        long appliedBeforeFault;
 
         @Nullable RequestVote candidacy;
 
@@ -95,6 +108,9 @@ final class LossTracker {
 
     private final OperatedCluster cluster;
     private final Map<Long, Record> records = new HashMap<>();
+    private final Map<Long, Long> firstLeaders = new HashMap<>();
+    private long repeatedTerm;
+    private boolean isSecondLeaderEvident;
     private Damage damage = Damage.NONE;
 
     /** The member that started the group alone, or 0. */
@@ -122,6 +138,7 @@ final class LossTracker {
     /** Begins a history, in which no member has lost anything. {@code alone} is its only voter, or 0. */
     void beginHistory(long alone) {
         records.clear();
+        firstLeaders.clear();
         founder = alone;
         historyId = 0;
         damage = Damage.NONE;
@@ -150,6 +167,11 @@ final class LossTracker {
                 .allMatch(other -> isIntact(other) && (founder == 0 || recordOf(other).wasFullVoter));
     }
 
+    /** Returns whether the founder has yet to make the others voters. */
+    boolean isGrowing() {
+        return founder != 0 && records.values().stream().noneMatch(record -> record.wasFullVoter);
+    }
+
     /** Returns the faults that are not repaired yet, for a report. */
     String describeFaults() {
         StringBuilder text = new StringBuilder();
@@ -163,9 +185,10 @@ final class LossTracker {
     /** Records the fault of a disk. The member is down. */
     void onFault(OperatedMember member, Action fault, long lastWrite) {
         Record record = recordOf(member);
-        if (!canSpare(member)) {
+        boolean isStillJoining = founder != 0 && member.id != founder && !record.wasWhole;
+        if (!canSpare(member) && !isStillJoining) {
             allow(Damage.QUORUM_LOST, "fewer than two voters are intact");
-            if (member.id == founder && cluster.members.stream().noneMatch(any -> recordOf(any).wasFullVoter)) {
+            if (member.id == founder && isGrowing()) {
                 allow(fault == Action.ROLL_BACK ? Damage.SAME_HISTORY_FORKED : Damage.SECOND_HISTORY, "it was alone");
             } else if (cluster.others(member).stream().anyMatch(other -> recordOf(other).fault != null)) {
                 allow(Damage.SECOND_HISTORY, "a majority has lost data");
@@ -182,7 +205,9 @@ final class LossTracker {
         record.lostTerm = record.highestTerm;
         record.lostEntry = record.highestEntry;
         record.stoppedForConflict = false;
+        record.mustResumeRepair = false;
         record.appliedOnDisk = 0;
+        record.appliedBeforeFault = record.appliedInHistory;
         cluster.checker.onDiskReplaced(member);
     }
 
@@ -216,19 +241,48 @@ final class LossTracker {
         if (record.stoppedForConflict) {
             cluster.fail("O6 a conflict is forgotten: n" + member.id + " starts again");
         }
+        if (record.mustResumeRepair && run.server().repairState() == Standing.WHOLE && mustBeInHistory(member)) {
+            cluster.fail("O3 a loss is forgotten: after " + record.fault + ", " + member);
+        }
+        record.repairingSince = -1;
         record.rollCalls.clear();
-        Configuration configuration = run.group().configuration();
+        Configuration configuration = run.server().configuration();
         boolean isAlone = configuration.voters().equals(Set.of(member.id)) && !configuration.isJoint();
         boolean beginsAgain = member.initial.voters().size() == 1
                 && (record.fault == Action.EMPTY || record.fault == Action.LOSE_RAFT_FILES);
         if (isAlone && (beginsAgain || record.unaware)) {
             record.stray = true;
             record.mayStop = true;
-            if (record.unaware && configuration.members().size() > 1) {
-                allow(Damage.SAME_HISTORY_FORKED, "a rolled-back sole voter leads its learners");
-            }
+            cluster.trace.recordEvent(member.id, "is stray, with", configuration);
         }
         observe(member);
+    }
+
+    void onElected(OperatedMember member, long term) {
+        Long first = firstLeaders.putIfAbsent(term, member.id);
+        if (first != null && damage == Damage.SAME_HISTORY_FORKED) {
+            repeatedTerm = term;
+            records.values().forEach(record -> record.awaitsLeader = true);
+        }
+    }
+
+    /**
+     * Returns whether a fork may be invisible. If two elections are won in one term, different entries have the same
+     * term and index. Only a member that meets the second leader in that term, and still has the first leader's first
+     * entry, can tell.
+     */
+    boolean mayHideFork() {
+        return repeatedTerm != 0 && !isSecondLeaderEvident;
+    }
+
+    private void onLeaderMessage(Record record, RaftServer server, long leader, long term) {
+        if (record.awaitsLeader && term >= server.term()) {
+            record.awaitsLeader = false;
+            isSecondLeaderEvident |= term == repeatedTerm
+                    && firstLeaders.getOrDefault(term, leader) != leader
+                    && server.termAt(server.lastIndex()) == term
+                    && server.termAt(server.firstIndex() - 1) < term;
+        }
     }
 
     void onApplied(OperatedMember member, long index) {
@@ -242,7 +296,13 @@ final class LossTracker {
     }
 
     void onProcessEnding(OperatedMember member, Run run) {
+        observe(member);
         Record record = recordOf(member);
+        // A repair ends with a committed entry that is newer than all that the member has lost.
+        record.mustResumeRepair = record.repairingSince >= 0
+                && cluster.scheduler.now() - record.repairingSince >= RECORDING_MILLIS * MILLIS
+                && run.server().repairState().hasLost()
+                && run.server().commitIndex() <= record.appliedBeforeFault;
         if (!record.stray) {
             EntryId last = run.server().entryId(run.server().lastIndex());
             record.highestTerm = Math.max(record.highestTerm, run.server().term());
@@ -259,12 +319,16 @@ final class LossTracker {
         Record record = recordOf(member);
         RaftServer server = run.server();
         if (server.repairState() != Standing.WHOLE) {
+            if (record.repairingSince < 0) {
+                record.repairingSince = cluster.scheduler.now();
+            }
             if (isIntact(member) && mustBeInHistory(member)) {
                 cluster.fail("O5 repair mode without a loss: " + member);
             }
             return;
         }
         record.wasWhole = true;
+        record.repairingSince = -1;
         record.wasFullVoter = record.wasFullVoter || member.isFullVoter();
         if (record.fault == null) {
             return;
@@ -284,13 +348,22 @@ final class LossTracker {
         }
     }
 
-    void onReceived(OperatedMember member, RaftMessage message) {
+    void onReceived(OperatedMember member, long historyTag, RaftMessage message) {
         Record record = recordOf(member);
         Run run = member.run();
         if (run == null) {
             return;
         }
-        if (message instanceof RequestVoteReply reply && reply.granted()) {
+        if (message instanceof AppendEntries append) {
+            onLeaderMessage(record, run.server(), append.from(), append.term());
+            if (historyTag < 0
+                    && append.entries().stream()
+                            .anyMatch(entry -> entry.kind() == EntryKind.COMMAND && entry.term() == append.term())) {
+                cluster.fail("O9 n" + append.from() + " appends a command before its history ID is committed");
+            }
+        } else if (message instanceof Heartbeat beat) {
+            onLeaderMessage(record, run.server(), beat.from(), beat.term());
+        } else if (message instanceof RequestVoteReply reply && reply.granted()) {
             RequestVote candidacy = record.candidacy;
             if (candidacy != null && candidacy.term() == reply.term()) {
                 checkElection(member, candidacy);
@@ -321,6 +394,8 @@ final class LossTracker {
             record.candidacy = request;
         } else if (message instanceof RollCall call) {
             record.rollCalls.add(call.call());
+        } else if (record.unaware && record.stray && message instanceof AppendEntries) {
+            allowFork(member, "is a majority by itself, and leads a learner");
         } else if (record.unaware && confirmsLeaderBefore(record.lostTerm, message)) {
             allowFork(member, "follows a leader that it had deposed");
         }
@@ -355,11 +430,8 @@ final class LossTracker {
         if (!isExpected && damage != Damage.SAME_HISTORY_FORKED) {
             cluster.fail(new AssertionError("O4 a stop without a cause: n" + member.id + ": " + cause, cause));
         }
-        if (cause instanceof GroupStoppedException stop
-                && String.valueOf(stop.getMessage()).contains("conflict")
-                && !record.stoppedForConflict) {
-            record.stoppedForConflict = true;
-            cluster.count("stops for a conflict");
+        if (cause instanceof GroupStoppedException stop && stop.isHistoryConflict() && !record.stoppedForConflict) {
+            cluster.count("stops and refused starts for a conflict");
             checkLogIsKept(member, record);
         }
     }
@@ -370,6 +442,8 @@ final class LossTracker {
                     .group(OperatedCluster.GROUP)
                     .map(group -> group.last().index())
                     .orElse(0L);
+            // Without a log, the conflict is the database's, and must end when that is removed.
+            record.stoppedForConflict = last > 0;
             if (last < record.appliedOnDisk && damage != Damage.SAME_HISTORY_FORKED) {
                 cluster.fail("O6 n" + member.id + " has stopped without its entries up to " + record.appliedOnDisk);
             }

@@ -10,6 +10,7 @@ import io.fairlead.chaos.sim.SimTransport;
 import io.fairlead.chaos.sim.SimWorkers;
 import io.fairlead.chaos.sim.SimulatedCrash;
 import io.fairlead.chaos.sim.Trace;
+import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.raft.Membership;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftListener;
@@ -142,6 +143,9 @@ final class OperatedMember {
             public void onRoleChanged(RaftStatus.Role role, long term, long leader, String reason) {
                 Trace.State shown = role == RaftStatus.Role.LEADER ? Trace.State.LEADER : Trace.State.FOLLOWER;
                 cluster.trace.recordStateChange(id, shown, "is " + role + " in term " + term + ":", reason);
+                if (role == RaftStatus.Role.LEADER) {
+                    cluster.losses.onElected(OperatedMember.this, term);
+                }
             }
         });
         var unused = group.stopped()
@@ -173,9 +177,13 @@ final class OperatedMember {
 
     private void onStopped(Throwable cause) {
         cluster.trace.recordEvent(id, "stops itself:", cause);
-        stopCause = cause;
         stop(random.chance(0.5));
-        cluster.losses.onStoppedItself(this, cause);
+        if (cause instanceof GroupStoppedException stop && stop.isRemoval() && !joins && cluster.losses.isGrowing()) {
+            cluster.after(200, this::start); // An aborted membership change removes its learners.
+        } else {
+            stopCause = cause;
+            cluster.losses.onStoppedItself(this, cause);
+        }
     }
 
     /** Cuts the power at one of the next disk operations, and starts the member again. */

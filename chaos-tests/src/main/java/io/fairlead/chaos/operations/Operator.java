@@ -12,19 +12,12 @@ import io.fairlead.raft.ClusterSeed;
 import io.fairlead.raft.DisasterRecovery;
 import io.fairlead.raft.Membership;
 import io.fairlead.raft.message.Member;
-import io.fairlead.raft.spi.Disk;
-import io.fairlead.raft.spi.DiskFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the group, and carries out the steps of a plan. A step that does not apply to the group is skipped. */
@@ -82,24 +75,7 @@ final class Operator {
     }
 
     private void plant(OperatedMember member) throws IOException {
-        Path directory = Files.createTempDirectory("seed");
-        Objects.requireNonNull(seed).plant(directory, member.id, random.next(), backup);
-        Disk disk = member.mountOffline();
-        try (Stream<Path> paths = Files.walk(directory)) {
-            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                if (Files.isRegularFile(path)) {
-                    String name = directory.relativize(path).toString();
-                    String parent = name.substring(0, Math.max(0, name.lastIndexOf('/')));
-                    disk.createDirectories(parent);
-                    try (DiskFile file = disk.open(name, true)) {
-                        file.write(ByteBuffer.wrap(Files.readAllBytes(path)), 0);
-                        file.sync();
-                    }
-                    disk.syncDirectory(parent);
-                }
-                Files.delete(path);
-            }
-        }
+        Objects.requireNonNull(seed).plant(member.mountOffline(), member.id, random.next(), backup);
         member.disk.crash(); // A planted directory must be durable.
     }
 
@@ -120,7 +96,7 @@ final class Operator {
             growing = null;
         }
         Run run = growing == null ? null : growing.run();
-        if (run != null) {
+        if (run != null && cluster.members.stream().allMatch(OperatedMember::isUp)) {
             var unused = run.group().changeMembership(cluster.allVoters(), -1);
         }
     }

@@ -12,9 +12,11 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.ObjLongConsumer;
 
 /**
@@ -38,6 +40,7 @@ public final class OperatorSimulation {
     private final OperatedCluster cluster;
     private final Clients clients;
     private final Operator operator;
+    private final Set<Long> restarted = new HashSet<>();
 
     private OperatorSimulation(OperatorPlan plan) {
         this.cluster = new OperatedCluster(plan);
@@ -113,7 +116,11 @@ public final class OperatorSimulation {
             cluster.fail("O7 the members do not converge");
         } else if (cluster.losses.damage() != Damage.NONE) {
             cluster.runUntil(MEETING_MILLIS, () -> false);
-            checkConflictsAreShown();
+            if (cluster.losses.mayHideFork()) {
+                cluster.count("runs in which a term with two leaders may hide a fork");
+            } else {
+                checkConflictsAreShown();
+            }
         }
     }
 
@@ -130,10 +137,9 @@ public final class OperatorSimulation {
     private boolean replaceAndCompare(long lastWrite) {
         boolean converged = true;
         for (OperatedMember member : cluster.members) {
-            if (member.stopCause != null) {
+            if (member.stopCause != null && restarted.add(member.id)) {
                 member.start(); // A restart must not undo the stop.
-            }
-            if (member.stopCause != null) {
+            } else if (member.stopCause != null) {
                 operator.replace(member);
             }
             Run run = member.run();
@@ -158,12 +164,22 @@ public final class OperatorSimulation {
                         && leader.machine()
                                 .state()
                                 .conflictsWith(follower.machine().state())
-                        && !reportsConflict(leader)
-                        && !reportsConflict(follower)) {
+                        && (isOutvoted(other) || !(reportsConflict(leader) || reportsConflict(follower)))) {
                     cluster.fail("O8 a conflict is not shown: n" + member.id + " and n" + other.id + " differ");
                 }
             }
         }
+    }
+
+    /** Returns whether all are voters, and the two others agree. The member must then stop. */
+    private boolean isOutvoted(OperatedMember member) {
+        Run one = cluster.next(member).run();
+        Run other = cluster.next(cluster.next(member)).run();
+        return one != null
+                && other != null
+                && cluster.members.stream().allMatch(OperatedMember::isFullVoter)
+                && one.server().leader() == other.server().leader()
+                && !one.machine().state().conflictsWith(other.machine().state());
     }
 
     private boolean reportsConflict(Run run) {

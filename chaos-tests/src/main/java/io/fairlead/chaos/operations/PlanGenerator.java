@@ -45,7 +45,7 @@ final class PlanGenerator {
     }
 
     OperatorPlan generate() {
-        if (random.chance(0.4)) {
+        if (random.chance(0.5)) {
             disturbFirstStart();
         }
         for (int left = random.between(1, 3); left > 0; left--) {
@@ -80,7 +80,7 @@ final class PlanGenerator {
     /** Leaves a member at its first state, or restarts the group before its first write. */
     private void disturbFirstStart() {
         long member = anyMember();
-        switch (random.between(0, 3)) {
+        switch (random.between(0, 4)) {
             case 0 -> {
                 addAtOnce(Action.PAUSE_WRITES, member);
                 add(Action.SETTLE, member);
@@ -92,20 +92,38 @@ final class PlanGenerator {
                 add(Action.CRASH_SOON, member);
                 add(Action.CRASH_SOON, anyMember());
             }
-            case 2 -> {
-                long other = member % 3 + 1;
-                addAtOnce(Action.STOP, member);
-                add(Action.SETTLE, member);
-                addAndWait(Action.RESUME_WRITES, member);
-                swapMajority(other, member, other % 3 + 1, lossOfDisk());
-            }
             default -> {
-                add(Action.TAKE_IMAGE, 1);
-                add(Action.SETTLE, 1);
-                add(Action.ROLL_BACK, 1);
-                add(Action.START, 1);
+                if (beginning == Beginning.FOUNDER) {
+                    rollFounderBack();
+                } else {
+                    loseDiskWhileOneNeverRan(member);
+                }
             }
         }
+    }
+
+    private void loseDiskWhileOneNeverRan(long absent) {
+        long victim = absent % 3 + 1;
+        addAtOnce(Action.STOP, absent);
+        add(Action.TAKE_IMAGE, victim);
+        addAndWait(Action.SETTLE, absent);
+        boolean replants = beginning == Beginning.SEED && random.chance(0.6);
+        swapMajority(victim, absent, victim % 3 + 1, replants ? Action.REPLANT : lossOfDisk());
+    }
+
+    /** Takes the founder back to when it was alone. */
+    private void rollFounderBack() {
+        addAtOnce(Action.STOP, 2);
+        add(Action.STOP, 3);
+        add(Action.TAKE_IMAGE, 1);
+        addAtOnce(Action.START, 2);
+        addAtOnce(Action.START, 3);
+        addAndWait(Action.SETTLE, 1);
+        add(Action.ISOLATE, 1);
+        add(Action.ROLL_BACK, 1);
+        addAndWait(Action.START, 1);
+        add(random.chance(0.5) ? Action.SNAPSHOT : Action.BLACKOUT, 2);
+        add(Action.HEAL, 1);
     }
 
     private void loseOneDisk(long member) {
@@ -143,7 +161,7 @@ final class PlanGenerator {
     }
 
     private void forceRecovery(long survivor, long other) {
-        if (random.chance(0.5)) {
+        if (random.chance(0.75)) {
             addAndWait(Action.ISOLATE, survivor); // The others' databases get ahead of the survivor's log.
         }
         add(random.chance(0.6) ? Action.RECOVER_WITH_DATABASE : Action.RECOVER, survivor);
