@@ -264,9 +264,14 @@ public final class KvStateMachine implements FileStateMachine<KvResult> {
 
     @Override
     public void setHistoryId(long historyId) {
-        if (historyId != historyId()) {
+        long previous = historyId();
+        if (historyId != previous) {
             writer.history().setId(historyId, writer.lastWrittenView().state());
             writeBatchAndNotify();
+            // A store without an ID is checked by its Raft files, so a first start need not wait for a flush.
+            if (previous != 0) {
+                db.flush(true);
+            }
         }
     }
 

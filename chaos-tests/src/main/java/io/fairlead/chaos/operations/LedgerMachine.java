@@ -76,7 +76,9 @@ final class LedgerMachine implements StateMachine<State> {
     @Override
     public void setHistoryId(long historyId) {
         current = new Contents(current.state(), current.index(), historyId);
-        maybeFlush();
+        if (storage == Storage.DATABASE_WITH_ID) {
+            member.database = current;
+        }
     }
 
     @Override

@@ -87,15 +87,11 @@ final class StateRecovery {
             return found;
         }
         SnapshotMeta snapshot = found.meta();
-        if (snapshot != null && disk.stateIndex() <= snapshot.lastIncluded().index()) {
-            // A crash can come between a restore or a disaster recovery, and the storing of the new ID.
-            if (context.snapshots().hasContents(snapshot)) {
-                return new RecoveredSnapshot(snapshot, false);
-            }
-            if (disk.stateIndex() < snapshot.configurationIndex()
-                    && snapshot.configuration().members().size() == 1) {
-                return found;
-            }
+        // A crash can come between the restore of a snapshot and the storing of its ID.
+        if (snapshot != null
+                && disk.stateIndex() <= snapshot.lastIncluded().index()
+                && context.snapshots().hasContents(snapshot)) {
+            return new RecoveredSnapshot(snapshot, false);
         }
         throw context.historyFiles()
                 .foreignStateException("its state machine has the history " + Long.toHexString(disk.stateHistoryId())

@@ -86,7 +86,7 @@ public interface StateMachine<R> extends AutoCloseable {
 
     /**
      * Stores the ID of the history that the state belongs to. By default, it does nothing. A state machine on disk
-     * should store it like the effects of a command: it must survive a crash if any later command does.
+     * must make it durable before it returns, or the group may refuse its files after a crash.
      *
      * <p>It is called when the ID changes, after every restore, and at startup if {@link #historyId} differs. The
      * members make these calls at different times, so the ID must not affect the results of commands.

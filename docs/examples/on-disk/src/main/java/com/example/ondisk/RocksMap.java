@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.rocksdb.Checkpoint;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
@@ -103,9 +104,10 @@ final class RocksMap implements FileStateMachine<Boolean> {
 
     @Override
     public void setHistoryId(long historyId) {
-        try {
+        try (FlushOptions waiting = new FlushOptions().setWaitForFlush(true)) {
             byte[] id = ByteBuffer.allocate(Long.BYTES).putLong(historyId).array();
             db.put(withoutLog, HISTORY_KEY, id);
+            db.flush(waiting);
         } catch (RocksDBException e) {
             throw new IllegalStateException(e);
         }
