@@ -27,7 +27,10 @@ public final class Remedy {
         String message = failure instanceof NoSuchFileException
                 ? "no such file or directory: " + failure.getMessage()
                 : String.valueOf(failure.getMessage());
-        return known.isEmpty() ? message : message + ": " + known;
+        if (known.isEmpty()) {
+            return message;
+        }
+        return message + (Character.isUpperCase(known.charAt(0)) ? ". " : ": ") + known;
     }
 
     /** Returns the remedy; empty if none is known. */
@@ -35,8 +38,8 @@ public final class Remedy {
     public static String of(Throwable failure, Path data) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof GroupStoppedException stopped && stopped.isHistoryConflict()) {
-                return "for this server, move the whole directory " + data + " aside, and start it with all current"
-                        + " members in --initial-cluster and with --initial-cluster-state existing";
+                return "To rejoin the other members, move the whole directory " + data + " aside, and start this server"
+                        + " with all current members in --initial-cluster and with --initial-cluster-state existing";
             }
             String text = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
             if (cause instanceof AccessDeniedException || text.contains("permission denied")) {

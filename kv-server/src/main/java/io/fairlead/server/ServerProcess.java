@@ -89,9 +89,8 @@ final class ServerProcess {
 
     /** Whether every restart would end in the same way. */
     private static boolean needsOperator(Throwable failure) {
-        Throwable cause = failure instanceof StartException ? failure.getCause() : failure;
         return failure instanceof RefusedStartException
-                || (cause instanceof GroupStoppedException stopped && stopped.isHistoryConflict());
+                || (failure instanceof GroupStoppedException stopped && stopped.isHistoryConflict());
     }
 
     private void logRemoved() {

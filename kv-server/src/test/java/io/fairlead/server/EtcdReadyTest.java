@@ -81,6 +81,21 @@ class EtcdReadyTest {
     }
 
     @Test
+    void refused_data_directory_ends_the_process_with_the_status_that_systemd_does_not_restart() throws Exception {
+        Files.createDirectories(directory.resolve("m0/raft/1"));
+        Process process = member(0, Main.class).start();
+        try {
+            assertThat(process.waitFor()).isEqualTo(2);
+            assertThat(logFile(0))
+                    .content()
+                    .contains("move the whole directory aside")
+                    .doesNotContain("\tat ");
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
     void member_that_awaits_creation_is_not_logged_as_ready() throws Exception {
         ProcessBuilder builder = member(0, Main.class);
         builder.command()

@@ -9,4 +9,8 @@ public final class RefusedStartException extends StartException {
     RefusedStartException(String message) {
         super(message);
     }
+
+    RefusedStartException(String message, Throwable cause) {
+        super(message, cause);
+    }
 }

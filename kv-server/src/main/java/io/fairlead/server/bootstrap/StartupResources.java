@@ -1,6 +1,7 @@
 package io.fairlead.server.bootstrap;
 
 import io.fairlead.kv.rocks.StorageException;
+import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.raft.RaftException;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftNode;
@@ -56,6 +57,12 @@ public final class StartupResources {
 
     private StartException toStartException(Throwable failure, Path data) {
         Throwable cause = group == null ? failure : causeOf(failure, group);
+        // Without a group, Raft has rejected the files. A failure of the disk would be the exception's cause.
+        if (cause instanceof GroupStoppedException stopped
+                && (stopped.isHistoryConflict()
+                        || (group == null && !stopped.isRemoval() && stopped.getCause() == null))) {
+            return new RefusedStartException(Remedy.describe(cause, data), cause);
+        }
         return new StartException(describeFailure(cause, data), cause);
     }
 
