@@ -63,6 +63,22 @@ class ForwardedRequestTest {
     }
 
     @Test
+    void request_does_not_run_again_in_a_later_term_of_a_leader_that_has_forgotten_it() {
+        cluster.dropMessages(ForwardedRequestTest::isResult);
+        var changed = group(2).changeMembership(cluster.initial.withLeaderLease(true), -1);
+        cluster.advanceTime(Duration.ofMillis(200));
+        assertThat(group(1).configuration().leaderLease()).isTrue();
+        cluster.awaitResult(group(1).changeMembership(cluster.initial, -1));
+        cluster.awaitResult(group(1).transferLeadership(3));
+        cluster.node(1).restart();
+        cluster.awaitResult(group(3).transferLeadership(1));
+        cluster.heal();
+
+        assertThat(cluster.awaitFailure(changed)).isInstanceOf(OutcomeUnknownException.class);
+        assertThat(group(1).configuration().leaderLease()).isFalse();
+    }
+
+    @Test
     void late_request_does_not_undo_a_later_change() {
         cluster.holdMessages(message -> message instanceof LeaderAnswer envelope
                 && AdminMessage.unwrap(envelope) instanceof Request request

@@ -11,6 +11,7 @@ import io.fairlead.raft.Membership;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftNode;
 import io.fairlead.raft.RaftStatus;
+import io.fairlead.raft.message.AppendEntries;
 import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.spi.Command;
 import io.fairlead.raft.spi.StateMachine;
@@ -315,6 +316,22 @@ class HistoryTest {
 
         cluster.advanceTimeUntil("the repair", () -> third.standing() == Standing.WHOLE);
         assertThat(third.read()).isEqualTo("a b");
+    }
+
+    @Test
+    void seeded_database_restarts_between_learning_its_history_id_and_applying_it() throws IOException {
+        plantAll();
+        third.start();
+        cluster.advanceTime(Duration.ofSeconds(10)); // The database has the seed, whose contents are deleted.
+        cluster.dropMessages(message -> message instanceof AppendEntries && message.to() == third.id());
+        all.forEach(Replica::start);
+        first.write("a");
+        cluster.advanceTime(Duration.ofSeconds(1));
+        third.stop();
+        cluster.heal();
+        third.start();
+
+        assertThat(third.read()).isEqualTo("seed a");
     }
 
     @Test
