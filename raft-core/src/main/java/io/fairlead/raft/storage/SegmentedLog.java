@@ -126,6 +126,9 @@ public final class SegmentedLog implements LogStore {
             beginSegment(0);
         } else {
             replaceNewestWithSyncedCopy();
+            if (found.size() > 1 && position == SegmentHeader.BYTES) {
+                finishRoll(found.get(found.size() - 2));
+            }
             for (Segment segment : found) {
                 segment.close();
             }
@@ -292,6 +295,15 @@ public final class SegmentedLog implements LogStore {
         } catch (IOException e) {
             next.close();
             throw e;
+        }
+    }
+
+    /** Repeats {@link #markSuccessor}, which a crash may have prevented if the newest segment is still empty. */
+    private static void finishRoll(Segment full) throws IOException {
+        SegmentFooter.Summary footer = SegmentFooter.read(full.file, full.checksumSalt());
+        if (footer != null) {
+            full.seal(footer.lastBatch(), footer.last(), footer.end(), true);
+            full.file.sync();
         }
     }
 
