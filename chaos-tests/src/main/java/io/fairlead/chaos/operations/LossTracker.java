@@ -111,6 +111,10 @@ final class LossTracker {
     private final Map<Long, Long> firstLeaders = new HashMap<>();
     private long repeatedTerm;
     private boolean isSecondLeaderEvident;
+
+    /** Whether a member has lost its log and kept its database, in addition to the loss of another member. */
+    private boolean hasDatabaseWithoutLog;
+
     private Damage damage = Damage.NONE;
 
     /** The member that started the group alone, or 0. */
@@ -194,6 +198,9 @@ final class LossTracker {
                 allow(Damage.SECOND_HISTORY, "a majority has lost data");
             }
         }
+        hasDatabaseWithoutLog |= damage.compareTo(Damage.SECOND_HISTORY) >= 0
+                && (fault == Action.LOSE_SEGMENT || fault == Action.LOSE_RAFT_FILES)
+                && member.database.index() > 0;
         if (fault != Action.LOSE_SEGMENT && fault != Action.OLD_DATABASE) {
             record.unaware = fault == Action.ROLL_BACK;
             record.mayTrustSeed = fault == Action.REPLANT || fault == Action.REPLANT_WITH_DATABASE;
@@ -269,10 +276,11 @@ final class LossTracker {
     /**
      * Returns whether a fork may be invisible. If two elections are won in one term, different entries have the same
      * term and index. Only a member that meets the second leader in that term, and still has the first leader's first
-     * entry, can tell.
+     * entry, can tell. Nor can a member that has kept its database, and lost the log that would contradict the leader's.
      */
     boolean mayHideFork() {
-        return repeatedTerm != 0 && !isSecondLeaderEvident;
+        return (repeatedTerm != 0 && !isSecondLeaderEvident)
+                || (damage == Damage.SAME_HISTORY_FORKED && hasDatabaseWithoutLog);
     }
 
     private void onLeaderMessage(Record record, RaftServer server, long leader, long term) {

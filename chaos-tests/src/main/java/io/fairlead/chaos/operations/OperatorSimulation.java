@@ -117,7 +117,7 @@ public final class OperatorSimulation {
         } else if (cluster.losses.damage() != Damage.NONE) {
             cluster.runUntil(MEETING_MILLIS, () -> false);
             if (cluster.losses.mayHideFork()) {
-                cluster.count("runs in which a term with two leaders may hide a fork");
+                cluster.count("runs in which no log can show a fork");
             } else {
                 checkConflictsAreShown();
             }

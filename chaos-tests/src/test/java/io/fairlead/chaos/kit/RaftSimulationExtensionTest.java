@@ -49,7 +49,7 @@ class RaftSimulationExtensionTest {
 
         @Override
         public Boolean apply(Command command) {
-            return sharedCounter.incrementAndGet() % 100 != 0 && super.apply(command);
+            return sharedCounter.incrementAndGet() % 2 != 0 && super.apply(command);
         }
     }
 

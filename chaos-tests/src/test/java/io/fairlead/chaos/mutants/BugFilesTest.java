@@ -15,7 +15,8 @@ class BugFilesTest {
     void every_library_bug_matches_the_current_sources() {
         ProductionSources sources = ProductionSources.read();
 
-        assertThat(Stream.concat(BugFile.readAll().stream(), JoinMutantsTest.bugs().stream()))
+        assertThat(Stream.of(BugFile.readAll(), JoinMutantsTest.bugs(), OperatorMutantsTest.bugs())
+                        .flatMap(List::stream))
                 .isNotEmpty()
                 .allSatisfy(bug -> assertThat(sources.applyBug(bug)).isNotEmpty());
     }
