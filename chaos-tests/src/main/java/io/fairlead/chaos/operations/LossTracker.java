@@ -59,7 +59,7 @@ final class LossTracker {
     }
 
     /** What is known about one member. */
-    private static final class Record {
+    private static final class MemberRecord {
         /** The last fault of the disk, until the member has applied a later write outside repair mode. */
         @Nullable Action fault;
 
@@ -107,7 +107,7 @@ final class LossTracker {
     }
 
     private final OperatedCluster cluster;
-    private final Map<Long, Record> records = new HashMap<>();
+    private final Map<Long, MemberRecord> records = new HashMap<>();
     private final Map<Long, Long> firstLeaders = new HashMap<>();
     private long repeatedTerm;
     private boolean isSecondLeaderEvident;
@@ -126,8 +126,8 @@ final class LossTracker {
         this.cluster = cluster;
     }
 
-    private Record recordOf(OperatedMember member) {
-        return records.computeIfAbsent(member.id, id -> new Record());
+    private MemberRecord recordOf(OperatedMember member) {
+        return records.computeIfAbsent(member.id, id -> new MemberRecord());
     }
 
     Damage damage() {
@@ -188,7 +188,7 @@ final class LossTracker {
 
     /** Records the fault of a disk. The member is down. */
     void onFault(OperatedMember member, Action fault, long lastWrite) {
-        Record record = recordOf(member);
+        MemberRecord record = recordOf(member);
         boolean isStillJoining = founder != 0 && member.id != founder && !record.wasWhole;
         if (!canSpare(member) && !isStillJoining) {
             allow(Damage.QUORUM_LOST, "fewer than two voters are intact");
@@ -231,7 +231,7 @@ final class LossTracker {
 
     /** Returns what {@link #onImageRestored} needs to know about an image of the member's present disk. */
     Traits traitsOf(OperatedMember member) {
-        Record record = recordOf(member);
+        MemberRecord record = recordOf(member);
         return new Traits(record.mayStop, record.stray);
     }
 
@@ -244,7 +244,7 @@ final class LossTracker {
     }
 
     void onStarted(OperatedMember member, Run run) {
-        Record record = recordOf(member);
+        MemberRecord record = recordOf(member);
         if (record.stoppedForConflict) {
             cluster.fail("O6 a conflict is forgotten: n" + member.id + " starts again");
         }
@@ -283,7 +283,7 @@ final class LossTracker {
                 || (damage == Damage.SAME_HISTORY_FORKED && hasDatabaseWithoutLog);
     }
 
-    private void onLeaderMessage(Record record, RaftServer server, long leader, long term) {
+    private void onLeaderMessage(MemberRecord record, RaftServer server, long leader, long term) {
         if (record.awaitsLeader && term >= server.term()) {
             record.awaitsLeader = false;
             isSecondLeaderEvident |= term == repeatedTerm
@@ -294,7 +294,7 @@ final class LossTracker {
     }
 
     void onApplied(OperatedMember member, long index) {
-        Record record = recordOf(member);
+        MemberRecord record = recordOf(member);
         record.appliedOnDisk = Math.max(record.appliedOnDisk, index);
         if (!record.stray) {
             record.appliedInHistory = Math.max(record.appliedInHistory, index);
@@ -305,7 +305,7 @@ final class LossTracker {
 
     void onProcessEnding(OperatedMember member, Run run) {
         observe(member);
-        Record record = recordOf(member);
+        MemberRecord record = recordOf(member);
         // A repair ends with a committed entry that is newer than all that the member has lost.
         record.mustResumeRepair = record.repairingSince >= 0
                 && cluster.scheduler.now() - record.repairingSince >= RECORDING_MILLIS * MILLIS
@@ -324,7 +324,7 @@ final class LossTracker {
         if (run == null) {
             return;
         }
-        Record record = recordOf(member);
+        MemberRecord record = recordOf(member);
         RaftServer server = run.server();
         if (server.repairState() != Standing.WHOLE) {
             if (record.repairingSince < 0) {
@@ -357,7 +357,7 @@ final class LossTracker {
     }
 
     void onReceived(OperatedMember member, long historyTag, RaftMessage message) {
-        Record record = recordOf(member);
+        MemberRecord record = recordOf(member);
         Run run = member.run();
         if (run == null) {
             return;
@@ -386,7 +386,8 @@ final class LossTracker {
         if ((record.unaware && lacksEntries) || (record.mayTrustSeed && seedIsOld)) {
             cluster.after(RECORDING_MILLIS, () -> {
                 if (run.workers().isAlive() && !record.stray) {
-                    record.unaware = false;
+                    // A reply to the roll call is too late for a member that has just ended it.
+                    record.unaware &= !lacksEntries;
                     record.mayTrustSeed = false;
                 }
             });
@@ -394,7 +395,7 @@ final class LossTracker {
     }
 
     void onSent(OperatedMember member, RaftMessage message) {
-        Record record = recordOf(member);
+        MemberRecord record = recordOf(member);
         if (record.mayTrustSeed) {
             observe(member);
         }
@@ -420,7 +421,7 @@ final class LossTracker {
 
     /** Recognizes a won election in which the member would not have taken part with the data that it has lost. */
     private void checkElection(OperatedMember member, RequestVote won) {
-        Record record = recordOf(member);
+        MemberRecord record = recordOf(member);
         if (record.unaware && (won.term() <= record.lostTerm || !won.last().isAtLeastAsUpToDateAs(record.lostEntry))) {
             allowFork(member, "elects a leader that lacks its lost data");
         }
@@ -433,7 +434,7 @@ final class LossTracker {
     }
 
     void onStoppedItself(OperatedMember member, Throwable cause) {
-        Record record = recordOf(member);
+        MemberRecord record = recordOf(member);
         boolean isExpected = cause instanceof GroupStoppedException && (record.mayStop || !mustBeInHistory(member));
         if (!isExpected && damage != Damage.SAME_HISTORY_FORKED) {
             cluster.fail(new AssertionError("O4 a stop without a cause: n" + member.id + ": " + cause, cause));
@@ -444,7 +445,7 @@ final class LossTracker {
         }
     }
 
-    private void checkLogIsKept(OperatedMember member, Record record) {
+    private void checkLogIsKept(OperatedMember member, MemberRecord record) {
         try {
             long last = Survivor.in(member.mountOffline())
                     .group(OperatedCluster.GROUP)

@@ -41,6 +41,7 @@ final class StateChecker {
 
     /** Begins a new history, for a seed or a forced recovery. Writes that are not in {@code state} may be lost. */
     void beginHistory(State state) {
+        statesBeforeWrites.clear(); // A recovery commits entries whose writes the old group has repeated elsewhere.
         newestApplied = state;
         newestAcknowledged = state;
     }
