@@ -574,6 +574,14 @@ record ServerModel(ServerSetup setup) implements Model<ServerState> {
                         > 1) {
             return false;
         }
+        if (state.disks().stream()
+                        .flatMap(disk -> disk.cluster().stream())
+                        .map(Cluster::clusterId)
+                        .distinct()
+                        .count()
+                > 1) {
+            return false; // The operator has restored a backup after a new cluster was created.
+        }
         if (setup.origin() == Origin.GROWN && state.disk(0).log() != Log.DATA) {
             return false; // A founder that lists only itself needs other options to return.
         }
@@ -586,7 +594,9 @@ record ServerModel(ServerSetup setup) implements Model<ServerState> {
                             .count()
                     >= 2;
         }
-        return setup.isConsistent() && (state.backups() == 0 || setup.sources().get(0) == Source.BACKUP);
+        return !state.mayFork()
+                && setup.isConsistent()
+                && (state.backups() == 0 || setup.sources().get(0) == Source.BACKUP);
     }
 
     @Override

@@ -143,6 +143,16 @@ class EntryRulesTest {
     }
 
     @Test
+    void empty_peer_without_a_list_does_not_hide_the_list_of_another() {
+        PeerReply joining = new PeerReply("b", 2, new JoinInfo(CLUSTER, Map.of(), Map.of()), false, 0, true, "");
+
+        Entry entry = EntryRules.decide(plain(true), EMPTY, survey(joining, empty("c", 3, "")));
+
+        assertThat(entry.action()).isEqualTo(Action.WAIT);
+        assertThat(entry.ids()).isEqualTo(DERIVED);
+    }
+
+    @Test
     void list_of_the_peer_with_the_most_data_counts() {
         PeerReply lagging = new PeerReply("b", 2, list(CLUSTER, "1:a:1 2:b:2 3:c:3"), true, 5, true, "");
         PeerReply current = running("c", 3, list(CLUSTER, "7::1 2:b:2 3:c:3"), true);

@@ -138,7 +138,12 @@ public final class EntryRules {
                     "--initial-cluster-state is existing, but no other member in --initial-cluster responds: "
                             + String.join("; ", survey.failures().values()));
         }
-        PeerReply newest = survey.newestWithData().orElse(survey.replies().get(0));
+        // An empty peer that is joining too has no list.
+        PeerReply newest = survey.newestWithData()
+                .or(() -> survey.replies().stream()
+                        .filter(peer -> !peer.members().peerUrls().isEmpty())
+                        .findFirst())
+                .orElse(survey.replies().get(0));
         MemberLookup found = MemberLookup.find(options, newest, survey);
         if (found.ids().isEmpty()) {
             return cannotJoin(options, disk, survey, found.problem());
