@@ -58,6 +58,13 @@ final class PeerMonitor {
         boolean hasMoved = members.member(group.memberId())
                 .filter(self -> !self.address().equals(settings.address()))
                 .isPresent();
+        if (hasMoved) {
+            // An empty process at the previous address may have taken this member's ID.
+            members.member(group.memberId())
+                    .map(Member::address)
+                    .filter(address -> !address.isEmpty())
+                    .ifPresent(addresses::add);
+        }
         if (hasMoved
                 || group.status().leader() == 0
                 || (listsStrangers && ticks++ % TICKS_BETWEEN_CHECKS_OF_STRANGERS == 0)) {
@@ -80,7 +87,8 @@ final class PeerMonitor {
         String found = "";
         for (PeerInfo peer : survey.replies().values()) {
             if (peer.id() == group.memberId() && !peer.address().equals(settings.address())) {
-                conflict = peer.address() + " runs on a copy of this member's directory: empty one of the two";
+                conflict = peer.address()
+                        + " runs on a copy of this member's directory, or has replaced it at its previous address: empty one of the two";
                 return CompletableFuture.completedFuture(stored);
             }
             if (stored.contains(peer.id())) {
