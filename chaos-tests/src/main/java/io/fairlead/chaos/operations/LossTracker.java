@@ -143,6 +143,8 @@ final class LossTracker {
     void beginHistory(long alone) {
         records.clear();
         firstLeaders.clear();
+        repeatedTerm = 0;
+        isSecondLeaderEvident = false;
         founder = alone;
         historyId = 0;
         damage = Damage.NONE;
@@ -266,8 +268,8 @@ final class LossTracker {
     }
 
     void onElected(OperatedMember member, long term) {
-        Long first = firstLeaders.putIfAbsent(term, member.id);
-        if (first != null && damage == Damage.SAME_HISTORY_FORKED) {
+        boolean hasOwnHistoryId = recordOf(member).stray && !recordOf(member).unaware;
+        if (!hasOwnHistoryId && firstLeaders.putIfAbsent(term, member.id) != null) {
             repeatedTerm = term;
             records.values().forEach(record -> record.awaitsLeader = true);
         }
@@ -279,8 +281,8 @@ final class LossTracker {
      * entry, can tell. Nor can a member that has kept its database, and lost the log that would contradict the leader's.
      */
     boolean mayHideFork() {
-        return (repeatedTerm != 0 && !isSecondLeaderEvident)
-                || (damage == Damage.SAME_HISTORY_FORKED && hasDatabaseWithoutLog);
+        return damage == Damage.SAME_HISTORY_FORKED
+                && ((repeatedTerm != 0 && !isSecondLeaderEvident) || hasDatabaseWithoutLog);
     }
 
     private void onLeaderMessage(MemberRecord record, RaftServer server, long leader, long term) {

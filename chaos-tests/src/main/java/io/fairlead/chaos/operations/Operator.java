@@ -36,8 +36,11 @@ final class Operator {
     private final Map<Long, Contents> oldDatabases = new HashMap<>();
     private @Nullable ClusterSeed seed;
 
-    /** The sole voter to which the operator is adding the others. */
+    /** The member that has begun alone, until the others are voters. */
     private @Nullable OperatedMember growing;
+
+    /** Whether a member has lost data during its join. That is then refused, and the operator must add it. */
+    private boolean hasBrokenJoin;
 
     Operator(OperatedCluster cluster, Clients clients) {
         this.cluster = cluster;
@@ -86,7 +89,8 @@ final class Operator {
             other.initial = Membership.of();
             other.joins = addsByJoining;
         }
-        growing = addsByJoining ? null : founder;
+        growing = founder;
+        hasBrokenJoin = false;
     }
 
     /** Requests the full membership, again and again until the founder has it. */
@@ -95,7 +99,7 @@ final class Operator {
         if (growing != null && cluster.members.stream().anyMatch(OperatedMember::isFullVoter)) {
             growing = null;
         }
-        Run run = growing == null ? null : growing.run();
+        Run run = growing == null || (addsByJoining && !hasBrokenJoin) ? null : growing.run();
         if (run != null && cluster.members.stream().allMatch(OperatedMember::isUp)) {
             var unused = run.group().changeMembership(cluster.allVoters(), -1);
         }
@@ -198,6 +202,7 @@ final class Operator {
         }
         member.stop(true);
         cluster.count(fault.name());
+        hasBrokenJoin |= member.joins;
         cluster.losses.onFault(member, fault, clients.lastWrite());
         switch (fault) {
             case ROLL_BACK -> {
@@ -239,6 +244,7 @@ final class Operator {
     private boolean canProveDatabase(OperatedMember member) {
         return cluster.plan.storage() == Storage.DATABASE_WITH_ID
                 && member.initial.voters().size() != 1
+                && member.database.historyId() != 0
                 && member.database.historyId() == cluster.losses.historyId();
     }
 
@@ -278,12 +284,18 @@ final class Operator {
         seed = null;
         images.clear(); // DisasterSimulation checks that the directories of the old cluster stay out.
         cluster.checker.beginHistory(cluster.checker.newestOnDisk(survivor));
+        for (OperatedMember other : cluster.others(survivor)) {
+            // The database of a rolled-back founder has the group's old ID with other writes, which no ID can show.
+            if (cluster.plan.storage() == Storage.DATABASE_WITH_ID
+                    && other.database.index() > 0
+                    && other.database.historyId() != 0
+                    && cluster.losses.mustBeInHistory(other)) {
+                oldDatabases.put(other.id, other.database);
+            }
+        }
         growFrom(survivor);
         for (OperatedMember other : cluster.others(survivor)) {
             Contents old = other.database;
-            if (cluster.plan.storage() == Storage.DATABASE_WITH_ID && old.index() > 0 && old.historyId() != 0) {
-                oldDatabases.put(other.id, old);
-            }
             empty(other);
             cluster.checker.onDiskReplaced(other);
             if (action == Action.RECOVER_WITH_DATABASE && other.id == cluster.next(survivor).id && old.index() > 0) {
