@@ -59,7 +59,8 @@ final class StateChecker {
 
     void onStateReached(OperatedMember member, State state) {
         State newest = newestOnDisk(member);
-        if (state.includes(newest)) {
+        boolean isUntouchedSeed = newest.lastWrite() < 0; // It has no write of its own, and may be replaced.
+        if (state.includes(newest) || isUntouchedSeed) {
             newestOnDisk.put(member.id, state);
         } else if (!newest.includes(state) && cluster.losses.damage() != Damage.SAME_HISTORY_FORKED) {
             cluster.fail("O2 histories merge: n" + member.id + " had " + newest + ", and now has " + state);

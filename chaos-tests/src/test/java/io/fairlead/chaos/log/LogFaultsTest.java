@@ -193,7 +193,7 @@ class LogFaultsTest {
     }
 
     @Test
-    void batches_share_one_sync_and_a_new_segment_adds_three_syncs() throws IOException {
+    void batches_share_one_sync_and_a_new_segment_adds_four_syncs() throws IOException {
         DiskFaultInjector faults = new DiskFaultInjector(1);
         SegmentedLog log = SegmentedLog.open(faults.mountWithoutFaults(), "log", LARGE);
         log.append(newEntryBatch(1, 1, 0));
@@ -209,8 +209,8 @@ class LogFaultsTest {
         log.append(newEntryBatch(6, 1, 900_000));
         log.sync();
         assertThat(faults.disk.syncCount() - syncs)
-                .as("sealing, header, directory, twice; batch")
-                .isEqualTo(8);
+                .as("sealing, header, directory, successor mark, twice; batch")
+                .isEqualTo(10);
     }
 
     @Test
