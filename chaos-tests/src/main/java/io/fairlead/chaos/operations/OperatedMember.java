@@ -162,7 +162,7 @@ final class OperatedMember {
     }
 
     private void join(Run joining) {
-        if (joining.workers().isAlive()) {
+        if (joins && joining.workers().isAlive()) {
             String[] addresses =
                     cluster.others(this).stream().map(other -> other.address).toArray(String[]::new);
             CompletionStage<Configuration> joined = joining.group().join(addresses);

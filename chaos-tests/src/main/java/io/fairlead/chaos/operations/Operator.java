@@ -202,7 +202,10 @@ final class Operator {
         }
         member.stop(true);
         cluster.count(fault.name());
-        hasBrokenJoin |= member.joins;
+        if (member.joins && growing != null) {
+            hasBrokenJoin = true;
+            cluster.members.forEach(each -> each.joins = false);
+        }
         cluster.losses.onFault(member, fault, clients.lastWrite());
         switch (fault) {
             case ROLL_BACK -> {
