@@ -121,7 +121,7 @@ final class Elections {
             return Refusal.SICK_DISK;
         }
         if (server.eligibility.isLeaderSticky(now) && request.from() != server.leader()) {
-            return stickyLeaderRejectionReason(request.from());
+            return stickyLeaderRejectionReason(request.from(), request.last());
         }
         if (isNonVoterWithEmptyLog(request.from(), request.last())) {
             return Refusal.REMOVED;
@@ -133,8 +133,11 @@ final class Elections {
     }
 
     /** Returns the reason to give a candidate that is rejected because of leader stickiness. */
-    private Refusal stickyLeaderRejectionReason(long candidate) {
-        if (server.leadership() != null && server.eligibility.isRemoved(candidate)) {
+    private Refusal stickyLeaderRejectionReason(long candidate, EntryId last) {
+        // No quorum confirms a sole voter. If its disk was rolled back, it has forgotten members, not removed them.
+        boolean mayHaveForgotten = server.eligibility.isOnlyVoter()
+                && (last.index() > log.commitIndex() || log.contradictsCommitted(last));
+        if (server.leadership() != null && server.eligibility.isRemoved(candidate) && !mayHaveForgotten) {
             return Refusal.REMOVED;
         }
         return server.leader() == 0 ? Refusal.RESTART_SILENCE : Refusal.LEADER_ALIVE;
@@ -210,7 +213,7 @@ final class Elections {
                 server.eligibility.isLeaderSticky(now) && !request.transfer() && request.from() != server.leader();
         if (request.term() > server.term()) {
             if (sticky) {
-                rejectVote(request, stickyLeaderRejectionReason(request.from()));
+                rejectVote(request, stickyLeaderRejectionReason(request.from(), request.last()));
                 return;
             }
             server.roles.becomeFollower(request.term(), 0, "a candidate has a higher term", now);
