@@ -93,6 +93,22 @@ final class RocksMap implements FileStateMachine<Boolean> {
     }
 
     @Override
+    public void writeCheckpoint(SnapshotFiles target, long lastIncludedIndex) throws RocksDBException {
+        try (Checkpoint checkpoint = Checkpoint.create(db)) {
+            checkpoint.createCheckpoint(target.path().toString()); // Flushes, and then links the table files.
+        }
+    }
+
+    @Override
+    public void restoreCheckpoint(SnapshotFiles source, long lastIncludedIndex) throws IOException, RocksDBException {
+        db.close();
+        Files.move(current, replaced, ATOMIC_MOVE);
+        // After a crash here, the map is empty and its durable index is 0, so the group restores it again.
+        Files.move(source.path(), current, ATOMIC_MOVE);
+        open();
+    }
+
+    @Override
     public long historyId() {
         try {
             byte[] id = db.get(HISTORY_KEY);
@@ -111,22 +127,6 @@ final class RocksMap implements FileStateMachine<Boolean> {
         } catch (RocksDBException e) {
             throw new IllegalStateException(e);
         }
-    }
-
-    @Override
-    public void writeCheckpoint(SnapshotFiles target, long lastIncludedIndex) throws RocksDBException {
-        try (Checkpoint checkpoint = Checkpoint.create(db)) {
-            checkpoint.createCheckpoint(target.path().toString()); // Flushes, and then links the table files.
-        }
-    }
-
-    @Override
-    public void restoreCheckpoint(SnapshotFiles source, long lastIncludedIndex) throws IOException, RocksDBException {
-        db.close();
-        Files.move(current, replaced, ATOMIC_MOVE);
-        // After a crash here, the map is empty and its durable index is 0, so the group restores it again.
-        Files.move(source.path(), current, ATOMIC_MOVE);
-        open();
     }
 
     @Override
