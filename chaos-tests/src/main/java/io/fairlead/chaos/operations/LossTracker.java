@@ -437,7 +437,12 @@ final class LossTracker {
 
     void onStoppedItself(OperatedMember member, Throwable cause) {
         MemberRecord record = recordOf(member);
-        boolean isExpected = cause instanceof GroupStoppedException && (record.mayStop || !mustBeInHistory(member));
+        // A founder that was rolled back to when it was alone knows no peer that could repair a further loss.
+        boolean cannotRepair = record.unaware
+                && record.fault == Action.LOSE_SEGMENT
+                && String.valueOf(cause.getMessage()).contains("is the only voter");
+        boolean isExpected =
+                cause instanceof GroupStoppedException && (record.mayStop || cannotRepair || !mustBeInHistory(member));
         if (!isExpected && damage != Damage.SAME_HISTORY_FORKED) {
             cluster.fail(new AssertionError("O4 a stop without a cause: n" + member.id + ": " + cause, cause));
         }
