@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Handles AppendEntries and heartbeats on a follower (figure 2). {@link InstallSnapshotHandler} handles snapshots. */
 final class AppendEntriesHandler {
+    /** The number of election timeouts after which a deposed leader has certainly stepped down. */
+    private static final int DEPOSED_LEADER_TIMEOUTS = 6;
+
     private final RaftServer server;
     private final ReplicatedLog log;
     private final long self;
@@ -37,6 +40,11 @@ final class AppendEntriesHandler {
     private long expectedIndex;
 
     private long expectedTerm;
+
+    /** The send time of the first message with which the leader of {@link #contradictingTerm} contradicted this log. */
+    private long contradictedSinceNanos;
+
+    private long contradictingTerm;
 
     AppendEntriesHandler(RaftServer server) {
         this.server = server;
@@ -121,7 +129,8 @@ final class AppendEntriesHandler {
      * Returns whether the leader has another entry in the place of a committed one. It may be a deposed leader that this
      * member has not heard of since a crash.
      *
-     * @throws HistoryConflict if the leader has committed that entry, which needs a majority that has lost the other
+     * @throws HistoryConflict if the leader has committed its entry or stays in office, which needs a voter that has
+     *     lost the other
      */
     private boolean contradictsCommittedEntry(AppendEntries request) {
         EntryId id = request.prev();
@@ -131,14 +140,20 @@ final class AppendEntriesHandler {
             }
             id = request.entries().get(i).id();
         }
-        if (request.leaderCommit() >= id.index()) {
+        if (contradictingTerm != request.term()) {
+            contradictingTerm = request.term();
+            contradictedSinceNanos = request.sentAtNanos();
+        }
+        boolean keepsQuorum = request.sentAtNanos() - contradictedSinceNanos
+                > DEPOSED_LEADER_TIMEOUTS * server.settings.electionTimeoutNanos();
+        if (request.leaderCommit() >= id.index() || keepsQuorum) {
             throw conflictWith(request.from(), id);
         }
         return true;
     }
 
     static HistoryConflict conflictWith(long leader, EntryId committed) {
-        return new HistoryConflict("the leader, member " + Long.toHexString(leader) + ", has committed entry "
+        return new HistoryConflict("the leader, member " + Long.toHexString(leader) + ", has the entry "
                 + committed + " in the place of another one that this member has committed. The other members have"
                 + " continued from older data, for example from a snapshot of a volume");
     }

@@ -301,7 +301,7 @@ final class Applier<R> {
         if (id != 0 && id != historyId) {
             applyBatch();
             historyId = id;
-            stateMachine.setHistoryId(id);
+            snapshots.storeHistoryId(id);
         }
     }
 

@@ -273,6 +273,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
 
     @Override
     public void recordHistory(long historyId) {
+        context.stateSnapshots().onHistoryConfirmed(historyId);
         logWriter.queueFileUpdate(() -> context.historyFiles().writeHistoryId(historyId));
     }
 

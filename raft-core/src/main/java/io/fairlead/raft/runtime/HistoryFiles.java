@@ -82,7 +82,7 @@ final class HistoryFiles {
                 "If the other members have the data that you need, move this member's data aside, including its"
                         + " state machine's files, and start it empty with the current members, not as the only one."
                         + " Writes that only this member has acknowledged are then lost. To keep its data instead,"
-                        + " stop and empty the other members, and run a disaster recovery on this one. To start it"
+                        + " stop the other members, and run a disaster recovery on this one. To start it"
                         + " unchanged, delete " + directory + "/conflict in its data directory");
     }
 

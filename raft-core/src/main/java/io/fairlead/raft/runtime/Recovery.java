@@ -76,6 +76,7 @@ record Recovery(
                     .foreignStateException("its state machine has applied entries up to " + durableIndex
                             + ", but it has no Raft files that show which cluster they are from");
         }
+        context.stateSnapshots().onHistoryConfirmed(disk.historyId());
         boolean fresh = disk.isFresh();
         boolean bootstraps = decision == StartDecision.BOOTSTRAP;
         if (bootstraps && !initial.members().isEmpty() && initial.member(self).isEmpty()) {
@@ -129,9 +130,9 @@ record Recovery(
         EntryId replayedFrom = standing.hasLost() ? log.beforeFirst() : appliedId;
         List<ConfigurationAt> configurations = configurationHistory(newerConfiguration(base, snapshot), log);
         ConfigurationAt appliedConfiguration = configurationAt(replayedFrom.index(), configurations);
-        long appliedHistoryId = appliedConfiguration.configuration().historyId();
-        if (!standing.hasLost() && appliedHistoryId != 0 && appliedHistoryId != disk.stateHistoryId()) {
-            context.stateMachine().setHistoryId(appliedHistoryId);
+        if (!standing.hasLost()) {
+            StateRecovery.updateHistoryId(
+                    context, disk, appliedConfiguration.configuration().historyId());
         }
         // State that is ahead of all Raft files may be kept only if the leader has its history.
         long historyId =

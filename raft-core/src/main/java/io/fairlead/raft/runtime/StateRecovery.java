@@ -71,7 +71,7 @@ final class StateRecovery {
     }
 
     /**
-     * Replaces or rejects stored state whose history ID the log does not have from the state's index on. Returns the
+     * Replaces or rejects stored state whose history ID is not that of the Raft files. Returns the
      * snapshot to start from.
      *
      * @param configurations the known configurations, oldest first
@@ -98,11 +98,27 @@ final class StateRecovery {
                         + ", but its log " + Long.toHexString(expected));
     }
 
+    /** Gives the state machine the current ID, if it or the configuration at its index has any. */
+    static void updateHistoryId(GroupContext<?> context, StartDecision.DiskState disk, long appliedHistoryId) {
+        boolean hasAny = appliedHistoryId != 0 || disk.stateHistoryId() != 0;
+        long current = hasAny && disk.historyId() != 0 ? disk.historyId() : appliedHistoryId;
+        if (current != 0 && current != disk.stateHistoryId()) {
+            context.stateMachine().setHistoryId(current);
+        }
+    }
+
     /** Returns the history ID of the Raft files if the state's contradicts it, and otherwise 0. */
     private static long findOtherHistoryId(StartDecision.DiskState disk, List<ConfigurationAt> configurations) {
         long stateId = disk.stateHistoryId();
         if (stateId == 0 || stateId == disk.historyId()) {
             return 0;
+        }
+        // Only a survivor that has not run since its disaster recovery still has the earlier ID in its state.
+        ConfigurationAt newest = configurations.get(configurations.size() - 1);
+        boolean isJustRecovered = newest.id().equals(disk.last())
+                && newest.configuration().members().size() == 1;
+        if (disk.historyId() != 0 && !isJustRecovered) {
+            return disk.historyId();
         }
         long expected = disk.historyId();
         for (int i = configurations.size() - 1; i >= 0; i--) {

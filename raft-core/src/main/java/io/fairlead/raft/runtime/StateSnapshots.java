@@ -36,6 +36,7 @@ final class StateSnapshots {
     private long lastCommandIndex;
     private volatile boolean checkpointOpen;
     private volatile boolean hasLeftovers;
+    private volatile long confirmedHistoryId;
 
     StateSnapshots(StateMachine<?> stateMachine, SnapshotStore store, Disk disk, String groupDirectory) {
         this.stateMachine = stateMachine;
@@ -143,7 +144,21 @@ final class StateSnapshots {
         }
         lastCommandIndex = SnapshotIds.lastCommandIndex(snapshot);
         // A seed may contain the ID of the group that it was taken from.
-        stateMachine.setHistoryId(snapshot.configuration().historyId());
+        storeHistoryId(snapshot.configuration().historyId());
+    }
+
+    /** Records the ID that this member's history is known to have. May be called from any thread. */
+    void onHistoryConfirmed(long historyId) {
+        confirmedHistoryId = historyId;
+    }
+
+    /**
+     * Passes the history ID of a configuration to the state machine. One from before a disaster recovery is replaced
+     * with the current one, so that any database with that earlier ID is known to be from the old cluster.
+     */
+    void storeHistoryId(long historyId) {
+        long confirmed = confirmedHistoryId;
+        stateMachine.setHistoryId(historyId == 0 || confirmed == 0 ? historyId : confirmed);
     }
 
     private SnapshotFiles prepareDirectory(String name) throws IOException {

@@ -9,6 +9,7 @@ import io.fairlead.raft.message.AppendEntries;
 import io.fairlead.raft.message.AppendEntriesReply;
 import io.fairlead.raft.message.EntryId;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,6 +79,16 @@ class LogMatchingScenariosTest {
                 .isInstanceOf(HistoryConflict.class);
         assertThat(cluster.formatLog(1)).isEqualTo("1 2 |");
         assertThatThrownBy(() -> cluster.raftServer(1).log.truncateFrom(2)).isInstanceOf(InvariantViolation.class);
+    }
+
+    @Test
+    void leader_that_keeps_contradicting_a_committed_entry_is_a_history_conflict() {
+        ScriptedCluster cluster = ScriptedCluster.of("1 term=3: 1 2 |\n2:\n3:");
+        RaftServer follower = cluster.raftServer(1);
+        follower.onMessage(new AppendEntries(2, 1, 3, new EntryId(3, 2), 0, 0, 1, List.of()), cluster.now());
+        AppendEntries later = new AppendEntries(2, 1, 3, new EntryId(3, 2), 0, 0, 60_000_000_000L, List.of());
+
+        assertThatThrownBy(() -> follower.onMessage(later, cluster.now())).isInstanceOf(HistoryConflict.class);
     }
 
     @Test
