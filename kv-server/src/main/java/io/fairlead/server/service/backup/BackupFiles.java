@@ -20,7 +20,9 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -84,6 +86,15 @@ final class BackupFiles {
                                 .matcher(file.getFileName().toString())
                                 .matches())
                         .findFirst());
+    }
+
+    /** The newest readable backup of each history ID, the newest first. Backups without an ID are under 0. */
+    static Map<Long, Path> newestOfEachHistory(Path directory) throws IOException {
+        Map<Long, Path> newest = new LinkedHashMap<>();
+        for (Path file : allIn(directory)) {
+            labelOf(file).ifPresent(label -> newest.putIfAbsent(label.historyId(), file));
+        }
+        return newest;
     }
 
     private static List<Path> allIn(Path directory) throws IOException {

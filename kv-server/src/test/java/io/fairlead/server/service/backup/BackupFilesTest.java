@@ -11,6 +11,7 @@ import io.fairlead.kv.StoreHistory;
 import io.fairlead.kv.StoreHistory.Origin;
 import io.fairlead.kv.backup.BackupLabel;
 import io.fairlead.server.Settings;
+import io.fairlead.server.common.ByteSizes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -143,6 +144,31 @@ class BackupFilesTest {
         assertThat(objection()).isEmpty();
         assertThat(objection(option + "=false")).isEmpty();
         assertThat(objection(option, "--initial-backup-file=" + newest)).isEmpty();
+    }
+
+    @Test
+    void refusal_names_the_newest_backup_of_each_history_and_recommends_none() throws IOException {
+        String option = "--initial-require-no-backups";
+        BackupFiles files = new BackupFiles(backups, "n1", 2);
+        Path older = saveBackup(files, NOON);
+        Path real = saveBackup(files, NOON.plusSeconds(1));
+        store.setHistoryId(8);
+        Path mistaken = saveBackup(files, NOON.plusSeconds(2));
+
+        assertThat(objection(option).orElseThrow())
+                .contains(
+                        "2 histories",
+                        real.getFileName() + " (history 7, " + ByteSizes.format(Files.size(real)) + ")",
+                        mistaken.getFileName() + " (history 8, ")
+                .doesNotContain(older.getFileName().toString(), "--initial-backup-file " + mistaken);
+
+        for (int id = 9; id < 13; id++) {
+            store.setHistoryId(id);
+            saveBackup(files, NOON.plusSeconds(id));
+        }
+        assertThat(objection(option).orElseThrow())
+                .contains("6 histories", "and 1 more")
+                .doesNotContain(real.getFileName().toString());
     }
 
     @Test
