@@ -14,6 +14,9 @@ import java.util.Locale;
  * data is intact in these cases, and must be kept.
  */
 public final class Remedy {
+    /** In a history conflict, the library's remedy follows these words. It does not fit the server. */
+    private static final String END_OF_EVIDENCE = "Its files are kept";
+
     private Remedy() {}
 
     /**
@@ -30,6 +33,10 @@ public final class Remedy {
         if (known.isEmpty()) {
             return message;
         }
+        int end = message.indexOf(END_OF_EVIDENCE);
+        if (end >= 0) {
+            message = message.substring(0, end + END_OF_EVIDENCE.length());
+        }
         return message + (Character.isUpperCase(known.charAt(0)) ? ". " : ": ") + known;
     }
 
@@ -39,7 +46,8 @@ public final class Remedy {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof GroupStoppedException stopped && stopped.isHistoryConflict()) {
                 return "To rejoin the other members, move the whole directory " + data + " aside, and start this server"
-                        + " with all current members in --initial-cluster and with --initial-cluster-state existing";
+                        + " with all current members in --initial-cluster and with --initial-cluster-state existing."
+                        + " To keep this member's data instead, stop the others and run force-new-cluster on it";
             }
             String text = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
             if (cause instanceof AccessDeniedException || text.contains("permission denied")) {

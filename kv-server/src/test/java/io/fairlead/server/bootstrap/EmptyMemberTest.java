@@ -264,7 +264,10 @@ class EmptyMemberTest {
 
         assertThat(failure).succeedsWithin(TIMEOUT);
         assertThat(Remedy.describe(failure.join(), dataDirectory(1)))
-                .contains("history conflict", "move the whole directory " + dataDirectory(1) + " aside");
+                .contains("history conflict", "Its files are kept. To rejoin the other members")
+                .containsOnlyOnce("move the whole directory " + dataDirectory(1) + " aside")
+                .endsWith("run force-new-cluster on it")
+                .doesNotContain("state machine's files", "disaster recovery");
     }
 
     private static Map<Long, String> findPeersInRunningCluster(ServerConfig options) throws IOException {
