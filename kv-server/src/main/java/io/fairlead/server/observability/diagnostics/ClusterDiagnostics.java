@@ -47,7 +47,7 @@ public final class ClusterDiagnostics {
             List<MemberStatus> members, JsonNode state, JsonNode hour, JsonNode slowCalls) {
         ClusterDiagnostics checkup = new ClusterDiagnostics(members);
         checkup.checkReachability();
-        checkup.checkLeader();
+        checkup.checkLeader(state.path("members"));
         checkup.checkAlarms();
         checkup.checkBackups(state.path("members"));
         checkup.checkQuota();
@@ -77,41 +77,112 @@ public final class ClusterDiagnostics {
             } else if (!member.isReachable()) {
                 addFinding(
                         member.name() + " is unreachable at " + member.endpoint() + ": " + member.failure(),
-                        "start the member or check its log; if its machine is permanently lost, run 'kvctl"
-                                + " member replace "
-                                + member.name() + " NEW --peer-urls URL'");
+                        canChangeMembers()
+                                ? "start the member or check its log; if its machine is permanently lost, run 'kvctl"
+                                        + " member replace " + member.name() + " NEW --peer-urls URL'"
+                                : "start the member or check its log; keep its data, because it may have the only"
+                                        + " copy of recent writes");
             }
         }
     }
 
-    private void checkLeader() {
+    private boolean canChangeMembers() {
+        return reachableVoters().size() >= quorum()
+                && reachableMembers().stream()
+                        .anyMatch(member -> member.status().getLeader() != 0);
+    }
+
+    private List<MemberStatus> reachableVoters() {
+        return reachableMembers().stream().filter(member -> !member.isLearner()).toList();
+    }
+
+    private long voterCount() {
+        return members.stream().filter(member -> !member.isLearner()).count();
+    }
+
+    private long quorum() {
+        return voterCount() / 2 + 1;
+    }
+
+    private void checkLeader(JsonNode states) {
         if (members.stream().noneMatch(MemberStatus::isListedMember)) {
             return; // No member has reported the membership or the leader.
         }
         List<MemberStatus> without = reachableMembers().stream()
                 .filter(member -> member.status().getLeader() == 0)
                 .toList();
-        long voters = members.stream().filter(member -> !member.isLearner()).count();
-        long up = reachableMembers().stream()
-                .filter(member -> !member.isLearner())
-                .count();
-        long needed = voters / 2 + 1;
-        if (up < needed) {
+        long voters = voterCount();
+        long up = reachableVoters().size();
+        long needed = quorum();
+        List<String> inRepair = votersInRepair(states);
+        if (up < needed && up > 0 && inRepair.size() == up) {
+            // Such a member may not know the others' addresses, and is no survivor to recover from.
+            addFinding(
+                    "There is no leader, and only members in repair mode are reachable: " + String.join(", ", inRepair),
+                    "start the other members with their data; if they are running, ask one of them");
+        } else if (up < needed) {
             addFinding(
                     "There is no leader, so writes fail: " + up + " of " + voters
                             + " voting members are reachable, and the quorum is " + needed,
                     "restart the unreachable members; if a majority is permanently lost, recover from one"
                             + " surviving member with 'force-new-cluster'");
-        } else if (!without.isEmpty() && without.size() == reachableMembers().size()) {
+        } else if (!without.isEmpty() && hasSeveralClusterIds()) {
             addFinding(
-                    "There is no leader, although " + up + " of " + voters + " voting members are reachable",
-                    "an election takes 1 to 2 seconds; if this persists, the members cannot reach each other at"
-                            + " their --initial-advertise-peer-urls: check firewalls and certificates");
+                    "Members have different cluster IDs, so they reject each other: "
+                            + reachableMembers().stream()
+                                    .map(member -> member.name() + " " + Long.toHexString(clusterIdOf(member)))
+                                    .collect(Collectors.joining(", ")),
+                    "start all members, and find out which ID has your data; then stop each member with another ID,"
+                            + " move its data directory aside, and start it again");
+        } else if (!without.isEmpty() && without.size() == reachableMembers().size()) {
+            explainFailingElection(inRepair);
         } else {
             without.forEach(member -> addFinding(
                     member.name() + " has no leader, but other members do",
                     "the member cannot reach the others at their peer URLs: check its network and certificates"));
         }
+    }
+
+    private static long clusterIdOf(MemberStatus member) {
+        return member.status().getHeader().getClusterId();
+    }
+
+    private boolean hasSeveralClusterIds() {
+        return reachableMembers().stream()
+                        .map(ClusterDiagnostics::clusterIdOf)
+                        .distinct()
+                        .count()
+                > 1;
+    }
+
+    private List<String> votersInRepair(JsonNode states) {
+        return reachableVoters().stream()
+                .map(MemberStatus::name)
+                .filter(name -> stream(states)
+                        .anyMatch(state -> state.path("name").asText().equals(name)
+                                && state.path("isInRepair").asBoolean()))
+                .toList();
+    }
+
+    private void explainFailingElection(List<String> inRepair) {
+        long voters = voterCount();
+        long up = reachableVoters().size();
+        // All members of a new cluster are in repair mode until they have reached each other.
+        if (up - inRepair.size() >= quorum() || inRepair.size() == voters) {
+            addFinding(
+                    "There is no leader, although " + up + " of " + voters + " voting members are reachable",
+                    "an election takes 1 to 2 seconds; if this persists, the members cannot reach each other at"
+                            + " their --initial-advertise-peer-urls: check firewalls and certificates");
+            return;
+        }
+        addFinding(
+                "There is no leader, because members in repair mode do not count for an election: "
+                        + String.join(", ", inRepair),
+                up < voters
+                        ? "bring the unreachable members back with their data; a repair needs a quorum of the other"
+                                + " members"
+                        : "if this persists, check their logs; if a majority has lost its data, recover from an intact"
+                                + " member with 'force-new-cluster'");
     }
 
     private void checkAlarms() {

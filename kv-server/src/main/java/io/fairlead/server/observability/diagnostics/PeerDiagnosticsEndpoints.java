@@ -73,6 +73,7 @@ public final class PeerDiagnosticsEndpoints {
                 .put("storeBytes", stats.storeBytes())
                 .put("freeBytes", stats.freeBytes())
                 .put("otherHistoryBackups", stats.otherHistoryBackups())
+                .put("isInRepair", replica.isInRepair())
                 .put("version", stats.version())
                 .put("startedMillis", stats.startedMillis())
                 .put("clockMillis", System.currentTimeMillis())

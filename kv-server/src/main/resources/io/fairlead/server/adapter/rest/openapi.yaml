@@ -5075,6 +5075,9 @@ components:
           type: integer
           format: int32
           description: The number of backups of another cluster in `--backup-dir`, if this cluster was created empty.
+        isInRepair:
+          type: boolean
+          description: Whether the member started with an empty, restored or damaged disk, and has not caught up yet.
         version:
           type: string
           description: The server version.

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.proto.ResponseHeader;
 import io.fairlead.kv.proto.StatusResponse;
 import java.util.List;
@@ -89,6 +92,57 @@ class ClusterDiagnosticsTest {
                         EMPTY_JSON,
                         EMPTY_JSON))
                 .containsExactly("There is no leader, although 3 of 3 voting members are reachable");
+    }
+
+    /** Returns the problems and remedies, given the names of the members in repair mode. */
+    private static String explain(List<MemberStatus> members, String... inRepair) {
+        ObjectNode state = new ObjectMapper().createObjectNode();
+        ArrayNode states = state.putArray("members");
+        for (String name : inRepair) {
+            states.addObject().put("name", name).put("isInRepair", true);
+        }
+        return ClusterDiagnostics.diagnose(members, state, MissingNode.getInstance(), MissingNode.getInstance())
+                .toString();
+    }
+
+    @Test
+    void missing_leader_is_attributed_to_repair_mode_if_the_others_are_no_quorum() {
+        assertThat(explain(List.of(unreachableMember("a"), reachableMember("b", 0), reachableMember("c", 0)), "b"))
+                .contains("repair mode do not count for an election: b", "bring the unreachable members back")
+                .doesNotContain("firewalls", "member replace");
+
+        assertThat(explain(List.of(unreachableMember("a"), reachableMember("b", 0), unreachableMember("c")), "b"))
+                .contains("only members in repair mode are reachable: b")
+                .doesNotContain("force-new-cluster");
+
+        List<MemberStatus> all = List.of(reachableMember("a", 0), reachableMember("b", 0), reachableMember("c", 0));
+        assertThat(explain(all, "b", "c")).contains("election: b, c", "force-new-cluster");
+        assertThat(explain(all, "b")).contains("firewalls").doesNotContain("repair mode");
+        assertThat(explain(all, "a", "b", "c")).contains("firewalls").doesNotContain("repair mode");
+    }
+
+    @Test
+    void replacing_a_member_is_suggested_only_with_a_leader_and_a_quorum() {
+        assertThat(explain(List.of(reachableMember("a", 1), reachableMember("b", 1), unreachableMember("c"))))
+                .contains("member replace c");
+        assertThat(explain(List.of(reachableMember("a", 1), unreachableMember("b"), unreachableMember("c"))))
+                .contains("keep its data")
+                .doesNotContain("member replace");
+    }
+
+    @Test
+    void missing_leader_is_attributed_to_another_cluster_id() {
+        StatusResponse status = StatusResponse.newBuilder()
+                .setHeader(ResponseHeader.newBuilder().setClusterId(0xf2))
+                .build();
+        MemberStatus foreign = new MemberStatus("b", "http://b:2379", false, status, "", 1);
+
+        assertThat(explain(List.of(unreachableMember("a"), foreign, reachableMember("c", 0)), "b"))
+                .contains("different cluster IDs", "b f2")
+                .doesNotContain("firewalls", "member replace");
+        assertThat(explain(List.of(reachableMember("a", 1), foreign, reachableMember("c", 1))))
+                .contains("different cluster IDs")
+                .doesNotContain("network");
     }
 
     @Test
