@@ -1,5 +1,6 @@
 package io.fairlead.raft.runtime;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,6 +28,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,7 +60,7 @@ class HistoryTest {
     void all_members_and_state_machines_keep_one_history_id_and_a_new_group_gets_another() throws IOException {
         startThree();
         long id = first.historyId();
-        cluster.awaitResult(first.group.changeMembership(cluster.initial.without(3), -1));
+        cluster.awaitResult(first.group().changeMembership(cluster.initial.without(3), -1));
         stopAll();
         first.start();
         second.start();
@@ -124,7 +126,7 @@ class HistoryTest {
         third.awaitConflict();
         assertThat(third.words.text).isEqualTo("a");
         assertThat(first.read()).isEqualTo("new");
-        assertThat(cluster.awaitResult(leader().group.explain()))
+        assertThat(cluster.awaitResult(leader().group().explain()))
                 .anyMatch(finding -> finding.contains("member 3 has the history"));
     }
 
@@ -142,8 +144,8 @@ class HistoryTest {
         third.start();
         cluster.advanceTime(LONG_ENOUGH);
 
-        assertThat(first.group.isStopped()).isFalse();
-        assertThat(leader()).isNull();
+        assertThat(first.group().isStopped()).isFalse();
+        assertThat(all).noneMatch(Replica::isLeader);
         second.start();
         third.awaitConflict();
         first.write("b");
@@ -166,7 +168,7 @@ class HistoryTest {
         follower.start();
         lagging.start();
         cluster.advanceTime(LONG_ENOUGH);
-        assertThat(leader()).isNull();
+        assertThat(all).noneMatch(Replica::isLeader);
 
         leader.start();
         cluster.advanceTimeUntil("the repair", () -> follower.standing() == Standing.WHOLE);
@@ -199,14 +201,14 @@ class HistoryTest {
         first.start();
         second.start();
         first.write("b");
-        long term = first.group.status().term();
+        long term = first.group().status().term();
         stopAll();
         second.rollBack(old);
         third.start();
         cluster.advanceTime(Duration.ofMillis(300));
         second.start();
         third.write("c");
-        assertThat(third.group.status().term()).isEqualTo(term);
+        assertThat(third.group().status().term()).isEqualTo(term);
         first.start();
 
         first.awaitConflict();
@@ -252,7 +254,7 @@ class HistoryTest {
         second.start();
         third.start();
         cluster.advanceTime(LONG_ENOUGH);
-        assertThat(leader()).isNull();
+        assertThat(all).noneMatch(Replica::isLeader);
 
         first.start();
         assertThat(second.read()).isEqualTo("seed a b");
@@ -291,7 +293,7 @@ class HistoryTest {
         assertThat(first.historyId()).isNotIn(0L, before);
         deleteTree(second.home());
         second.initial = Membership.of();
-        var added = first.group.changeMembership(cluster.initial.without(3), -1);
+        var added = first.group().changeMembership(cluster.initial.without(3), -1);
 
         if (storesHistory) {
             second.start();
@@ -346,7 +348,7 @@ class HistoryTest {
     @Test
     void database_of_another_history_is_replaced_by_a_snapshot_that_would_otherwise_be_redundant() {
         startThree();
-        cluster.awaitResult(third.group.takeSnapshot());
+        cluster.awaitResult(third.group().takeSnapshot());
         third.stop();
         third.words.historyId++;
         third.words.text = "other";
@@ -366,7 +368,7 @@ class HistoryTest {
             joining.initial = Membership.of();
             joining.start();
         }
-        cluster.awaitResult(first.group.changeMembership(cluster.initial, -1));
+        cluster.awaitResult(first.group().changeMembership(cluster.initial, -1));
         cluster.advanceTime(Duration.ofSeconds(1));
     }
 
@@ -377,7 +379,7 @@ class HistoryTest {
     }
 
     private Replica leader() {
-        return all.stream().filter(Replica::isLeader).findFirst().orElse(null);
+        return all.stream().filter(Replica::isLeader).findFirst().orElseThrow();
     }
 
     private List<Replica> followers() {
@@ -405,11 +407,15 @@ class HistoryTest {
     private final class Replica {
         Membership initial = cluster.initial;
         Words words = new Words(true);
-        RaftGroup<Long> group;
-        private RaftNode node;
+        private @Nullable RaftGroup<Long> opened;
+        private @Nullable RaftNode node;
+
+        RaftGroup<Long> group() {
+            return requireNonNull(opened);
+        }
 
         long id() {
-            return all.indexOf(this) + 1;
+            return all.indexOf(this) + 1L;
         }
 
         Path home() {
@@ -429,15 +435,16 @@ class HistoryTest {
                         .clock(cluster.time)
                         .randomness(random::nextLong)
                         .build();
-                group = node.openGroup(1, initial, words);
+                opened = node.openGroup(1, initial, words);
                 node.start();
             }
         }
 
         void stop() {
-            if (node != null) {
-                cluster.advanceTimeUntil("the shutdown", node.beginClose(Duration.ZERO)::isDone);
-                node.close();
+            RaftNode running = node;
+            if (running != null) {
+                cluster.advanceTimeUntil("the shutdown", running.beginClose(Duration.ZERO)::isDone);
+                running.close();
                 node = null;
             }
         }
@@ -475,12 +482,12 @@ class HistoryTest {
 
         void write(String word) {
             awaitLeader();
-            cluster.awaitResult(group.propose(StandardCharsets.UTF_8.encode(word)));
+            cluster.awaitResult(group().propose(StandardCharsets.UTF_8.encode(word)));
         }
 
         String read() {
             awaitLeader();
-            return cluster.awaitResult(group.read(Consistency.LINEARIZABLE, () -> words.text));
+            return cluster.awaitResult(group().read(Consistency.LINEARIZABLE, () -> words.text));
         }
 
         private void awaitLeader() {
@@ -488,26 +495,26 @@ class HistoryTest {
                     "a leader",
                     () -> all.stream()
                             .anyMatch(each -> each.isLeader()
-                                    && each.id() == group.status().leader()));
+                                    && each.id() == group().status().leader()));
         }
 
         void awaitConflict() {
-            assertThat(cluster.awaitFailure(group.stopped()))
+            assertThat(cluster.awaitFailure(group().stopped()))
                     .isInstanceOfSatisfying(
                             GroupStoppedException.class,
                             stop -> assertThat(stop.isHistoryConflict()).isTrue());
         }
 
         boolean isLeader() {
-            return node != null && group.status().role() == RaftStatus.Role.LEADER;
+            return node != null && group().status().role() == RaftStatus.Role.LEADER;
         }
 
         Standing standing() {
-            return group.status().standing();
+            return group().status().standing();
         }
 
         long historyId() {
-            return group.configuration().historyId();
+            return group().configuration().historyId();
         }
     }
 
