@@ -79,6 +79,12 @@ final class LossTracker {
         boolean mayStop;
         boolean stoppedForConflict;
 
+        /** Whether the last fault that replaced the Raft files has left none. */
+        boolean hasEmptiedDisk;
+
+        /** Whether the member has met the second leader of a term while its log named the first. */
+        boolean hasSeenSecondLeader;
+
         /** Whether the member has received no leader's message since a term got its second leader. */
         boolean awaitsLeader;
 
@@ -110,7 +116,6 @@ final class LossTracker {
     private final Map<Long, MemberRecord> records = new HashMap<>();
     private final Map<Long, Long> firstLeaders = new HashMap<>();
     private long repeatedTerm;
-    private boolean isSecondLeaderEvident;
 
     /** Whether a member has lost its log and kept its database, in addition to the loss of another member. */
     private boolean hasDatabaseWithoutLog;
@@ -144,7 +149,7 @@ final class LossTracker {
         records.clear();
         firstLeaders.clear();
         repeatedTerm = 0;
-        isSecondLeaderEvident = false;
+        records.values().forEach(record -> record.hasSeenSecondLeader = false);
         founder = alone;
         historyId = 0;
         damage = Damage.NONE;
@@ -207,6 +212,7 @@ final class LossTracker {
             record.unaware = fault == Action.ROLL_BACK;
             record.mayTrustSeed = fault == Action.REPLANT || fault == Action.REPLANT_WITH_DATABASE;
             record.stray = false;
+            record.hasEmptiedDisk = fault == Action.EMPTY || fault == Action.LOSE_RAFT_FILES;
             record.mayStop = false;
         }
         record.fault = fault;
@@ -258,7 +264,11 @@ final class LossTracker {
         Configuration configuration = run.server().configuration();
         boolean isAlone = configuration.voters().equals(Set.of(member.id)) && !configuration.isJoint();
         boolean beginsAgain = member.initial.voters().size() == 1
-                && (record.fault == Action.EMPTY || record.fault == Action.LOSE_RAFT_FILES);
+                && (record.fault == Action.EMPTY
+                        || record.fault == Action.LOSE_RAFT_FILES
+                        || (record.fault == Action.LOSE_SEGMENT
+                                && run.server().lastIndex() == 0
+                                && record.hasEmptiedDisk));
         if (isAlone && (beginsAgain || record.unaware)) {
             record.stray = true;
             record.mayStop = true;
@@ -276,19 +286,19 @@ final class LossTracker {
     }
 
     /**
-     * Returns whether a fork may be invisible. If two elections are won in one term, different entries have the same
+     * Returns whether a fork may be invisible to a member. If two elections are won in one term, different entries have the same
      * term and index. Only a member that meets the second leader in that term, and still has the first leader's first
      * entry, can tell. Nor can a member that has kept its database, and lost the log that would contradict the leader's.
      */
-    boolean mayHideFork() {
+    boolean mayHideFork(OperatedMember member) {
         return damage == Damage.SAME_HISTORY_FORKED
-                && ((repeatedTerm != 0 && !isSecondLeaderEvident) || hasDatabaseWithoutLog);
+                && ((repeatedTerm != 0 && !recordOf(member).hasSeenSecondLeader) || hasDatabaseWithoutLog);
     }
 
     private void onLeaderMessage(MemberRecord record, RaftServer server, long leader, long term) {
         if (record.awaitsLeader && term >= server.term()) {
             record.awaitsLeader = false;
-            isSecondLeaderEvident |= term == repeatedTerm
+            record.hasSeenSecondLeader |= term == repeatedTerm
                     && firstLeaders.getOrDefault(term, leader) != leader
                     && server.termAt(server.lastIndex()) == term
                     && server.termAt(server.firstIndex() - 1) < term;

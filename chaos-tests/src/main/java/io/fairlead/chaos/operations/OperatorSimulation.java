@@ -116,11 +116,7 @@ public final class OperatorSimulation {
             cluster.fail("O7 the members do not converge");
         } else if (cluster.losses.damage() != Damage.NONE) {
             cluster.runUntil(MEETING_MILLIS, () -> false);
-            if (cluster.losses.mayHideFork()) {
-                cluster.count("runs in which no log can show a fork");
-            } else {
-                checkConflictsAreShown();
-            }
+            checkConflictsAreShown();
         }
     }
 
@@ -165,7 +161,11 @@ public final class OperatorSimulation {
                                 .state()
                                 .conflictsWith(follower.machine().state())
                         && (isOutvoted(other) || !(reportsConflict(leader) || reportsConflict(follower)))) {
-                    cluster.fail("O8 a conflict is not shown: n" + member.id + " and n" + other.id + " differ");
+                    if (cluster.losses.mayHideFork(member) && cluster.losses.mayHideFork(other)) {
+                        cluster.count("forks that no log can show");
+                    } else {
+                        cluster.fail("O8 a conflict is not shown: n" + member.id + " and n" + other.id + " differ");
+                    }
                 }
             }
         }
