@@ -280,7 +280,16 @@ public final class ProcessCluster implements AutoCloseable {
         }
     }
 
+    /** Waits for a leader, because a busy machine can cause an election at any time. */
     public int findLeader() {
+        return Awaitility.await("a leader")
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofSeconds(60))
+                .until(this::currentLeader, member -> member >= 0);
+    }
+
+    private int currentLeader() {
         for (int member = 0; member < size(); member++) {
             if (processes[member].isAlive()) {
                 StatusResponse status = fetchStatus(member);
@@ -289,7 +298,7 @@ public final class ProcessCluster implements AutoCloseable {
                 }
             }
         }
-        throw new IllegalStateException("the cluster has no leader");
+        return -1;
     }
 
     /** Transfers leadership to a member, unless it is already the leader. */
