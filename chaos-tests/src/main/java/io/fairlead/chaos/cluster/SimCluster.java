@@ -299,6 +299,7 @@ public final class SimCluster<R> {
         }
         try {
             member.invariants().afterStep(member);
+            member.checkStaysIntact();
             for (int i = 0; i < secondaryGroups.size(); i++) {
                 secondaryGroups.get(i).checkInvariantsAfterStep(steppedMember);
             }

@@ -15,6 +15,7 @@ import io.fairlead.raft.Metric;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.RaftMessage;
+import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.runtime.Group;
 import io.fairlead.raft.spi.StateMachine;
 import java.time.Duration;
@@ -43,6 +44,7 @@ public final class SimMember<R> implements MemberView {
     private @Nullable Invariants invariants;
     private int processRun;
     private int stoppingRun;
+    private int intactRun;
     private @Nullable ProcessRun<R> currentProcess;
     private boolean mayFail;
     private boolean corrupt;
@@ -258,6 +260,16 @@ public final class SimMember<R> implements MemberView {
     /** Returns whether the member refused to start with corrupt data, and is therefore permanently down. */
     public boolean isPermanentlyDown() {
         return permanentlyDown;
+    }
+
+    /** Checks that a running member finds no loss, which a repair would hide. Faults destroy data only between runs. */
+    void checkStaysIntact() {
+        RaftServer server = server();
+        if (server != null && server.repairState() == Standing.WHOLE) {
+            intactRun = processRun;
+        } else if (server != null && intactRun == processRun && !mayFail) {
+            throw new AssertionError("member " + id + " lacks entries that the leader counts as acknowledged");
+        }
     }
 
     /** Checks the invariants for an outgoing message before it enters the network. */

@@ -205,6 +205,12 @@ public final class CoreMember implements Outbox {
     }
 
     @Override
+    public void recordDataLoss(String evidence) {
+        // No disk loses synced data here, so a repair would hide a fault of the replication.
+        throw new AssertionError("a member with an intact disk enters repair mode: " + evidence);
+    }
+
+    @Override
     public void onRepairFinished(String reason) {
         events.accept("is repaired: " + reason);
     }
