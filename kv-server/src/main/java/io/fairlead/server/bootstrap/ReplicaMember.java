@@ -4,7 +4,6 @@ import com.google.protobuf.MessageLite;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
-import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.local.AbstractLocalMember;
 import io.fairlead.kv.mvcc.StoreClosedException;
 import io.fairlead.kv.watch.WatchListener;
@@ -14,6 +13,7 @@ import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.ReplicaException;
+import io.fairlead.server.replica.ServerReads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -50,7 +50,7 @@ public final class ReplicaMember extends AbstractLocalMember {
             if (!linearizable && !current.isWhole()) {
                 throw current.incomplete();
             }
-            return current.read(Caller.SERVER, Need.NOTHING, freshness, length, store -> {
+            return ServerReads.read(current, freshness, length, store -> {
                 T value = reader.apply(store);
                 seenRevision.accumulateAndGet(store.currentRevision(), Math::max);
                 return value;

@@ -155,11 +155,8 @@ public final class AtomicWrites {
 
     /** Unlike a release in the log entry, this would delete a key that is attached just after the read. */
     private static CompletionStage<?> revokeUnused(Replica replica, List<Long> leases) {
-        return replica.read(
-                        Caller.SERVER,
-                        Need.NOTHING,
-                        Replica.Freshness.LOCAL,
-                        Replica.Length.SHORT,
+        return ServerReads.localShort(
+                        replica,
                         store -> leases.stream()
                                 .filter(lease -> !hasKeys(store, lease))
                                 .toList())

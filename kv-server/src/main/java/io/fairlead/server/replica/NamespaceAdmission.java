@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.KvStore;
-import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.limit.DocumentShares;
 import io.fairlead.kv.limit.Limit;
 import io.fairlead.kv.limit.Limit.Kind;
@@ -50,8 +49,7 @@ final class NamespaceAdmission {
             return null;
         }
         // Linearizable, because the client may just have freed space or raised the quota through another member.
-        return replica.read(
-                        Caller.SERVER, Need.NOTHING, Freshness.LINEARIZABLE, Length.LONG, any -> growth(write.request))
+        return ServerReads.read(replica, Freshness.LINEARIZABLE, Length.LONG, any -> growth(write.request))
                 .thenCompose(growth -> forEach(
                         growth,
                         (namespace, added) -> makeSpace(namespace, added, inFlightOfFull.getOrDefault(namespace, 0L))));

@@ -94,7 +94,7 @@ public final class TokenLeases {
     }
 
     private CompletionStage<Optional<List<ByteString>>> holders(long lease, Freshness freshness) {
-        return replica.read(Caller.SERVER, Need.NOTHING, freshness, Length.SHORT, any -> store.leaseHolders(lease));
+        return ServerReads.read(replica, freshness, Length.SHORT, any -> store.leaseHolders(lease));
     }
 
     private CompletionStage<Boolean> addHolder(Caller caller, long lease) {
@@ -125,7 +125,7 @@ public final class TokenLeases {
 
     /** Ends the leases, from an ID on, whose holders are all revoked or expired. Returns their number. */
     CompletionStage<Integer> sweep(long from) {
-        return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LINEARIZABLE, Length.LONG, any -> new Page(from))
+        return ServerReads.read(replica, Freshness.LINEARIZABLE, Length.LONG, any -> new Page(from))
                 .thenCompose(page -> {
                     CompletionStage<Integer> ended = completedFuture(0);
                     for (LeaseHoldersRequest request : page.requests) {

@@ -219,7 +219,7 @@ public final class WritePlan {
 
     /** Adds the keys of a range to {@code counted}. Only the state machine has this sum, and only once it has needed it. */
     private CompletionStage<Usage> count(RangeRequest.Builder rest, Usage counted) {
-        return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, store -> {
+        return ServerReads.localLong(replica, store -> {
                     RangeCursor cursor = new RangeCursor(store, rest, 0);
                     Usage sum = counted;
                     for (long read = 0; read < COUNTED_BYTES_PER_READ; ) {

@@ -28,6 +28,7 @@ import io.fairlead.server.replica.RangeCursor;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.replica.StoreOps;
 import java.util.ArrayList;
 import java.util.List;
@@ -268,9 +269,8 @@ final class ConsulSessionStore {
             Freshness freshness,
             Function<List<ConsulSession>, CompletionStage<List<ConsulSession>>> selector) {
         record Page(List<ConsulSession> sessions, @Nullable KeyValue next) {}
-        return replica.read(
-                        Caller.SERVER,
-                        Need.NOTHING,
+        return ServerReads.read(
+                        replica,
                         freshness,
                         Length.LONG,
                         store -> ConsulKvSnapshot.atNewest(store, layout, empty -> {

@@ -8,7 +8,6 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.StoreCounters;
-import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RequestOp;
@@ -20,6 +19,7 @@ import io.fairlead.server.replica.RangeCursor;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.replica.StoreOps;
 import java.util.HashMap;
 import java.util.List;
@@ -74,7 +74,7 @@ final class LockDelayTimer {
                 start();
                 return;
             }
-            var unused = replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.SHORT, this::state)
+            var unused = ServerReads.localShort(replica, this::state)
                     .thenCompose(state -> !state.isSupported
                                     || (state.equals(swept)
                                             && deadlines.values().stream().noneMatch(this::hasPassed))
@@ -103,9 +103,8 @@ final class LockDelayTimer {
 
     /** The read is linearizable because a lease is counted as ended before its deletions can be read. */
     private CompletionStage<Boolean> sweep() {
-        return replica.read(
-                        Caller.SERVER,
-                        Need.NOTHING,
+        return ServerReads.read(
+                        replica,
                         Freshness.LINEARIZABLE,
                         Length.LONG,
                         store -> ConsulKvSnapshot.atNewest(store, layout, empty -> scan(store, empty)))

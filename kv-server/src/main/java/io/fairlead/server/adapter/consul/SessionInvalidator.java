@@ -3,13 +3,12 @@ package io.fairlead.server.adapter.consul;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fairlead.kv.KvStore;
-import io.fairlead.kv.auth.Need;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.RangeCursor;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
-import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.service.registry.CatalogChecks;
 import io.fairlead.server.service.registry.Check;
@@ -119,8 +118,7 @@ final class SessionInvalidator {
     private CompletionStage<Boolean> runRound() {
         List<String> prefixes = takeSuspects();
         // Most clusters have no such sessions, and one read then replaces one for each instance that has left.
-        CompletionStage<Boolean> done = replica.read(
-                        Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, SessionInvalidator::hasBindings)
+        CompletionStage<Boolean> done = ServerReads.localLong(replica, SessionInvalidator::hasBindings)
                 .thenCompose(hasBindings -> destroyFailed(hasBindings ? prefixes : List.of()));
         return done.exceptionally(failure -> {
             LOG.debug("cannot end the Consul sessions of failed checks; will retry", failure);

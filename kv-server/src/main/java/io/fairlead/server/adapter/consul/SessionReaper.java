@@ -3,7 +3,6 @@ package io.fairlead.server.adapter.consul;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fairlead.kv.KvStore;
-import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RangeRequest;
@@ -15,6 +14,7 @@ import io.fairlead.server.replica.RangeCursor;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.replica.StoreOps;
 import java.time.Clock;
 import java.util.HashSet;
@@ -70,7 +70,7 @@ final class SessionReaper {
 
     void start() {
         worker.schedule(INTERVAL_NANOS, () -> {
-            var unused = replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.SHORT, this::state)
+            var unused = ServerReads.localShort(replica, this::state)
                     .thenCompose(state -> state.isEmpty() || state.equals(swept)
                             ? completedFuture(state)
                             : sweep(StoreOps.prefix(KvLayout.SESSIONS), this::checkSession)
@@ -101,9 +101,8 @@ final class SessionReaper {
     }
 
     private CompletionStage<Boolean> sweep(RangeRequest.Builder rest, Check check) {
-        return replica.read(
-                        Caller.SERVER,
-                        Need.NOTHING,
+        return ServerReads.read(
+                        replica,
                         Freshness.LINEARIZABLE,
                         Length.LONG,
                         store -> ConsulKvSnapshot.atNewest(store, layout, empty -> {

@@ -30,6 +30,7 @@ import io.fairlead.server.replica.RangeCursor;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.service.registry.ServiceKey;
 import java.io.IOException;
@@ -145,7 +146,7 @@ final class ServiceMetadataStore {
 
     private CompletionStage<ObjectNode> readService(
             ServiceKey service, Freshness freshness, Function<KeyValue, ObjectNode> parser) {
-        return replica.read(Caller.SERVER, Need.NOTHING, freshness, Length.SHORT, store -> {
+        return ServerReads.read(replica, freshness, Length.SHORT, store -> {
             List<KeyValue> found =
                     StoreOps.read(store, StoreOps.key(keyOf(service))).getKvsList();
             ObjectNode json =
@@ -189,7 +190,7 @@ final class ServiceMetadataStore {
         }
 
         CompletionStage<List<NacosService>> readRest() {
-            return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, this::readSome)
+            return ServerReads.localLong(replica, this::readSome)
                     .thenCompose(hasMore -> hasMore ? readRest() : completedFuture(found));
         }
 

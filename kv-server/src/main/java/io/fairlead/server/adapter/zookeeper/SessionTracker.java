@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvStore;
-import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.LeaseRevokeRequest;
 import io.fairlead.kv.proto.RangeResponse;
@@ -18,6 +17,7 @@ import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.replica.StoreOps;
 import java.security.SecureRandom;
 import java.util.LinkedHashMap;
@@ -68,12 +68,7 @@ final class SessionTracker {
     }
 
     CompletionStage<Session> resume(long id, ByteString password) {
-        return replica.read(
-                        Caller.SERVER,
-                        Need.NOTHING,
-                        Freshness.LINEARIZABLE,
-                        Length.SHORT,
-                        store -> find(store, id, password))
+        return ServerReads.read(replica, Freshness.LINEARIZABLE, Length.SHORT, store -> find(store, id, password))
                 .thenCompose(found -> found.id == 0
                         ? completedFuture(found)
                         : treeCache

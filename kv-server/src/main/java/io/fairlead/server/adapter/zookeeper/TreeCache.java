@@ -29,6 +29,7 @@ import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.ReplicaException;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.replica.StoreOps;
 import java.util.List;
 import java.util.NavigableMap;
@@ -131,7 +132,7 @@ final class TreeCache {
             needsLoad = false;
             isLoading = true;
             index.setLoading(!index.isDropped());
-            var unused = replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, this::load)
+            var unused = ServerReads.localLong(replica, this::load)
                     .whenCompleteAsync((loaded, failure) -> onLoaded(loaded, failure, now), loop);
         }
         List<Waiter> late = waiters.values().stream()

@@ -1,16 +1,13 @@
 package io.fairlead.server.service.configcenter;
 
 import io.fairlead.kv.KeyRange;
-import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RangeRequest;
-import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.DirectWriteCheck;
 import io.fairlead.server.replica.Replica;
-import io.fairlead.server.replica.Replica.Freshness;
-import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -60,7 +57,7 @@ record AuthorCheck(Replica replica) implements DirectWriteCheck {
     /** A short local read completes at once. */
     private boolean matchesHistory(DocumentId id, DocumentVersion version) {
         RangeRequest.Builder key = RangeRequest.newBuilder().setKey(ConfigKeys.versionKey(id, version.number()));
-        return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.SHORT, store -> {
+        return ServerReads.localShort(replica, store -> {
                     List<KeyValue> found = PagedScan.entries(store, key);
                     return found.isEmpty()
                             || DocumentCodec.readVersion(id, found.get(0)).equals(Optional.of(version));

@@ -23,6 +23,7 @@ import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -99,12 +100,7 @@ final class DocumentStore {
 
     /** See {@link ConfigCenter#readAt}. */
     CompletionStage<List<DocumentSnapshot>> readAt(long revision, Rights rights, List<DocumentId> ids) {
-        return replica.read(
-                Caller.SERVER,
-                Need.NOTHING,
-                Freshness.LOCAL,
-                Length.LONG,
-                store -> read(store, revision, rights, ids, true));
+        return ServerReads.localLong(replica, store -> read(store, revision, rights, ids, true));
     }
 
     private List<DocumentSnapshot> read(

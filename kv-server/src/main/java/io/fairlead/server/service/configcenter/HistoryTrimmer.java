@@ -12,8 +12,7 @@ import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
-import io.fairlead.server.replica.Replica.Freshness;
-import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -111,7 +110,7 @@ final class HistoryTrimmer {
     /** Measures nothing if the histories cannot exceed the limit. */
     private CompletionStage<Sizes> measure() {
         Sizes sizes = new Sizes();
-        return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, KvStore::dbSizeInUseBytes)
+        return ServerReads.localLong(replica, KvStore::dbSizeInUseBytes)
                 .thenCompose(bytes -> bytes > limitBytes
                         ? versions(ConfigKeys.ROOT).forEach(sizes::add).thenApply(revision -> sizes)
                         : completedFuture(sizes));

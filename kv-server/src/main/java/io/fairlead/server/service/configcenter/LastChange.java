@@ -1,12 +1,9 @@
 package io.fairlead.server.service.configcenter;
 
 import io.fairlead.kv.KvStore;
-import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.RangeRequest;
-import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
-import io.fairlead.server.replica.Replica.Freshness;
-import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +25,7 @@ public record LastChange(long version, long millis) {
         if (documents.isEmpty()) {
             return CompletableFuture.completedFuture(Map.of());
         }
-        return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, store -> {
+        return ServerReads.localLong(replica, store -> {
             Map<DocumentId, LastChange> changes = new HashMap<>();
             documents.forEach(one -> changes.computeIfAbsent(one.id(), id -> of(store, revision, one)));
             return changes;

@@ -3,12 +3,9 @@ package io.fairlead.server.service.configcenter;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
-import io.fairlead.kv.auth.Need;
-import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.OldVersions;
 import io.fairlead.server.replica.Replica;
-import io.fairlead.server.replica.Replica.Freshness;
-import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;
@@ -84,12 +81,8 @@ final class NamespaceTrimmer implements OldVersions {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         return lastDeletion
                 .getAndSet(done)
-                .thenCompose(any -> replica.read(
-                        Caller.SERVER,
-                        Need.NOTHING,
-                        Freshness.LOCAL,
-                        Length.LONG,
-                        store -> store.namespaceUsage(namespace).configBytes()))
+                .thenCompose(any -> ServerReads.localLong(
+                        replica, store -> store.namespaceUsage(namespace).configBytes()))
                 .thenCompose(used -> free(namespace, used, used - maxBytes))
                 .whenComplete((any, failure) -> done.complete(true));
     }

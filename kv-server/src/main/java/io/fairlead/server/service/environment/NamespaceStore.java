@@ -32,6 +32,7 @@ import io.fairlead.server.replica.OptimisticUpdate;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.replica.WritePlan;
 import io.fairlead.server.service.configcenter.ConfigCenter;
@@ -127,7 +128,7 @@ public record NamespaceStore(Replica replica, ConfigCenter center) {
      * is local, and at least as fresh as the caller's that preceded it.
      */
     private CompletionStage<List<Namespace>> descriptions(Rights rights, KeyRange range) {
-        return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, store -> {
+        return ServerReads.localLong(replica, store -> {
             List<Namespace> found = new ArrayList<>();
             try (MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.RESPONSES)) {
                 StoreOps.scan(store, range, store.currentRevision(), entry -> {
@@ -171,11 +172,8 @@ public record NamespaceStore(Replica replica, ConfigCenter center) {
         CompletionStage<?> done = completedFuture(true);
         for (int start = 0; start < namespaces.size(); start += NAMESPACES_PER_READ) {
             List<Namespace> some = namespaces.subList(start, Math.min(namespaces.size(), start + NAMESPACES_PER_READ));
-            done = done.thenCompose(any -> replica.read(
-                    Caller.SERVER,
-                    Need.NOTHING,
-                    Freshness.LOCAL,
-                    Length.LONG,
+            done = done.thenCompose(any -> ServerReads.localLong(
+                    replica,
                     store -> complete.addAll(some.stream()
                             .map(one -> withContents(store, rights, one))
                             .toList())));
@@ -240,9 +238,8 @@ public record NamespaceStore(Replica replica, ConfigCenter center) {
         return OptimisticUpdate.run(
                 "the description of the namespace " + id,
                 attempt -> authorize(caller, id)
-                        .thenCompose(allowed -> replica.read(
-                                Caller.SERVER,
-                                Need.NOTHING,
+                        .thenCompose(allowed -> ServerReads.read(
+                                replica,
                                 Freshness.LINEARIZABLE,
                                 Length.SHORT,
                                 store -> StoreOps.read(store, StoreOps.key(key)).getKvsList().stream()

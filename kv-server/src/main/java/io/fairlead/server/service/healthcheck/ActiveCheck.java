@@ -3,11 +3,10 @@ package io.fairlead.server.service.healthcheck;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.fairlead.kv.auth.Need;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.common.Failures;
-import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.CheckSecrets;
 import io.fairlead.server.service.registry.CheckSpec;
@@ -210,12 +209,8 @@ final class ActiveCheck implements TaskScheduler.Task {
         if (!check.definition().confidential()) {
             return context.probe.probe(instance, check.definition());
         }
-        return context.replica
-                .read(
-                        Caller.SERVER,
-                        Need.NOTHING,
-                        Replica.Freshness.LOCAL,
-                        Replica.Length.SHORT,
+        return ServerReads.localShort(
+                        context.replica,
                         store -> CheckSecrets.read(store, instance.key()).complete(check))
                 .thenComposeAsync(spec -> context.probe.probe(instance, spec), context.worker::execute);
     }

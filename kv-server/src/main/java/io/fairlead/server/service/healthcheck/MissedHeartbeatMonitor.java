@@ -2,9 +2,8 @@ package io.fairlead.server.service.healthcheck;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.fairlead.kv.auth.Need;
-import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.CheckKind;
 import io.fairlead.server.service.registry.CheckLeases;
@@ -78,12 +77,7 @@ record MissedHeartbeatMonitor(Replica replica, Registry registry, long term, Str
 
     /** A check's own lease can end without its record, for example while no leader has the registry in memory. */
     private CompletionStage<Long> expireIfLeaseIsGone(RegisteredInstance registered) {
-        return replica.read(
-                        Caller.SERVER,
-                        Need.NOTHING,
-                        Replica.Freshness.LOCAL,
-                        Replica.Length.SHORT,
-                        store -> store.lease(lease).isEmpty())
+        return ServerReads.localShort(replica, store -> store.lease(lease).isEmpty())
                 .thenCompose(isGone -> isGone ? expire(registered).thenApply(any -> 0L) : completedFuture(0L));
     }
 

@@ -2,7 +2,6 @@ package io.fairlead.server.service.healthcheck;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.Feature;
-import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.Member;
@@ -11,6 +10,7 @@ import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.service.registry.FencingToken;
 import io.fairlead.server.service.registry.Instance;
@@ -275,12 +275,8 @@ final class ProberRoster {
 
     /** Reads this member's store. A short local read completes at once. */
     List<KeyValue> readKeys(RangeRequest.Builder range) {
-        return replica.read(
-                        Caller.SERVER,
-                        Need.NOTHING,
-                        Replica.Freshness.LOCAL,
-                        Replica.Length.SHORT,
-                        store -> StoreOps.read(store, range).getKvsList())
+        return ServerReads.localShort(
+                        replica, store -> StoreOps.read(store, range).getKvsList())
                 .exceptionally(unreadable -> List.of())
                 .toCompletableFuture()
                 .getNow(List.of());

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
-import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.KeyValue;
@@ -18,8 +17,7 @@ import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
-import io.fairlead.server.replica.Replica.Freshness;
-import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.replica.StoreOps;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -100,7 +98,7 @@ final class ConnectionCountStore implements WatchListener {
     /** Reads the existing counts after the watch is created, so that no update is missed in between. */
     @Override
     public void created(long watchId, long revision) {
-        var unused = replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, store -> {
+        var unused = ServerReads.localLong(replica, store -> {
                     StoreOps.scan(store, ALL, store.currentRevision(), this::put);
                     return true;
                 })

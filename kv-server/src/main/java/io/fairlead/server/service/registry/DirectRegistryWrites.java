@@ -1,12 +1,9 @@
 package io.fairlead.server.service.registry;
 
-import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.PutRequest;
-import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
-import io.fairlead.server.replica.Replica.Freshness;
-import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +29,8 @@ final class DirectRegistryWrites {
 
     /** A short local read completes at once. */
     private static @Nullable Instance stored(Replica replica, InstanceKey key) {
-        return replica.read(
-                        Caller.SERVER,
-                        Need.NOTHING,
-                        Freshness.LOCAL,
-                        Length.SHORT,
+        return ServerReads.localShort(
+                        replica,
                         store -> Optional.ofNullable(
                                 StoredInstance.read(store, key).instance()))
                 .exceptionally(unreadable -> Optional.empty())

@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvStore;
-import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.raft.message.FollowerStatus;
@@ -13,8 +12,7 @@ import io.fairlead.server.common.Failures;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
-import io.fairlead.server.replica.Replica.Freshness;
-import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.replica.StoreOps;
 import java.util.Comparator;
 import java.util.List;
@@ -109,7 +107,7 @@ final class LeadershipHandoff {
     }
 
     private <T> CompletionStage<T> read(Function<KvStore, T> read) {
-        return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.SHORT, read);
+        return ServerReads.localShort(replica, read);
     }
 
     private CompletionStage<Void> write(RequestOp operation) {

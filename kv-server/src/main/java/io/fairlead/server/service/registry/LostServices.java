@@ -9,8 +9,7 @@ import io.fairlead.kv.proto.Event;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
-import io.fairlead.server.replica.Replica.Freshness;
-import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.replica.StoreOps;
 import java.time.Clock;
 import java.util.HashMap;
@@ -100,11 +99,8 @@ public final class LostServices {
 
     /** Returns 0 if there is no dismissal. A short local read completes at once. */
     private long dismissedRevision(ServiceKey key) {
-        return replica.read(
-                        Caller.SERVER,
-                        Need.NOTHING,
-                        Freshness.LOCAL,
-                        Length.SHORT,
+        return ServerReads.localShort(
+                        replica,
                         store -> StoredInstance.revisionOf(
                                 store, DISMISSED_PREFIX + markerOf(key).path()))
                 .exceptionally(unreadable -> 0L)
@@ -122,7 +118,7 @@ public final class LostServices {
 
     private void onEvents(List<RegistryEvent> events) {
         if (events.isEmpty()) { // The registry was loaded.
-            var unused = replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, this::scanHistory);
+            var unused = ServerReads.localLong(replica, this::scanHistory);
         }
         Map<ServiceKey, RegistryEvent> lastLosses = new HashMap<>();
         for (RegistryEvent event : events) {

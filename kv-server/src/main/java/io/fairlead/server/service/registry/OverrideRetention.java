@@ -3,7 +3,6 @@ package io.fairlead.server.service.registry;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
-import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RangeRequest;
@@ -15,8 +14,7 @@ import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
-import io.fairlead.server.replica.Replica.Freshness;
-import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.replica.StoreOps;
 import java.time.Duration;
 import java.util.List;
@@ -100,11 +98,8 @@ final class OverrideRetention {
 
     private CompletionStage<Boolean> sweep(long term, RangeRequest.Builder range) {
         range.setKeysOnly(true).setLimit(PAGE_KEYS);
-        return replica.read(
-                        Caller.SERVER,
-                        Need.NOTHING,
-                        Freshness.LOCAL,
-                        Length.LONG,
+        return ServerReads.localLong(
+                        replica,
                         store -> RefusedException.throwIfError(store.page(range.build(), PAGE_BYTES))
                                 .toMessage(ResponseHeader.getDefaultInstance(), RangeResponse.parser()))
                 .thenComposeAsync(

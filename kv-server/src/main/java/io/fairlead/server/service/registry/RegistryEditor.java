@@ -2,7 +2,6 @@ package io.fairlead.server.service.registry;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.Compare;
 import io.fairlead.server.common.Failures;
@@ -11,6 +10,7 @@ import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.ReplicaException;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.service.registry.RegistryEdit.Entry;
 import java.util.ArrayList;
@@ -118,7 +118,7 @@ public final class RegistryEditor {
     private <T> CompletionStage<Optional<Prepared<T>>> compute(
             Caller caller, Length length, Function<RegistryEdit, T> change) {
         return registry.currentSnapshot(caller, InstanceKey.all(), Freshness.LINEARIZABLE)
-                .thenCompose(now -> replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, length, store -> {
+                .thenCompose(now -> ServerReads.read(replica, Freshness.LOCAL, length, store -> {
                     RegistryEdit edit = new RegistryEdit(
                             store, now.snapshot(), replica.rights(caller), reason -> changeInfo.apply(caller, reason));
                     return new Draft<>(change.apply(edit), edit);

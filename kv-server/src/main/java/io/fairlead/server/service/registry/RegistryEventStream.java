@@ -11,8 +11,7 @@ import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
-import io.fairlead.server.replica.Replica.Freshness;
-import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Objects;
@@ -171,8 +170,7 @@ public final class RegistryEventStream implements AutoCloseable {
     }
 
     private long timeOf(long revision) {
-        @Nullable Long time = replica.read(
-                        Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.SHORT, store -> store.timeOf(revision))
+        @Nullable Long time = ServerReads.localShort(replica, store -> store.timeOf(revision))
                 .toCompletableFuture()
                 .getNow(0L);
         return time == null ? 0 : time;

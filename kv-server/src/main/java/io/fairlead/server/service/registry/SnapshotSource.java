@@ -2,11 +2,11 @@ package io.fairlead.server.service.registry;
 
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvStore;
-import io.fairlead.kv.auth.Need;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +53,7 @@ final class SnapshotSource {
     /** Only the instances of a range, as the store has them now. */
     CompletionStage<RegistrySnapshot> fromStore(KeyRange range) {
         Length length = range.isSingle() ? Length.SHORT : Length.LONG;
-        return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, length, store -> {
+        return ServerReads.read(replica, Freshness.LOCAL, length, store -> {
             long revision = store.currentRevision();
             require(revision);
             return load(store, List.of(range), revision, RegistrySnapshot.EMPTY);

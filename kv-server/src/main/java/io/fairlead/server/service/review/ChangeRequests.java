@@ -18,6 +18,7 @@ import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.replica.WritePlan;
 import io.fairlead.server.service.access.ApiTokenStore;
@@ -424,8 +425,7 @@ public final class ChangeRequests {
     }
 
     private <T> CompletionStage<T> withStore(Function<KvStore, CompletionStage<T>> action) {
-        return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, action)
-                .thenCompose(stage -> stage);
+        return ServerReads.localLong(replica, action).thenCompose(stage -> stage);
     }
 
     private CompletionStage<?> authorize(Caller caller, List<DocumentId> documents) {

@@ -5,7 +5,6 @@ import com.nimbusds.oauth2.sdk.device.DeviceCode;
 import com.nimbusds.oauth2.sdk.device.DeviceCodeGrant;
 import com.nimbusds.openid.connect.sdk.Nonce;
 import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
-import io.fairlead.kv.auth.Need;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.limits.WorkerPools;
@@ -13,6 +12,7 @@ import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.service.access.ExternalUsers;
 import io.fairlead.server.service.sso.Provider.Flow;
 import java.net.URI;
@@ -112,9 +112,8 @@ public final class SingleSignOn implements AutoCloseable {
 
     /** Confirms the quorum first, because a code can be redeemed only once. */
     private <T> CompletionStage<T> withProvider(Caller caller, Supplier<T> work) {
-        return replica.read(
-                        Caller.SERVER,
-                        Need.NOTHING,
+        return ServerReads.read(
+                        replica,
                         Freshness.LINEARIZABLE,
                         Length.SHORT,
                         store -> store.accounts().isEnabled())
