@@ -7,13 +7,12 @@ import io.fairlead.raft.message.AppendEntries;
 import io.fairlead.raft.message.ForwardProposals;
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.message.ReadIndexRequest;
+import io.fairlead.raft.runtime.ForwardingTransport;
 import io.fairlead.raft.spi.Transport;
-import io.fairlead.raft.spi.Workers;
 import io.fairlead.server.replica.Caller;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.function.Executable;
 
@@ -142,46 +141,14 @@ final class LaggingCluster implements AutoCloseable {
         members.forEach(member -> member.server().kill());
     }
 
-    private final class WithholdingTransport implements Transport {
-        private final Transport delegate;
-
+    private final class WithholdingTransport extends ForwardingTransport {
         WithholdingTransport(Transport delegate) {
-            this.delegate = delegate;
+            super(delegate);
         }
 
         @Override
         public void send(long groupId, RaftMessage message) {
-            sendOrWithhold(message, () -> delegate.send(groupId, message));
-        }
-
-        @Override
-        public void start(Receiver receiver) {
-            delegate.start(receiver);
-        }
-
-        @Override
-        public void addPeer(long memberId, String address) {
-            delegate.addPeer(memberId, address);
-        }
-
-        @Override
-        public void removePeer(long memberId) {
-            delegate.removePeer(memberId);
-        }
-
-        @Override
-        public Workers loops(Workers threads) {
-            return delegate.loops(threads);
-        }
-
-        @Override
-        public OptionalLong clusterId() {
-            return delegate.clusterId();
-        }
-
-        @Override
-        public void close() {
-            delegate.close();
+            sendOrWithhold(message, () -> super.send(groupId, message));
         }
     }
 }

@@ -2,11 +2,11 @@ package io.fairlead.chaos.operations;
 
 import io.fairlead.chaos.sim.SimTransport;
 import io.fairlead.raft.message.RaftMessage;
-import io.fairlead.raft.spi.Transport;
+import io.fairlead.raft.runtime.ForwardingReceiver;
+import io.fairlead.raft.runtime.ForwardingTransport;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -14,47 +14,26 @@ import java.util.concurrent.CompletableFuture;
  * Adds addresses to the simulated transport, and shows its messages to the {@link LossTracker}. As with the real
  * handshake, a message is dropped if another member listens at the address, unless its receiver has called first.
  */
-final class AddressedTransport implements Transport {
+final class AddressedTransport extends ForwardingTransport {
     private final OperatedCluster cluster;
     private final OperatedMember member;
-    private final SimTransport network;
     private final Map<Long, String> addresses = new HashMap<>();
     private final Set<Long> callers = new HashSet<>();
 
     AddressedTransport(OperatedCluster cluster, OperatedMember member, SimTransport network) {
+        super(network);
         this.cluster = cluster;
         this.member = member;
-        this.network = network;
     }
 
     @Override
     public void start(Receiver receiver) {
-        network.start(new Receiver() {
-            @Override
-            public void onMessage(long groupId, RaftMessage message) {
-                onMessage(groupId, 0, message);
-            }
-
+        super.start(new ForwardingReceiver(receiver) {
             @Override
             public void onMessage(long groupId, long historyTag, RaftMessage message) {
                 callers.add(message.from());
                 cluster.losses.onReceived(member, historyTag, message);
-                receiver.onMessage(groupId, historyTag, message);
-            }
-
-            @Override
-            public long historyTag(long groupId) {
-                return receiver.historyTag(groupId);
-            }
-
-            @Override
-            public CompletableFuture<byte[]> onCall(long groupId, long callerId, byte[] request) {
-                return receiver.onCall(groupId, callerId, request);
-            }
-
-            @Override
-            public void onUnreachable(long memberId) {
-                receiver.onUnreachable(memberId);
+                super.onMessage(groupId, historyTag, message);
             }
         });
     }
@@ -62,13 +41,13 @@ final class AddressedTransport implements Transport {
     @Override
     public void addPeer(long memberId, String address) {
         addresses.put(memberId, address);
-        network.addPeer(memberId, address);
+        super.addPeer(memberId, address);
     }
 
     @Override
     public void removePeer(long memberId) {
         addresses.remove(memberId);
-        network.removePeer(memberId);
+        super.removePeer(memberId);
     }
 
     @Override
@@ -76,13 +55,8 @@ final class AddressedTransport implements Transport {
         if (callers.contains(message.to())
                 || cluster.member(message.to()).address.equals(addresses.get(message.to()))) {
             cluster.losses.onSent(member, message);
-            network.send(groupId, message);
+            super.send(groupId, message);
         }
-    }
-
-    @Override
-    public OptionalLong clusterId() {
-        return network.clusterId();
     }
 
     @Override
@@ -96,11 +70,6 @@ final class AddressedTransport implements Transport {
                 .filter(other -> other.address.equals(address))
                 .findFirst()
                 .orElseThrow();
-        return network.call(SimTransport.addressOf(listener.id), groupId, request);
-    }
-
-    @Override
-    public void close() {
-        network.close();
+        return super.call(SimTransport.addressOf(listener.id), groupId, request);
     }
 }

@@ -1,6 +1,7 @@
 package io.fairlead.chaos.sim;
 
 import io.fairlead.raft.message.RaftMessage;
+import io.fairlead.raft.runtime.ForwardingReceiver;
 import io.fairlead.raft.spi.Transport;
 import java.util.BitSet;
 import java.util.OptionalLong;
@@ -36,31 +37,11 @@ public final class SimTransport implements Transport {
 
     @Override
     public void start(Receiver newReceiver) {
-        Receiver learning = new Receiver() {
-            @Override
-            public void onMessage(long groupId, RaftMessage message) {
-                onMessage(groupId, 0, message);
-            }
-
+        Receiver learning = new ForwardingReceiver(newReceiver) {
             @Override
             public void onMessage(long groupId, long historyTag, RaftMessage message) {
                 callers.set((int) message.from());
-                newReceiver.onMessage(groupId, historyTag, message);
-            }
-
-            @Override
-            public long historyTag(long groupId) {
-                return newReceiver.historyTag(groupId);
-            }
-
-            @Override
-            public CompletableFuture<byte[]> onCall(long groupId, long callerId, byte[] request) {
-                return newReceiver.onCall(groupId, callerId, request);
-            }
-
-            @Override
-            public void onUnreachable(long memberId) {
-                newReceiver.onUnreachable(memberId);
+                super.onMessage(groupId, historyTag, message);
             }
         };
         receiver = learning;

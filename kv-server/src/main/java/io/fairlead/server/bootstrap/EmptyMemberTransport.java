@@ -6,31 +6,40 @@ import io.fairlead.raft.message.HeartbeatReply;
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.message.RollCallReply;
 import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.runtime.ForwardingTransport;
 import io.fairlead.raft.spi.Transport;
-import io.fairlead.raft.spi.Workers;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/**
- * Drops the messages that an empty member must not send. Raft repeats its requests, so dropping a reply only delays it.
- *
- * @param abstains whether to hide an empty log from the roll call of peers. Those with other options would otherwise
- *     create a cluster that has neither this member's initial store nor the data of an earlier cluster
- * @param acceptsData false while the member's IDs are provisional. They follow from its URL, which may have belonged
- *     to another member, and the first entry from a leader would make them permanent
- * @param leaderContact completed when a leader offers data that the member does not accept yet
- */
-record EmptyMemberTransport(
-        Transport delegate, boolean abstains, BooleanSupplier acceptsData, CompletableFuture<Void> leaderContact)
-        implements Transport {
+/** Drops the messages that an empty member must not send. Raft repeats its requests, so dropping a reply only delays it. */
+final class EmptyMemberTransport extends ForwardingTransport {
+    private final boolean abstains;
+    private final BooleanSupplier acceptsData;
+    private final CompletableFuture<Void> leaderContact;
+
+    /**
+     * Wraps a transport.
+     *
+     * @param abstains whether to hide an empty log from the roll call of peers. Those with other options would otherwise
+     *     create a cluster that has neither this member's initial store nor the data of an earlier cluster
+     * @param acceptsData false while the member's IDs are provisional. They follow from its URL, which may have belonged
+     *     to another member, and the first entry from a leader would make them permanent
+     * @param leaderContact completed when a leader offers data that the member does not accept yet
+     */
+    EmptyMemberTransport(
+            Transport delegate, boolean abstains, BooleanSupplier acceptsData, CompletableFuture<Void> leaderContact) {
+        super(delegate);
+        this.abstains = abstains;
+        this.acceptsData = acceptsData;
+        this.leaderContact = leaderContact;
+    }
+
     @Override
     public void send(long groupId, RaftMessage message) {
         if (!acceptsData.getAsBoolean() && requestsData(message)) {
             leaderContact.complete(null);
         } else if (!(abstains && message instanceof RollCallReply reply && reply.empty())) {
-            delegate.send(groupId, message);
+            super.send(groupId, message);
         }
     }
 
@@ -40,45 +49,5 @@ record EmptyMemberTransport(
                 || (message instanceof AppendEntriesReply append
                         && append.standing() == Standing.UNPROVEN
                         && !append.success());
-    }
-
-    @Override
-    public void start(Receiver receiver) {
-        delegate.start(receiver);
-    }
-
-    @Override
-    public void addPeer(long memberId, String address) {
-        delegate.addPeer(memberId, address);
-    }
-
-    @Override
-    public void removePeer(long memberId) {
-        delegate.removePeer(memberId);
-    }
-
-    @Override
-    public Workers loops(Workers threads) {
-        return delegate.loops(threads);
-    }
-
-    @Override
-    public OptionalLong clusterId() {
-        return delegate.clusterId();
-    }
-
-    @Override
-    public Optional<String> problemWith(long memberId) {
-        return delegate.problemWith(memberId);
-    }
-
-    @Override
-    public boolean authenticatesPeers() {
-        return delegate.authenticatesPeers();
-    }
-
-    @Override
-    public void close() {
-        delegate.close();
     }
 }

@@ -1,11 +1,12 @@
 package io.fairlead.server.embedded;
 
 import io.fairlead.raft.message.RaftMessage;
+import io.fairlead.raft.runtime.ForwardingReceiver;
+import io.fairlead.raft.runtime.ForwardingTransport;
 import io.fairlead.raft.spi.Transport;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.raft.spi.Workers;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -15,13 +16,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
  *
  * <p><b>Threads:</b> any.
  */
-final class Wire implements Transport {
-    private final Transport transport;
+final class Wire extends ForwardingTransport {
     private final Network network;
     private final List<Worker> loops = new CopyOnWriteArrayList<>();
 
     Wire(Transport transport, Network network) {
-        this.transport = transport;
+        super(transport);
         this.network = network;
     }
 
@@ -32,32 +32,12 @@ final class Wire implements Transport {
 
     @Override
     public void start(Receiver receiver) {
-        transport.start(new Receiver() {
-            @Override
-            public void onMessage(long groupId, RaftMessage message) {
-                onMessage(groupId, 0, message);
-            }
-
+        super.start(new ForwardingReceiver(receiver) {
             @Override
             public void onMessage(long groupId, long historyTag, RaftMessage message) {
                 if (network.carries(message)) {
-                    receiver.onMessage(groupId, historyTag, message);
+                    super.onMessage(groupId, historyTag, message);
                 }
-            }
-
-            @Override
-            public long historyTag(long groupId) {
-                return receiver.historyTag(groupId);
-            }
-
-            @Override
-            public void onUnreachable(long memberId) {
-                receiver.onUnreachable(memberId);
-            }
-
-            @Override
-            public void onNotSent(long groupId, RaftMessage message) {
-                receiver.onNotSent(groupId, message);
             }
         });
     }
@@ -65,37 +45,17 @@ final class Wire implements Transport {
     @Override
     public void send(long groupId, RaftMessage message) {
         if (network.carries(message)) {
-            transport.send(groupId, message);
+            super.send(groupId, message);
         }
     }
 
     @Override
-    public void addPeer(long memberId, String address) {
-        transport.addPeer(memberId, address);
-    }
-
-    @Override
-    public void removePeer(long memberId) {
-        transport.removePeer(memberId);
-    }
-
-    @Override
     public Workers loops(Workers threads) {
-        Workers workers = transport.loops(threads);
+        Workers workers = super.loops(threads);
         return name -> {
             Worker loop = workers.start(name);
             loops.add(loop);
             return loop;
         };
-    }
-
-    @Override
-    public OptionalLong clusterId() {
-        return transport.clusterId();
-    }
-
-    @Override
-    public void close() {
-        transport.close();
     }
 }

@@ -5,6 +5,8 @@ import io.fairlead.raft.message.Member;
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.netty.NettyTransport;
 import io.fairlead.raft.netty.NettyTransportConfig;
+import io.fairlead.raft.runtime.ForwardingReceiver;
+import io.fairlead.raft.runtime.ForwardingTransport;
 import io.fairlead.raft.spi.Transport;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.nio.ByteBuffer;
@@ -127,42 +129,12 @@ final class PeerTransport extends ForwardingTransport {
 
     @Override
     public void start(Receiver node) {
-        super.start(new Receiver() {
-            @Override
-            public void onMessage(long groupId, RaftMessage message) {
-                node.onMessage(groupId, message);
-            }
-
-            @Override
-            public void onMessage(long groupId, long historyTag, RaftMessage message) {
-                node.onMessage(groupId, historyTag, message);
-            }
-
-            @Override
-            public long historyTag(long groupId) {
-                return node.historyTag(groupId);
-            }
-
-            @Override
-            public void onUnreachable(long memberId) {
-                node.onUnreachable(memberId);
-            }
-
-            @Override
-            public void onNotSent(long groupId, RaftMessage message) {
-                node.onNotSent(groupId, message);
-            }
-
-            @Override
-            public void onClosed() {
-                node.onClosed();
-            }
-
+        super.start(new ForwardingReceiver(node) {
             @Override
             public CompletableFuture<byte[]> onCall(long groupId, long callerId, byte[] request) {
                 return groupId == INFO_GROUP
                         ? CompletableFuture.completedFuture(answer(request))
-                        : node.onCall(groupId, callerId, request);
+                        : super.onCall(groupId, callerId, request);
             }
         });
     }

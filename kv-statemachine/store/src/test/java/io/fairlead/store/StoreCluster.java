@@ -1,6 +1,7 @@
 package io.fairlead.store;
 
 import io.fairlead.raft.message.RaftMessage;
+import io.fairlead.raft.runtime.ForwardingTransport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,16 +1,20 @@
-package io.fairlead.store;
+package io.fairlead.raft.runtime;
 
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.spi.Transport;
 import io.fairlead.raft.spi.Workers;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/** Passes every call on to another transport. */
-class ForwardingTransport implements Transport {
+/**
+ * Passes every call on to another transport. A wrapper extends this class, because one that implements
+ * {@link Transport} directly replaces each method that it omits with the default.
+ */
+public class ForwardingTransport implements Transport {
     private final Transport delegate;
 
-    ForwardingTransport(Transport delegate) {
+    public ForwardingTransport(Transport delegate) {
         this.delegate = delegate;
     }
 
@@ -37,6 +41,11 @@ class ForwardingTransport implements Transport {
     @Override
     public Workers loops(Workers threads) {
         return delegate.loops(threads);
+    }
+
+    @Override
+    public OptionalLong clusterId() {
+        return delegate.clusterId();
     }
 
     @Override
