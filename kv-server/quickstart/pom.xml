@@ -11,7 +11,7 @@
   </parent>
   <artifactId>fairlead-quickstart</artifactId>
   <name>Fairlead :: quickstart</name>
-  <description>Starts a cluster on this machine and runs the demos. It is a client like any other, and uses no class of the server.</description>
+  <description>Starts a cluster on this machine and runs the demos.</description>
 
   <properties>
     <!-- Shipped in the distribution only: there is no API to publish or compare. -->
@@ -23,11 +23,11 @@
 
   <dependencies>
     <dependency><groupId>io.fairlead</groupId><artifactId>kv-statemachine</artifactId></dependency>
+    <dependency><groupId>io.fairlead</groupId><artifactId>kv-server</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-grpc-client</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
 
-    <dependency><groupId>io.fairlead</groupId><artifactId>kv-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>kv-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>

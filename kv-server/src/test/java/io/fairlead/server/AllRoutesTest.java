@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.api.http.WebRoutes.Route;
+import io.fairlead.server.embedded.process.FreePort;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

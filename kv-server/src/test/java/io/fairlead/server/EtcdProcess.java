@@ -2,6 +2,9 @@ package io.fairlead.server;
 
 import io.fairlead.kv.proto.StatusRequest;
 import io.fairlead.kv.proto.StatusResponse;
+import io.fairlead.server.embedded.process.FreePort;
+import io.fairlead.server.embedded.process.MemberFlags;
+import io.fairlead.server.embedded.process.MemberProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +20,7 @@ public final class EtcdProcess implements AutoCloseable {
     private static final String NAME = "n0";
 
     private final int port = FreePort.next();
-    private final Process process;
+    private final MemberProcess process;
     private final GrpcTestClient calls;
 
     /** Starts etcd with a new data directory. Its log file is created next to that directory. */
@@ -27,19 +30,10 @@ public final class EtcdProcess implements AutoCloseable {
 
     /** Starts etcd with a new or restored data directory and the given peer URL. */
     public EtcdProcess(Path data, String peerUrl) throws IOException {
-        List<String> command = List.of(
-                "etcd",
-                "--name=" + NAME,
-                "--data-dir=" + data,
-                "--listen-client-urls=" + url(),
-                "--advertise-client-urls=" + url(),
-                "--listen-peer-urls=" + peerUrl,
-                "--initial-advertise-peer-urls=" + peerUrl,
-                "--initial-cluster=" + NAME + "=" + peerUrl);
-        process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(data.resolveSibling("etcd.log").toFile())
-                .start();
+        List<String> command = new ArrayList<>(List.of("etcd"));
+        command.addAll(new MemberFlags(NAME, data, url(), peerUrl, NAME + "=" + peerUrl).toArguments());
+        process = new MemberProcess(data.resolveSibling("etcd.log"));
+        process.start(new ProcessBuilder(command));
         calls = new GrpcTestClient(port);
         Awaitility.await("etcd serves")
                 .atMost(Duration.ofSeconds(60))
@@ -105,14 +99,12 @@ public final class EtcdProcess implements AutoCloseable {
 
     /** Kills etcd without a clean shutdown. */
     public void kill() {
-        process.destroyForcibly();
-        process.onExit().join();
+        process.kill();
     }
 
     @Override
     public void close() {
         calls.close();
-        process.destroy();
-        process.onExit().join();
+        process.stop(Duration.ofSeconds(60));
     }
 }

@@ -1,5 +1,6 @@
 package io.fairlead.server;
 
+import io.fairlead.server.embedded.process.FreePort;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

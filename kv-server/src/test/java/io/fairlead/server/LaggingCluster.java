@@ -9,6 +9,7 @@ import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.message.ReadIndexRequest;
 import io.fairlead.raft.runtime.ForwardingTransport;
 import io.fairlead.raft.spi.Transport;
+import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.replica.Caller;
 import java.nio.file.Path;
 import java.util.ArrayList;

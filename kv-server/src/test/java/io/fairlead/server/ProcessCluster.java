@@ -4,6 +4,9 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.maintenance.StatusResponse;
+import io.fairlead.server.embedded.process.FreePort;
+import io.fairlead.server.embedded.process.MemberFlags;
+import io.fairlead.server.embedded.process.MemberProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,7 +30,7 @@ public final class ProcessCluster implements AutoCloseable {
     private final Path directory;
     private final int[] clientPorts;
     private final int[] peerPorts;
-    private final Process[] processes;
+    private final MemberProcess[] processes;
 
     private final String[] addresses;
 
@@ -40,12 +43,13 @@ public final class ProcessCluster implements AutoCloseable {
         this.directory = directory;
         this.clientPorts = new int[size];
         this.peerPorts = new int[size];
-        this.processes = new Process[size];
+        this.processes = new MemberProcess[size];
         this.addresses = new String[size];
         Arrays.fill(addresses, "127.0.0.1");
         for (int member = 0; member < size; member++) {
             clientPorts[member] = FreePort.next();
             peerPorts[member] = FreePort.next();
+            processes[member] = new MemberProcess(directory.resolve("n" + member + ".log"));
         }
     }
 
@@ -68,7 +72,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     public boolean isAlive(int member) {
-        return processes[member].isAlive();
+        return processes[member].isRunning();
     }
 
     /**
@@ -131,27 +135,17 @@ public final class ProcessCluster implements AutoCloseable {
         }
         List<String> command = new ArrayList<>(serverCommand());
         command.addAll(1, javaOptions);
-        command.addAll(List.of(
-                "--name",
-                "n" + member,
-                "--data-dir",
-                directory.resolve("n" + member).toString(),
-                "--listen-client-urls",
-                clientUrl(member),
-                "--advertise-client-urls",
-                clientUrl(member),
-                "--listen-peer-urls",
-                scheme + addresses[member] + ":" + peerPorts[member],
-                "--initial-advertise-peer-urls",
-                peerUrl(member),
-                "--initial-cluster-state",
-                state,
-                "--initial-cluster",
-                String.join(",", initialCluster)));
+        command.addAll(new MemberFlags(
+                        "n" + member,
+                        dataDirectory(member),
+                        clientUrl(member),
+                        peerUrl(member),
+                        String.join(",", initialCluster))
+                .set("--listen-peer-urls", scheme + addresses[member] + ":" + peerPorts[member])
+                .set("--initial-cluster-state", state)
+                .toArguments());
         command.addAll(options);
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile(member).toFile()));
+        ProcessBuilder builder = new ProcessBuilder(command);
         if (usesHostNames) {
             builder.environment()
                     .put(
@@ -159,7 +153,7 @@ public final class ProcessCluster implements AutoCloseable {
                             "-Djdk.net.hosts.file=" + directory.resolve("hosts") + " -Djava.security.properties="
                                     + directory.resolve("java.security"));
         }
-        processes[member] = builder.start();
+        processes[member].start(builder);
     }
 
     /** Assigns a new peer port to a stopped member. */
@@ -169,18 +163,12 @@ public final class ProcessCluster implements AutoCloseable {
 
     private static List<String> serverCommand() {
         String other = System.getProperty("members");
-        return other != null
-                ? List.of(other)
-                : List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx256m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UnlockDiagnosticVMOptions",
-                        "-XX:-BytecodeVerificationRemote", // Skipping bytecode verification shortens startup.
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "io.fairlead.server.Main");
+        if (other != null) {
+            return List.of(other);
+        }
+        List<String> command = new ArrayList<>(MemberProcess.javaCommand(System.getProperty("java.class.path")));
+        command.add("io.fairlead.server.Main");
+        return command;
     }
 
     public Path dataDirectory(int member) {
@@ -188,7 +176,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     public Path logFile(int member) {
-        return directory.resolve("n" + member + ".log");
+        return processes[member].logFile();
     }
 
     public String clientUrl(int member) {
@@ -239,13 +227,13 @@ public final class ProcessCluster implements AutoCloseable {
             Awaitility.await("member " + member + " serves linearizable reads")
                     .atMost(Duration.ofSeconds(60))
                     .pollInterval(Duration.ofMillis(100))
-                    .until(() -> !processes[member].isAlive() || isServing(member, attemptSeconds.getAndIncrement()));
+                    .until(() -> !processes[member].isRunning() || isServing(member, attemptSeconds.getAndIncrement()));
         } catch (ConditionTimeoutException e) {
             throw new IllegalStateException(e.getMessage() + readAllLogs(), e);
         }
-        if (!processes[member].isAlive()) {
-            throw new IllegalStateException(
-                    "member " + member + " exited with " + processes[member].exitValue() + readAllLogs());
+        if (!processes[member].isRunning()) {
+            throw new IllegalStateException("member " + member + " exited with "
+                    + processes[member].process().exitValue() + readAllLogs());
         }
     }
 
@@ -291,7 +279,7 @@ public final class ProcessCluster implements AutoCloseable {
 
     private int currentLeader() {
         for (int member = 0; member < size(); member++) {
-            if (processes[member].isAlive()) {
+            if (processes[member].isRunning()) {
                 StatusResponse status = fetchStatus(member);
                 if (status.getLeader() == status.getHeader().getMemberId()) {
                     return member;
@@ -316,34 +304,24 @@ public final class ProcessCluster implements AutoCloseable {
                 });
     }
 
-    public void kill(int member) throws InterruptedException {
-        processes[member].destroyForcibly().waitFor();
+    public void kill(int member) {
+        processes[member].kill();
     }
 
     /** Pauses a member with SIGSTOP. Its connections stay open, but it does not respond. */
     public void pause(int member) throws IOException, InterruptedException {
-        sendSignal(member, "STOP");
+        processes[member].pause();
     }
 
     /** Resumes a paused member with SIGCONT. */
     public void resume(int member) throws IOException, InterruptedException {
-        sendSignal(member, "CONT");
-    }
-
-    private void sendSignal(int member, String name) throws IOException, InterruptedException {
-        int code = new ProcessBuilder("kill", "-" + name, Long.toString(processes[member].pid()))
-                .inheritIO()
-                .start()
-                .waitFor();
-        if (code != 0) {
-            throw new IllegalStateException("member " + member + " could not be signaled; exit code of kill: " + code);
-        }
+        processes[member].resume();
     }
 
     /** Starts the members that were killed, and waits for them. */
     public void restartKilled() throws IOException {
         for (int member = 0; member < size(); member++) {
-            if (!processes[member].isAlive()) {
+            if (!processes[member].isRunning()) {
                 start(member);
                 awaitServing(member);
             }
@@ -352,16 +330,16 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Waits until a member exits on its own, and returns its exit code. */
     public int awaitExit(int member) throws InterruptedException {
-        if (!processes[member].waitFor(60, TimeUnit.SECONDS)) {
+        if (!processes[member].process().waitFor(60, TimeUnit.SECONDS)) {
             throw new IllegalStateException("member " + member + " does not stop");
         }
-        return processes[member].exitValue();
+        return processes[member].process().exitValue();
     }
 
     /** Stops a member with SIGTERM, and returns its exit code. */
     public int stop(int member) throws InterruptedException {
-        processes[member].destroy();
-        return processes[member].waitFor();
+        processes[member].process().destroy();
+        return processes[member].process().waitFor();
     }
 
     public static ByteSequence bytes(String text) {
@@ -370,10 +348,6 @@ public final class ProcessCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        for (Process process : processes) {
-            if (process != null) {
-                process.destroyForcibly().onExit().join();
-            }
-        }
+        Arrays.stream(processes).forEach(MemberProcess::kill);
     }
 }

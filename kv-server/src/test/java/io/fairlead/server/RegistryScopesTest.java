@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.api.http.BasicAuthenticator;
+import io.fairlead.server.embedded.process.FreePort;
 import java.io.IOException;
 import java.util.List;
 import org.apache.curator.framework.CuratorFramework;

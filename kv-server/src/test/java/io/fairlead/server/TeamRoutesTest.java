@@ -8,6 +8,7 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.proto.ExternalIdentity;
 import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.api.http.WebRoutes.Route;
+import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.replica.Protocol;
 import io.fairlead.server.service.access.ExternalUsers;
 import java.io.IOException;

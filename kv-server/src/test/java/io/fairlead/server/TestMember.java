@@ -11,6 +11,7 @@ import io.etcd.jetcd.api.PutResponse;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.fairlead.server.api.http.WebRoutes;
+import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Rpcs;
 import io.grpc.CallOptions;

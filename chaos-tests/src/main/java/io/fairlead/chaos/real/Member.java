@@ -2,15 +2,18 @@ package io.fairlead.chaos.real;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.fairlead.server.embedded.process.FreePort;
+import io.fairlead.server.embedded.process.MemberFlags;
+import io.fairlead.server.embedded.process.MemberProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * does nothing. Thread-safe.
  */
 public final class Member {
-    private static final long STOP_SECONDS = 30;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
     private final String name;
     private final Path disk;
-    private final Path logFile;
+    private final MemberProcess process;
     private final int clientPort = FreePort.next();
     private final int peerPort = FreePort.next();
     private final Optional<Tls> tls;
@@ -35,7 +38,6 @@ public final class Member {
     private String initialCluster = "";
     private boolean joinsExistingCluster;
     private Program program;
-    private volatile @Nullable Process process;
     private @Nullable Volume volume;
     private boolean paused;
     private boolean isExitExpected = true;
@@ -50,7 +52,7 @@ public final class Member {
         this.gateway = new GatewayClient(clientUrl, tls);
         tls.ifPresent(own -> options.addAll(own.serverOptions()));
         this.disk = directory.resolve(name);
-        this.logFile = directory.resolve(name + ".log");
+        this.process = new MemberProcess(directory.resolve(name + ".log"));
         this.program = program;
     }
 
@@ -110,7 +112,7 @@ public final class Member {
 
     /** Returns the file that receives the process's output. */
     public Path logFile() {
-        return logFile;
+        return process.logFile();
     }
 
     /** Returns a client for the member's JSON gateway. */
@@ -164,11 +166,9 @@ public final class Member {
             return;
         }
         List<String> command = new ArrayList<>(program.command());
-        command.addAll(List.of("--name", name, "--data-dir", dataDirectory().toString()));
-        command.addAll(List.of("--listen-client-urls", clientUrl(), "--advertise-client-urls", clientUrl()));
-        command.addAll(List.of("--listen-peer-urls", urlForPort(peerPort)));
-        command.addAll(List.of("--initial-advertise-peer-urls", peerUrl()));
-        command.addAll(List.of("--initial-cluster", initialCluster));
+        command.addAll(new MemberFlags(name, dataDirectory(), clientUrl, peerUrl(), initialCluster)
+                .set("--listen-peer-urls", urlForPort(peerPort))
+                .toArguments());
         if (joinsExistingCluster) {
             command.add("--initial-cluster-state=existing");
         }
@@ -177,11 +177,9 @@ public final class Member {
         isExitExpected = isCorrupt;
         paused = false;
         Files.createDirectories(disk);
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile.toFile()));
+        ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().putAll(environment);
-        process = builder.start();
+        process.start(builder);
     }
 
     /** Restarts the process if it has exited because of a fault. The exit can come after the fault is healed. */
@@ -213,14 +211,12 @@ public final class Member {
 
     /** Returns whether the process is alive, even if it is paused. */
     public boolean isRunning() {
-        Process last = process;
-        return last != null && last.isAlive();
+        return process.isRunning();
     }
 
     /** Returns the ID of the current or most recent process, or 0 before the first start. */
     public long pid() {
-        Process last = process;
-        return last == null ? 0 : last.pid();
+        return process.pid();
     }
 
     /** Returns whether the process is alive and not paused. */
@@ -229,22 +225,17 @@ public final class Member {
     }
 
     /** Kills the process with SIGKILL. */
-    public synchronized void kill() throws InterruptedException {
+    public synchronized void kill() {
         countUnexpectedExit();
-        Process last = process;
-        if (last != null) {
-            last.destroyForcibly().waitFor();
-        }
+        process.kill();
     }
 
     /** Stops the process with SIGTERM, and kills it if it has not exited after 30 seconds. */
     public synchronized void stop() throws IOException, InterruptedException {
         resume();
-        Process last = process;
-        if (last != null && last.isAlive()) {
+        if (isRunning()) {
             isExitExpected = true;
-            last.destroy();
-            last.waitFor(STOP_SECONDS, TimeUnit.SECONDS);
+            process.stop(STOP_TIMEOUT);
         }
         kill();
     }
@@ -252,7 +243,7 @@ public final class Member {
     /** Suspends the process with SIGSTOP. */
     public synchronized void pause() throws IOException, InterruptedException {
         if (isRunningAndNotPaused()) {
-            sendSignal("STOP");
+            process.pause();
             paused = true;
         }
     }
@@ -260,13 +251,9 @@ public final class Member {
     /** Resumes a suspended process with SIGCONT. */
     public synchronized void resume() throws IOException, InterruptedException {
         if (isRunning() && paused) {
-            sendSignal("CONT");
+            process.resume();
             paused = false;
         }
-    }
-
-    private void sendSignal(String signal) throws IOException, InterruptedException {
-        Shell.run("kill", "-" + signal, Long.toString(pid()));
     }
 
     /** Kills the process, prevents further starts, and unmounts the member's volume. */

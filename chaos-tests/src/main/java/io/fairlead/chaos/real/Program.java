@@ -1,5 +1,6 @@
 package io.fairlead.chaos.real;
 
+import io.fairlead.server.embedded.process.MemberProcess;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,14 +75,6 @@ public record Program(List<String> command) {
 
     /** Returns a {@code java} command that is tuned for fast startup. The caller adds the main class. */
     static Program jvmCommand(String classPath) {
-        return new Program(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote", // Verification slows startup considerably.
-                "-cp",
-                classPath));
+        return new Program(MemberProcess.javaCommand(classPath));
     }
 }

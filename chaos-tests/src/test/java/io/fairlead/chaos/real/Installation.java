@@ -7,6 +7,7 @@ import static io.fairlead.chaos.real.Requests.sendAndParseJson;
 import static io.fairlead.chaos.real.Requests.sendUntilSuccess;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fairlead.server.embedded.process.FreePort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

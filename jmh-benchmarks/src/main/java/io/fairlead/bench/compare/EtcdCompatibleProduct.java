@@ -9,6 +9,7 @@ import io.fairlead.bench.load.SessionFactory;
 import io.fairlead.bench.load.Workload;
 import io.fairlead.bench.measure.MetricsScraper;
 import io.fairlead.bench.zookeeper.ZooKeeperSessions;
+import io.fairlead.server.embedded.process.MemberFlags;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
 import java.io.InputStream;
@@ -149,33 +150,21 @@ final class EtcdCompatibleProduct implements Product {
 
     private Member startMemberInClusterState(Path directory, int number, int size, String state) throws IOException {
         String clientUrl = "http://127.0.0.1:" + clientPort(number);
-        String peerUrl = peerUrl(number);
         int secondPort = clientPort(number) + SECOND_PORT_OFFSET;
-        List<String> command = new ArrayList<>(List.of(
-                program.toString(),
-                "--name",
-                "m" + number,
-                "--data-dir",
-                directory.resolve("data").toString(),
-                "--listen-client-urls",
-                protocol == ClientProtocol.TLS ? clientUrl + ",https://127.0.0.1:" + secondPort : clientUrl,
-                "--advertise-client-urls",
-                clientUrl,
-                "--listen-peer-urls",
-                peerUrl,
-                "--initial-advertise-peer-urls",
-                peerUrl,
-                "--initial-cluster-state",
-                state,
-                "--initial-cluster",
-                IntStream.range(0, size)
-                        .mapToObj(i -> "m" + i + "=" + peerUrl(i))
-                        .collect(Collectors.joining(","))));
+        String initialCluster = IntStream.range(0, size)
+                .mapToObj(i -> "m" + i + "=" + peerUrl(i))
+                .collect(Collectors.joining(","));
+        MemberFlags flags = new MemberFlags(
+                        "m" + number, directory.resolve("data"), clientUrl, peerUrl(number), initialCluster)
+                .set("--initial-cluster-state", state);
+        List<String> command = new ArrayList<>(List.of(program.toString()));
         if (protocol == ClientProtocol.TLS) {
+            flags.set("--listen-client-urls", clientUrl + ",https://127.0.0.1:" + secondPort);
             command.addAll(List.of("--auto-tls", "--peer-auto-tls"));
         } else if (protocol == ClientProtocol.ZOOKEEPER) {
             command.add("--zookeeper-port=" + secondPort);
         }
+        command.addAll(flags.toArguments());
         command.addAll(extraFlags);
         return new Member(
                 command,

@@ -1,8 +1,8 @@
 package io.fairlead.bench.compare;
 
+import io.fairlead.server.embedded.process.MemberProcess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -10,11 +10,10 @@ import java.util.concurrent.TimeUnit;
 
 /** A server process that the benchmark has started. */
 final class Member {
-    private final List<String> command;
-    private final Map<String, String> environment;
+    private final ProcessBuilder builder;
     private final Path directory;
     private final InetSocketAddress clientAddress;
-    private Process process;
+    private final MemberProcess process;
 
     /**
      * Starts a server.
@@ -24,24 +23,13 @@ final class Member {
      */
     Member(List<String> command, Map<String, String> environment, Path directory, InetSocketAddress clientAddress)
             throws IOException {
-        this.command = List.copyOf(command);
-        this.environment = Map.copyOf(environment);
+        this.builder = new ProcessBuilder(List.copyOf(command)).directory(directory.toFile());
         this.directory = directory;
         this.clientAddress = clientAddress;
-        this.process = launchProcess();
-    }
-
-    private Process launchProcess() throws IOException {
-        Files.createDirectories(directory);
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        directory.resolve("output.log").toFile()));
+        this.process = new MemberProcess(directory.resolve("output.log"));
         builder.environment().putAll(environment);
-        Process started = builder.start();
-        Runtime.getRuntime().addShutdownHook(new Thread(started::destroyForcibly, "stop-" + started.pid()));
-        return started;
+        process.start(builder);
+        Runtime.getRuntime().addShutdownHook(new Thread(process::kill, "stop-" + process.pid()));
     }
 
     InetSocketAddress clientAddress() {
@@ -53,7 +41,7 @@ final class Member {
     }
 
     boolean isRunning() {
-        return process.isAlive();
+        return process.isRunning();
     }
 
     /** Repeats a request until it succeeds. */
@@ -74,29 +62,16 @@ final class Member {
 
     /** Returns the file that receives the process's output. */
     Path logFile() {
-        return directory.resolve("output.log");
+        return process.logFile();
     }
 
     /** Kills the process with SIGKILL, to simulate a crash. */
     void kill() {
-        process.destroyForcibly();
-        try {
-            process.waitFor(10, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        process.kill();
     }
 
-    /** Restarts the process after it was killed or stopped. */
+    /** Restarts the process after it was killed. */
     void restart() throws IOException {
-        process = launchProcess();
-    }
-
-    /** Stops the process with SIGTERM, or with SIGKILL after 10 seconds. */
-    void stop() throws InterruptedException {
-        process.destroy();
-        if (!process.waitFor(10, TimeUnit.SECONDS)) {
-            kill();
-        }
+        process.start(builder);
     }
 }

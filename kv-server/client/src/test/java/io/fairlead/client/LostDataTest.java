@@ -5,7 +5,7 @@ import static io.fairlead.client.Cluster.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.server.AuthFixture;
-import io.fairlead.server.FreePort;
+import io.fairlead.server.embedded.process.FreePort;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

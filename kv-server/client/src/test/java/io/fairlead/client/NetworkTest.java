@@ -4,7 +4,7 @@ import static io.fairlead.client.Cluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.fairlead.server.FreePort;
+import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.tls.Certificates;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

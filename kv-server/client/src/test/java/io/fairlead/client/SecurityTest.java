@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import io.fairlead.client.FairleadException.Reason;
 import io.fairlead.server.AuthFixture;
-import io.fairlead.server.FreePort;
+import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.tls.Certificates;
 import java.io.IOException;
 import java.net.InetAddress;

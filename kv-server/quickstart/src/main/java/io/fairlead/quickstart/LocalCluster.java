@@ -1,19 +1,19 @@
 package io.fairlead.quickstart;
 
 import io.fairlead.kv.proto.StatusResponse;
-import java.io.File;
+import io.fairlead.server.embedded.process.FreePort;
+import io.fairlead.server.embedded.process.MemberFlags;
+import io.fairlead.server.embedded.process.MemberProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +23,12 @@ final class LocalCluster implements AutoCloseable {
     static final int SIZE = 3;
     private static final long POLL_NANOS = 50_000_000;
     private static final long START_SECONDS = 60;
-    private static final long STOP_SECONDS = 20;
+    static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
     private final Path home;
     private final Path data;
-    private final Map<Integer, Process> members = new TreeMap<>();
+    /** The members that have been started, by number. The shutdown hook also reads it. */
+    private final Map<Integer, MemberProcess> members = new ConcurrentSkipListMap<>();
 
     /** Thrown when the quick start cannot continue. The message states the problem and the remedy. */
     static final class ClusterException extends RuntimeException {
@@ -61,6 +62,10 @@ final class LocalCluster implements AutoCloseable {
         return "http://127.0.0.1:" + clientPort(member);
     }
 
+    private static String peerUrl(int member) {
+        return "http://127.0.0.1:" + peerPort(member);
+    }
+
     void start() {
         for (int member = 1; member <= SIZE; member++) {
             requireFreePort(clientPort(member));
@@ -73,10 +78,7 @@ final class LocalCluster implements AutoCloseable {
     }
 
     private static void requireFreePort(int port) {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        } catch (IOException e) {
+        if (!FreePort.isFree(port)) {
             throw new ClusterException("port " + port
                     + " on 127.0.0.1 is in use: stop the program that uses it (for example another"
                     + " quickstart or etcd) and try again");
@@ -86,53 +88,30 @@ final class LocalCluster implements AutoCloseable {
     void startMember(int member) {
         List<String> initialCluster = new ArrayList<>();
         for (int each = 1; each <= SIZE; each++) {
-            initialCluster.add("n" + each + "=http://127.0.0.1:" + peerPort(each));
+            initialCluster.add("n" + each + "=" + peerUrl(each));
         }
-        String peerUrl = "http://127.0.0.1:" + peerPort(member);
+        String name = "n" + member;
+        List<String> command =
+                new ArrayList<>(List.of(home.resolve("bin/kv-server").toString()));
+        command.addAll(new MemberFlags(
+                        name, data.resolve(name), clientUrl(member), peerUrl(member), String.join(",", initialCluster))
+                .set("--initial-cluster-token", "quickstart")
+                .toArguments());
         try {
-            Files.createDirectories(data);
-            members.put(
-                    member,
-                    new ProcessBuilder(
-                                    home.resolve("bin/kv-server").toString(),
-                                    "--name",
-                                    "n" + member,
-                                    "--data-dir",
-                                    dataDirectoryOf(member).toString(),
-                                    "--listen-client-urls",
-                                    clientUrl(member),
-                                    "--advertise-client-urls",
-                                    clientUrl(member),
-                                    "--listen-peer-urls",
-                                    peerUrl,
-                                    "--initial-advertise-peer-urls",
-                                    peerUrl,
-                                    "--initial-cluster",
-                                    String.join(",", initialCluster),
-                                    "--initial-cluster-token",
-                                    "quickstart")
-                            .redirectErrorStream(true)
-                            .redirectOutput(ProcessBuilder.Redirect.appendTo(logFileOf(member)))
-                            .start());
+            MemberProcess process = new MemberProcess(logFileOf(member));
+            process.start(new ProcessBuilder(command));
+            members.put(member, process);
         } catch (IOException e) {
             throw new ClusterException("member n" + member + " cannot be started: " + e.getMessage());
         }
     }
 
-    private Path dataDirectoryOf(int member) {
-        return data.resolve("n" + member);
+    private Path logFileOf(int member) {
+        return data.resolve("n" + member + ".log");
     }
 
-    private File logFileOf(int member) {
-        return data.resolve("n" + member + ".log").toFile();
-    }
-
-    Process processOf(int member) {
-        Process process = members.get(member);
-        if (process == null) {
-            throw new IllegalStateException("member n" + member + " was never started");
-        }
-        return process;
+    private MemberProcess processOf(int member) {
+        return Objects.requireNonNull(members.get(member));
     }
 
     /** Waits until every member serves linearizable reads. */
@@ -167,7 +146,7 @@ final class LocalCluster implements AutoCloseable {
     /** Returns the number of the member that is the leader. */
     int findLeader() {
         for (int member = 1; member <= SIZE; member++) {
-            if (processOf(member).isAlive()) {
+            if (processOf(member).isRunning()) {
                 try (EtcdClient client = new EtcdClient(clientPort(member), 5000)) {
                     StatusResponse status = client.status();
                     if (status.getLeader() == status.getHeader().getMemberId()) {
@@ -181,8 +160,8 @@ final class LocalCluster implements AutoCloseable {
 
     /** Returns the error message of a member that has exited, or null if all are running. */
     @Nullable String describeExitedMember() {
-        for (Map.Entry<Integer, Process> member : members.entrySet()) {
-            if (!member.getValue().isAlive()) {
+        for (Map.Entry<Integer, MemberProcess> member : members.entrySet()) {
+            if (!member.getValue().isRunning()) {
                 return "member n" + member.getKey() + " stopped: " + lastErrorMessage(member.getKey());
             }
         }
@@ -191,7 +170,7 @@ final class LocalCluster implements AutoCloseable {
 
     private String lastErrorMessage(int member) {
         try {
-            List<String> lines = Files.readAllLines(logFileOf(member).toPath());
+            List<String> lines = Files.readAllLines(logFileOf(member));
             for (int i = lines.size() - 1; i >= 0; i--) {
                 if (lines.get(i).startsWith("kv-server: ") || lines.get(i).startsWith("fairlead: ")) {
                     return lines.get(i).replaceFirst("^[a-z-]+: ", "");
@@ -205,30 +184,13 @@ final class LocalCluster implements AutoCloseable {
 
     /** Kills a member's process with SIGKILL. */
     void kill(int member) {
-        try {
-            processOf(member).destroyForcibly().waitFor();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        processOf(member).kill();
     }
 
     /** Stops all members cleanly. */
     @Override
     public void close() {
-        stopProcesses(members.values());
-    }
-
-    /** Stops processes gracefully, and kills those that do not exit in time. */
-    static void stopProcesses(Collection<Process> processes) {
-        processes.forEach(Process::destroy);
-        processes.forEach(process -> {
-            try {
-                if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
-                    process.destroyForcibly();
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
+        MemberProcess.stopAll(
+                members.values().stream().map(MemberProcess::process).toList(), STOP_TIMEOUT);
     }
 }

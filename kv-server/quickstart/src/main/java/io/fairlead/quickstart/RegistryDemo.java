@@ -1,6 +1,7 @@
 package io.fairlead.quickstart;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.server.embedded.process.MemberProcess;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;
@@ -52,7 +53,7 @@ final class RegistryDemo {
         } catch (IOException e) {
             throw new LocalCluster.ClusterException("the demo failed: " + e.getMessage());
         } finally {
-            LocalCluster.stopProcesses(services);
+            MemberProcess.stopAll(services, LocalCluster.STOP_TIMEOUT);
         }
     }
 

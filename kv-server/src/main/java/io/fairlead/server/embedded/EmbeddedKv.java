@@ -1,8 +1,10 @@
 package io.fairlead.server.embedded;
 
+import io.fairlead.kv.rocks.Directories;
 import io.fairlead.server.ServerConfig;
 import io.fairlead.server.Settings;
 import io.fairlead.server.StartException;
+import io.fairlead.server.embedded.process.MemberFlags;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -10,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,14 +145,9 @@ public final class EmbeddedKv implements AutoCloseable {
             }
             String clients = url(ports.get(member));
             String peers = url(ports.get(size + member));
-            List<String> arguments = new ArrayList<>(List.of(
-                    "--name=n" + (member + 1),
-                    "--data-dir=" + home.resolve("n" + (member + 1)),
-                    "--listen-client-urls=" + clients,
-                    "--advertise-client-urls=" + clients,
-                    "--listen-peer-urls=" + peers,
-                    "--initial-advertise-peer-urls=" + peers,
-                    "--initial-cluster=" + String.join(",", cluster)));
+            String name = "n" + (member + 1);
+            MemberFlags flags = new MemberFlags(name, home.resolve(name), clients, peers, String.join(",", cluster));
+            List<String> arguments = new ArrayList<>(flags.toArguments());
             Map.of(
                             "--zookeeper-port",
                             ports.get(2 * size + member),
@@ -236,16 +231,14 @@ public final class EmbeddedKv implements AutoCloseable {
         members.forEach(EmbeddedMember::resume);
         allAtOnce(EmbeddedMember::stop);
         ports.close();
-        if (temporary != null && Files.exists(temporary)) {
+        if (temporary != null) {
             delete(temporary);
         }
     }
 
     private static void delete(Path directory) {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
+        try {
+            Directories.delete(directory);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot delete the embedded cluster's data: " + e.getMessage(), e);
         }

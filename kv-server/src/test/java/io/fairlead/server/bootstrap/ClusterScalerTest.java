@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.fairlead.kv.maintenance.DurableFiles;
 import io.fairlead.kv.proto.Member;
-import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.Server;
 import io.fairlead.server.Settings;
+import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import java.io.IOException;

@@ -3,10 +3,10 @@ package io.fairlead.server.bootstrap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.Server;
 import io.fairlead.server.Settings;
+import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.members.JoinInfo;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,10 +2,10 @@ package io.fairlead.server.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.Server;
 import io.fairlead.server.Settings;
+import io.fairlead.server.embedded.process.FreePort;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -6,9 +6,9 @@ import static io.fairlead.server.hostile.Payloads.protobufField;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.server.AdapterSupport;
-import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.ProcessCluster;
+import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.rpc.Rpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;

@@ -1,8 +1,8 @@
 package io.fairlead.server.transport;
 
 import com.google.protobuf.MessageLite;
-import io.fairlead.server.FreePort;
 import io.fairlead.server.ServerConfig.HostPortUrl;
+import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.rpc.Rpcs;
 import io.vertx.core.Future;

@@ -3,9 +3,9 @@ package io.fairlead.server.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.server.AdapterSupport;
-import io.fairlead.server.FreePort;
 import io.fairlead.server.InProcessMember;
 import io.fairlead.server.common.HealthProbe;
+import io.fairlead.server.embedded.process.FreePort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

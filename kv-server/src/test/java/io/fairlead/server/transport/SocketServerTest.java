@@ -2,8 +2,8 @@ package io.fairlead.server.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fairlead.server.FreePort;
 import io.fairlead.server.ServerConfig.HostPortUrl;
+import io.fairlead.server.embedded.process.FreePort;
 import io.netty.util.concurrent.EventExecutor;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fairlead.server.FreePort;
+import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.settings.GatewayOptions;
 import io.fairlead.server.tls.Certificates;
 import io.fairlead.server.tls.KeyFiles;

@@ -11,9 +11,8 @@ import io.fairlead.raft.message.Member;
 import io.fairlead.raft.netty.NettyTransport;
 import io.fairlead.raft.netty.NettyTransportConfig;
 import io.fairlead.raft.spi.Transport;
+import io.fairlead.server.embedded.process.FreePort;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -65,7 +64,7 @@ public final class FairleadGroup implements EmbeddedGroup {
         Map<Long, Transport.Receiver> receivers = new ConcurrentHashMap<>();
         List<Member> members = new ArrayList<>();
         for (int id = 1; id <= MEMBERS; id++) {
-            members.add(Member.of(id, "127.0.0.1:" + freePort()));
+            members.add(Member.of(id, "127.0.0.1:" + FreePort.next()));
         }
         Membership membership = Membership.of(members.toArray(Member[]::new));
         for (Member member : members) {
@@ -91,12 +90,6 @@ public final class FairleadGroup implements EmbeddedGroup {
         }
         nodes.forEach(RaftNode::start);
         awaitLeader();
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private void awaitLeader() throws InterruptedException, TimeoutException {

@@ -7,9 +7,8 @@ import io.fairlead.raft.RaftNode;
 import io.fairlead.raft.message.Member;
 import io.fairlead.raft.netty.NettyTransport;
 import io.fairlead.raft.netty.NettyTransportConfig;
+import io.fairlead.server.embedded.process.FreePort;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +36,7 @@ public final class ManyGroups implements AutoCloseable {
                 .build();
         List<Member> members = new ArrayList<>();
         for (int id = 1; id <= MEMBERS; id++) {
-            members.add(Member.of(id, "127.0.0.1:" + freePort()));
+            members.add(Member.of(id, "127.0.0.1:" + FreePort.next()));
         }
         Membership membership = Membership.of(members.toArray(Member[]::new));
         for (Member member : members) {
@@ -61,12 +60,6 @@ public final class ManyGroups implements AutoCloseable {
             groups.add(opened);
         }
         nodes.forEach(RaftNode::start);
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     /** Writes once to every group through the given node, and waits for the results. */

@@ -3,8 +3,8 @@ package io.fairlead.cli.kvctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.cli.kvctl.output.Terminal;
-import io.fairlead.server.FreePort;
 import io.fairlead.server.TestMember;
+import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.tls.Certificates;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fairlead.server.AuthFixture;
 import io.fairlead.server.ClientProgram;
-import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.ProcessCluster;
 import io.fairlead.server.TestMember;
+import io.fairlead.server.embedded.process.FreePort;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fairlead.server.AdapterSupport;
-import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
+import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.settings.GatewayOptions;
 import io.fairlead.server.transport.TcpGateway;
 import java.net.URI;

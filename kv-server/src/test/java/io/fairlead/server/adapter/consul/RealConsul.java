@@ -1,6 +1,6 @@
 package io.fairlead.server.adapter.consul;
 
-import io.fairlead.server.FreePort;
+import io.fairlead.server.embedded.process.FreePort;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;

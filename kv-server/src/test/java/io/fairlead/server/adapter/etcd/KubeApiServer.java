@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.fairlead.server.FreePort;
+import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.tls.Certificates;
 import java.io.File;
 import java.io.IOException;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.fairlead.server.FreePort;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.service.registry.InstanceBuilder;
 import io.fairlead.server.service.registry.InstanceKey;

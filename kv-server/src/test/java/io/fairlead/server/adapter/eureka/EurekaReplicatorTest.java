@@ -3,9 +3,9 @@ package io.fairlead.server.adapter.eureka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.TestMember;
+import io.fairlead.server.embedded.process.FreePort;
 import java.io.IOException;
 import java.time.Duration;
 import org.awaitility.Awaitility;

@@ -2,9 +2,9 @@ package io.fairlead.server.adapter.eureka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.TestMember;
+import io.fairlead.server.embedded.process.FreePort;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.AuthFixture;
-import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.api.http.WebRoutes.Route;
+import io.fairlead.server.embedded.process.FreePort;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;

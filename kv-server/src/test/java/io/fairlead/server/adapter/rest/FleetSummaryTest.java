@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.AuthFixture;
-import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.ProcessCluster;
 import io.fairlead.server.TestMember;
+import io.fairlead.server.embedded.process.FreePort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

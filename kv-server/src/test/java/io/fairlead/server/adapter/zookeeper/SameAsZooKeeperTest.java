@@ -3,9 +3,9 @@ package io.fairlead.server.adapter.zookeeper;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fairlead.server.FreePort;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
+import io.fairlead.server.embedded.process.FreePort;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,9 +3,9 @@ package io.fairlead.server.adapter.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fairlead.server.FreePort;
 import io.fairlead.server.Server;
 import io.fairlead.server.Settings;
+import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.tls.Certificates;
 import java.nio.file.Files;
 import java.nio.file.Path;

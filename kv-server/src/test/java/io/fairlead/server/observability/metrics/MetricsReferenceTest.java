@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.etcd.jetcd.api.DeleteRangeRequest;
-import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.TestMember;
+import io.fairlead.server.embedded.process.FreePort;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,9 +3,9 @@ package io.fairlead.server.observability.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.TestMember;
+import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.tls.Certificates;
 import java.nio.file.Path;
 import java.time.Duration;

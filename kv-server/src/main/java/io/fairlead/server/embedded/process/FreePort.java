@@ -1,4 +1,4 @@
-package io.fairlead.chaos.real;
+package io.fairlead.server.embedded.process;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -7,24 +7,21 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Finds free ports for members. The ports are below the ephemeral range, so that an outgoing connection cannot take the
- * port of a member that is down.
+ * Allocates ports for test servers. The ports are below the ephemeral range (from 32768 on Linux, from 49152
+ * elsewhere), so that an outgoing connection cannot take the port of a member that is stopped or not yet started.
  */
 public final class FreePort {
-    private static final int COUNT = 1_000;
+    private static final int COUNT = 4_000;
 
-    /**
-     * The first port of this test JVM's own range. All ranges end before 15,000, where the ports of the server tests
-     * begin.
-     */
-    private static final int FIRST = 11_000 + Integer.getInteger("fork", 0) % 4 * COUNT;
+    /** The first port of this JVM's range. Test JVMs that run in parallel use separate ranges. */
+    private static final int FIRST = 15_000 + Integer.getInteger("fork", 0) % 4 * COUNT;
 
     private static final AtomicInteger NEXT =
             new AtomicInteger(ThreadLocalRandom.current().nextInt(COUNT));
 
     private FreePort() {}
 
-    /** Returns a free port. No port is returned twice until the whole range has been used. */
+    /** Returns the next unused port of this JVM's range. */
     public static int next() {
         for (int tries = 0; tries < COUNT; tries++) {
             int port = FIRST + NEXT.getAndIncrement() % COUNT;
@@ -35,7 +32,8 @@ public final class FreePort {
         throw new IllegalStateException("no port is free");
     }
 
-    private static boolean isFree(int port) {
+    /** Returns whether the port can be bound on the loopback address. */
+    public static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             return socket.isBound();
         } catch (IOException e) {
