@@ -409,7 +409,8 @@
       <id>lint</id>
       <properties>
         <!-- Identity is compared on purpose where it is compared; the newest Error Prone would have it annotated each time. -->
-        <javac.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify} -Xep:ReferenceEquality:OFF -Xep:AnnotateFormatMethod:OFF</javac.checks>
+        <!-- InlineMeSuggester asks for an annotation on deprecated methods, which would be a dependency of raft-core. -->
+        <javac.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify} -Xep:ReferenceEquality:OFF -Xep:AnnotateFormatMethod:OFF -Xep:InlineMeSuggester:OFF</javac.checks>
         <spotless.check.skip>false</spotless.check.skip>
       </properties>
     </profile>

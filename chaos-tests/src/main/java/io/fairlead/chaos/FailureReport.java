@@ -15,19 +15,19 @@ import java.util.Set;
  *
  * @param id the short, stable ID of the failed check, such as {@code I1}; failures with equal IDs are treated as the
  *     same failure
- * @param what a one-line description of the failure
+ * @param summary a one-line description of the failure
  * @param text the full report for a terminal: the failure, where it occurred, the replay command, one line per member,
  *     and the last events
  * @param page the last events as a self-contained HTML page
  */
-public record FailureReport(String id, String what, String text, String page) {
+public record FailureReport(String id, String summary, String text, String page) {
     private static final int TEXT_EVENTS = 60;
     private static final int HTML_EVENTS = 600;
 
     static FailureReport of(Scenario scenario, SimCluster<?> cluster, Workload<?> workload, Throwable failure) {
         String message = String.valueOf(failure.getMessage());
-        String what = message.lines().findFirst().orElse(message);
-        int space = what.indexOf(' ');
+        String summary = message.lines().findFirst().orElse(message);
+        int space = summary.indexOf(' ');
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text);
         out.println(message);
@@ -52,8 +52,8 @@ public record FailureReport(String id, String what, String text, String page) {
         List<Trace.TraceEvent> rows = cluster.trace().lastEvents(HTML_EVENTS);
         List<Long> members = List.copyOf(cluster.members().keySet());
         return new FailureReport(
-                space < 0 ? what : what.substring(0, space),
-                what,
+                space < 0 ? summary : summary.substring(0, space),
+                summary,
                 text.toString(),
                 new SpaceTimePage(head, members, rows, scenario.plan().faults()).renderHtml());
     }
@@ -65,5 +65,14 @@ public record FailureReport(String id, String what, String text, String page) {
             root = cause;
         }
         return root;
+    }
+
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #summary()}.
+     */
+    @Deprecated
+    public String what() {
+        return summary;
     }
 }

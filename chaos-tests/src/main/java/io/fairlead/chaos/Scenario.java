@@ -265,8 +265,8 @@ public record Scenario(
                 .segmentBytes((int) random.logUniform(4096, 1 << 17))
                 .snapshotEveryEntries(random.logUniform(10, 3_000))
                 .retainedEntries(random.chance(0.3) ? 0 : random.logUniform(1, 500))
-                .idleGroupsGoQuiet(quiesces)
-                .loopWaitsForDisk(loopWaits)
+                .quiesceIdleGroups(quiesces)
+                .inlineLogSync(loopWaits)
                 // A removed member may be added again, and the simulation would not restart it.
                 .stopsWhenRemoved(false);
         if (shortLogs != null) {

@@ -181,7 +181,7 @@ public final class Simulation<R> {
             reportLivenessFailure("L6 the secondary groups converge");
             return;
         }
-        if (scenario.config().idleGroupsGoQuiet() && !checkQuiescenceAndFailover(electionTimeout, timeLimit)) {
+        if (scenario.config().quiesceIdleGroups() && !checkQuiescenceAndFailover(electionTimeout, timeLimit)) {
             return;
         }
         if (!simulateUntil(timeLimit, () -> describeLeakedResources().isEmpty())) {

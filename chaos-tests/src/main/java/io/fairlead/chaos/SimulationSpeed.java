@@ -15,12 +15,12 @@ import java.util.stream.LongStream;
  * fastest interval shows by how much.
  *
  * @param eventsPerSecond events per CPU second
- * @param realTimes simulated cluster-seconds per CPU second
+ * @param speedup simulated cluster-seconds per CPU second
  * @param callsPerVirtualSecond acknowledged client requests per second of virtual time
- * @param bestRealTimes {@code realTimes} of the fastest interval
+ * @param bestSpeedup {@code speedup} of the fastest interval
  */
 public record SimulationSpeed(
-        double eventsPerSecond, double realTimes, double callsPerVirtualSecond, double bestRealTimes) {
+        double eventsPerSecond, double speedup, double callsPerVirtualSecond, double bestSpeedup) {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     private static final long SECOND = 1_000_000_000;
 
@@ -82,6 +82,24 @@ public record SimulationSpeed(
     public String toString() {
         return String.format(
                 "%,.0f events/s, %,.0f x real time on one core (at best %,.0f), at %,.0f calls per virtual second",
-                eventsPerSecond, realTimes, bestRealTimes, callsPerVirtualSecond);
+                eventsPerSecond, speedup, bestSpeedup, callsPerVirtualSecond);
+    }
+
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #speedup()}.
+     */
+    @Deprecated
+    public double realTimes() {
+        return speedup;
+    }
+
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #bestSpeedup()}.
+     */
+    @Deprecated
+    public double bestRealTimes() {
+        return bestSpeedup;
     }
 }

@@ -24,7 +24,7 @@ class SimulationSpeedTest {
         SimulationSpeed speed =
                 SimulationSpeed.measure(seed -> Scenario.moderate(seed, 5, 50), TimeUnit.SECONDS.toNanos(20), 5);
         System.out.println("simulator: " + speed);
-        double share = Math.min(speed.eventsPerSecond() / TARGET_EVENTS_PER_SECOND, speed.realTimes() / TARGET_SPEEDUP);
+        double share = Math.min(speed.eventsPerSecond() / TARGET_EVENTS_PER_SECOND, speed.speedup() / TARGET_SPEEDUP);
         if (share < WARN_BELOW) {
             System.out.println(
                     "WARNING: the simulator is slow; the target is 1,000,000 events/s and 1,000 x real time");

@@ -100,7 +100,7 @@ public final class FuzzedMember {
                 .directExecutor()
                 .build();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(directory)));
-        server.led().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        server.firstLeader().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         String service =
                 "{\"Name\":\"web\",\"Address\":\"127.0.0.1\",\"Port\":80,\"Tags\":[\"x\"],\"Meta\":{\"a\":\"b\"}}";
         sendHttp("PUT", "/v1/agent/service/register", Map.of(), new WebInput.Field("", ""), service.getBytes(UTF_8));
@@ -253,12 +253,12 @@ public final class FuzzedMember {
         }
 
         @Override
-        public boolean hasGivenUp() {
+        public boolean isCancelled() {
             return hasWaited;
         }
 
         @Override
-        public void whenGivenUp(Runnable action) {
+        public void whenCancelled(Runnable action) {
             hasWaited = true;
             action.run();
         }

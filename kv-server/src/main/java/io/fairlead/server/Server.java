@@ -94,8 +94,14 @@ public final class Server implements AutoCloseable {
     }
 
     /** Returns a future that completes when this member first knows a leader. Until then, client requests wait. */
-    public CompletableFuture<Long> led() {
+    public CompletableFuture<Long> firstLeader() {
         return firstLeader;
+    }
+
+    /** @deprecated Use {@link #firstLeader()}. */
+    @Deprecated
+    public CompletableFuture<Long> led() {
+        return firstLeader();
     }
 
     /** Completes when this member has caught up with the cluster, is listed under its name, and votes unless it is a learner. */
@@ -148,8 +154,14 @@ public final class Server implements AutoCloseable {
     }
 
     /** Returns the current metrics of {@code /metrics}, for applications that use another metrics library. */
+    public List<Figure> metrics() {
+        return run().metrics();
+    }
+
+    /** @deprecated Use {@link #metrics()}. */
+    @Deprecated
     public List<Figure> figures() {
-        return run().figures();
+        return metrics();
     }
 
     /** The RPC methods, for calls from this process. A restart replaces them. */
@@ -200,7 +212,7 @@ public final class Server implements AutoCloseable {
             latestRun = run;
             run.reportTo(reports);
             localMember.notifyRestarted(previous != null && previous.hasDiverged());
-            var unused = run.led().thenAccept(firstLeader::complete);
+            var unused = run.firstLeader().thenAccept(firstLeader::complete);
             return run;
         }
 

@@ -17,8 +17,12 @@ public final class Version {
     public static final String CLUSTER = "3.6.0";
 
     /** The JSON response of {@code /version}. */
-    public static final String PAGE = "{\"etcdserver\":\"" + ETCD + "\",\"etcdcluster\":\"" + CLUSTER
+    public static final String JSON = "{\"etcdserver\":\"" + ETCD + "\",\"etcdcluster\":\"" + CLUSTER
             + "\",\"storage\":\"" + CLUSTER + "\",\"fairlead\":\"" + SERVER + "\"}";
+
+    /** @deprecated Use {@link #JSON}. */
+    @Deprecated
+    public static final String PAGE = JSON;
 
     private Version() {}
 

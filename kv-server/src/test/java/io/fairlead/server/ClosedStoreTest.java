@@ -27,7 +27,7 @@ class ClosedStoreTest {
     @Test
     void requests_to_a_stopped_member_fail_as_unavailable(@TempDir Path directory) throws IOException {
         Server server = new InProcessMember(directory).server();
-        server.led().join();
+        server.firstLeader().join();
         server.kill();
         RpcError stopped = new RpcError(Code.UNAVAILABLE, "etcdserver: server stopped");
 

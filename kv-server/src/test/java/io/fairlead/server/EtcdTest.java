@@ -112,7 +112,7 @@ class EtcdTest {
                         + " --peer-trusted-ca-file=/pki/ca.crt --snapshot-count=10000 --trusted-ca-file=/pki/ca.crt");
 
         assertThat(config.listenClients()).allMatch(ServerConfig.HostPortUrl::isSecure);
-        assertThat(config.encryption().peers().authorities().path()).isEqualTo("/pki/ca.crt");
+        assertThat(config.encryption().peers().trustedCas().path()).isEqualTo("/pki/ca.crt");
         assertThat(loggedMessages()).isEmpty();
     }
 

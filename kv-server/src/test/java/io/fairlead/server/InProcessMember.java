@@ -34,7 +34,7 @@ public final class InProcessMember implements AutoCloseable {
         server = Server.start(Objects.requireNonNull(Settings.read(all.toArray(String[]::new), Map.of())));
         if (TestMember.isStandalone(options)) {
             // A request waits only briefly for a leader, which is not enough on an overloaded machine.
-            server.led().copy().orTimeout(60, TimeUnit.SECONDS).join();
+            server.firstLeader().copy().orTimeout(60, TimeUnit.SECONDS).join();
         }
     }
 

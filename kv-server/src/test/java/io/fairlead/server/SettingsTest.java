@@ -266,7 +266,7 @@ class SettingsTest {
         assertThat(config.self().peerUrls()).containsExactly("https://127.0.0.1:2380");
         assertThat(config.encryption().clients().isAutomatic()).isTrue();
         assertThat(config.encryption().clients().allowedNames()).containsExactly("a");
-        assertThat(config.encryption().peers().own().key().path()).isEqualTo("p.key");
+        assertThat(config.encryption().peers().inbound().key().path()).isEqualTo("p.key");
         assertThat(config.encryption().peers().allowedNames()).containsExactly("etcd peer", "b");
         assertThat(config.encryption().versions()).containsExactly("TLSv1.3", "TLSv1.2");
         assertThat(parseConfig("--tls-min-version=TLS1.3").encryption().versions())

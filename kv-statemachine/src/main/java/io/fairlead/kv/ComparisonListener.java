@@ -13,7 +13,15 @@ public interface ComparisonListener {
      *
      * @param store the current state of the store; the listener must close it
      */
-    void asked(FrozenStore store);
+    default void onHashRequested(FrozenStore store) {
+        asked(store);
+    }
+
+    /** @deprecated Use {@link #onHashRequested(FrozenStore)}. */
+    @Deprecated
+    default void asked(FrozenStore store) {
+        store.close();
+    }
 
     /**
      * Called when a member's hash differs from that of the majority.
@@ -21,16 +29,14 @@ public interface ComparisonListener {
      * @param mismatch the member and its hash. It may describe an earlier store of that member, because replaying the
      *     log repeats this call
      */
-    void found(StoreHashRequest mismatch);
+    default void onMismatch(StoreHashRequest mismatch) {
+        found(mismatch);
+    }
+
+    /** @deprecated Use {@link #onMismatch(StoreHashRequest)}. */
+    @Deprecated
+    default void found(StoreHashRequest mismatch) {}
 
     /** A listener that ignores all events. */
-    ComparisonListener NONE = new ComparisonListener() {
-        @Override
-        public void asked(FrozenStore store) {
-            store.close();
-        }
-
-        @Override
-        public void found(StoreHashRequest mismatch) {}
-    };
+    ComparisonListener NONE = new ComparisonListener() {};
 }

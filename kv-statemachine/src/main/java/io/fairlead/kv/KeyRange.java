@@ -48,8 +48,14 @@ public final class KeyRange {
     }
 
     /** Returns the part of this range after {@code key}, which must be in the range. */
-    public KeyRange behind(byte[] key) {
+    public KeyRange after(byte[] key) {
         return new KeyRange(smallestKeyAfter(key), to, false);
+    }
+
+    /** @deprecated Use {@link #after(byte[])}. */
+    @Deprecated
+    public KeyRange behind(byte[] key) {
+        return after(key);
     }
 
     /** Returns the range of all keys that start with {@code prefix}. */
@@ -95,8 +101,14 @@ public final class KeyRange {
     }
 
     /** Returns whether this range overlaps {@code other}. */
-    public boolean meets(KeyRange other) {
+    public boolean overlaps(KeyRange other) {
         return startsBefore(other.to) && other.startsBefore(to);
+    }
+
+    /** @deprecated Use {@link #overlaps(KeyRange)}. */
+    @Deprecated
+    public boolean meets(KeyRange other) {
+        return overlaps(other);
     }
 
     private boolean startsBefore(byte @Nullable [] end) {

@@ -70,8 +70,14 @@ public final class KvResult {
     }
 
     /** Returns the result of a request that was executed at {@code revision}, but whose response is too large. */
-    public static KvResult unanswered(long revision) {
+    public static KvResult responseTooLarge(long revision) {
         return new KvResult(revision, EMPTY, KvError.DONE_RESPONSE_TOO_LARGE);
+    }
+
+    /** @deprecated Use {@link #responseTooLarge(long)}. */
+    @Deprecated
+    public static KvResult unanswered(long revision) {
+        return responseTooLarge(revision);
     }
 
     /** Returns this result with the built-in limits that rejected the request or parts of it. */

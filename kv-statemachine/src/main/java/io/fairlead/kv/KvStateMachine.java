@@ -248,8 +248,15 @@ public final class KvStateMachine implements FileStateMachine<KvResult> {
 
     /** Returns true: each reader uses an immutable view, so any thread can read. */
     @Override
-    public boolean readableByAll() {
+    public boolean allowsConcurrentReads() {
         return true;
+    }
+
+    /** @deprecated Use {@link #allowsConcurrentReads}. */
+    @Deprecated
+    @Override
+    public boolean readableByAll() {
+        return allowsConcurrentReads();
     }
 
     @Override

@@ -468,8 +468,14 @@ public final class KvStore {
     }
 
     /** Returns whether a read has failed because a file of the store is corrupt. */
-    public boolean isDamaged() {
+    public boolean isCorrupt() {
         return views.isOpen() && withCurrentView(view -> view.database().isCorrupt());
+    }
+
+    /** @deprecated Use {@link #isCorrupt()}. */
+    @Deprecated
+    public boolean isDamaged() {
+        return isCorrupt();
     }
 
     /**
@@ -492,19 +498,25 @@ public final class KvStore {
     }
 
     void captureForComparison(long index) {
-        comparisonListener.asked(new FrozenStore(views.acquire(), index));
+        comparisonListener.onHashRequested(new FrozenStore(views.acquire(), index));
     }
 
     void notifyHashMismatch(StoreHashRequest mismatch) {
-        comparisonListener.found(mismatch);
+        comparisonListener.onMismatch(mismatch);
     }
 
     /**
      * Returns the ID, name and client URLs that each member has published, ordered by ID. The list may include members
      * that have been removed.
      */
-    public List<Member> namedMembers() {
+    public List<Member> publishedMembers() {
         return withCurrentView(view -> view.inMemoryTable(NamedMembers.class).members());
+    }
+
+    /** @deprecated Use {@link #publishedMembers()}. */
+    @Deprecated
+    public List<Member> namedMembers() {
+        return publishedMembers();
     }
 
     /**
@@ -674,8 +686,14 @@ public final class KvStore {
     }
 
     /** Reclaims the disk space of deleted data in the background (defragmentation), if the gain is worth the work. */
-    public void giveRoomBack() {
+    public void startDefragmentation() {
         compactor.get().defragment();
+    }
+
+    /** @deprecated Use {@link #startDefragmentation()}. */
+    @Deprecated
+    public void giveRoomBack() {
+        startDefragmentation();
     }
 
     /**

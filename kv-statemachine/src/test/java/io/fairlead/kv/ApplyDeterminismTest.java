@@ -286,14 +286,14 @@ class ApplyDeterminismTest {
         }
 
         @Override
-        public void asked(FrozenStore frozen) {
+        public void onHashRequested(FrozenStore frozen) {
             try (frozen) {
                 output.hashes.add(frozen.hash(() -> false));
             }
         }
 
         @Override
-        public void found(StoreHashRequest mismatch) {
+        public void onMismatch(StoreHashRequest mismatch) {
             output.hashes.add(mismatch);
         }
 

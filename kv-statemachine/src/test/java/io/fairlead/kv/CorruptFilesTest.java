@@ -63,7 +63,7 @@ class CorruptFilesTest {
     @Test
     void reading_corrupt_data_fails_and_marks_the_store_as_corrupt() {
         try (KvStateMachine machine = KvStateMachine.open(directory, KvOptions.defaults())) {
-            assertThat(machine.store().isDamaged()).isFalse();
+            assertThat(machine.store().isCorrupt()).isFalse();
 
             assertThatThrownBy(() -> {
                         for (int revision = 2; revision <= 101; revision++) {
@@ -77,7 +77,7 @@ class CorruptFilesTest {
                     .isInstanceOfSatisfying(
                             StorageException.class,
                             failure -> assertThat(failure.isCorruption()).isTrue());
-            assertThat(machine.store().isDamaged()).isTrue();
+            assertThat(machine.store().isCorrupt()).isTrue();
         }
     }
 
@@ -88,7 +88,7 @@ class CorruptFilesTest {
             assertThatThrownBy(() -> snapshot.writeTo(OutputStream.nullOutputStream()))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("cannot send a snapshot");
-            assertThat(machine.store().isDamaged()).isTrue();
+            assertThat(machine.store().isCorrupt()).isTrue();
         }
     }
 }

@@ -14,7 +14,7 @@ import io.fairlead.raft.RaftStatus.Role;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.Refusal;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.spi.Command;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -237,7 +237,7 @@ final class FakeCluster implements AutoCloseable {
         }
 
         @Override
-        public CompletionStage<ByteBuffer> askLeader(ByteBuffer request) {
+        public CompletionStage<ByteBuffer> queryLeader(ByteBuffer request) {
             leaderRequests++;
             CompletableFuture<ByteBuffer> result = new CompletableFuture<>();
             Member target = knownLeader;
@@ -277,7 +277,7 @@ final class FakeCluster implements AutoCloseable {
         }
 
         @Override
-        public void answerAsLeader(Function<ByteBuffer, CompletionStage<ByteBuffer>> handler) {
+        public void setLeaderQueryHandler(Function<ByteBuffer, CompletionStage<ByteBuffer>> handler) {
             requestHandler = handler;
         }
 
@@ -291,7 +291,16 @@ final class FakeCluster implements AutoCloseable {
             long end = log.size();
             long applied = appliesLate ? machine.store().appliedIndex() : end;
             return new RaftStatus(
-                    role, knownTerm, leaderId(), 1, end + uncommitted, end, end, applied, 0, Standing.WHOLE);
+                    role,
+                    knownTerm,
+                    leaderId(),
+                    1,
+                    end + uncommitted,
+                    end,
+                    end,
+                    applied,
+                    0,
+                    RepairState.INTACT.toWire());
         }
 
         @Override

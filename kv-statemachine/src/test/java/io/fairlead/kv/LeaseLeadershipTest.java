@@ -145,7 +145,7 @@ class LeaseLeadershipTest {
         cluster.member(1).process.queueNanos = 1_000_000;
         cluster.elect(1);
 
-        ByteBuffer response = cluster.awaitResult(leaseKeeperOf(1).answer(encodeRenewal(3_001)));
+        ByteBuffer response = cluster.awaitResult(leaseKeeperOf(1).handleQuery(encodeRenewal(3_001)));
 
         assertThat(response.getLong()).isEqualTo(60);
         cluster.advanceTime(Duration.ofSeconds(10));
@@ -181,7 +181,7 @@ class LeaseLeadershipTest {
         elect(1);
         cluster.member(1).isolate();
 
-        CompletionStage<ByteBuffer> renewal = leaseKeeperOf(1).answer(encodeRenewal(1));
+        CompletionStage<ByteBuffer> renewal = leaseKeeperOf(1).handleQuery(encodeRenewal(1));
         cluster.advanceTime(FakeCluster.REQUEST_TIMEOUT.plus(SECOND));
 
         assertThat(renewal).isCompletedExceptionally();
@@ -211,7 +211,7 @@ class LeaseLeadershipTest {
             cluster.advanceTime(Duration.ofSeconds(5));
             assertThat(cluster.awaitResult(leaseKeeperOf(2).renew(1))).isEqualTo(20);
         }
-        CompletionStage<ByteBuffer> renewal = leaseKeeperOf(1).answer(encodeRenewal(1));
+        CompletionStage<ByteBuffer> renewal = leaseKeeperOf(1).handleQuery(encodeRenewal(1));
         CompletionStage<Long> write = leaseKeeperOf(1).ifIdle(1, 0, () -> CompletableFuture.completedFuture(true));
         cluster.advanceTime(SECOND);
 
@@ -227,7 +227,7 @@ class LeaseLeadershipTest {
     void request_of_an_earlier_term_fails_although_the_member_leads_again() {
         grantLeases(1, 60);
         elect(1);
-        CompletionStage<ByteBuffer> renewal = leaseKeeperOf(1).answer(encodeRenewal(1));
+        CompletionStage<ByteBuffer> renewal = leaseKeeperOf(1).handleQuery(encodeRenewal(1));
         cluster.advanceTime(Duration.ZERO);
 
         elect(2);

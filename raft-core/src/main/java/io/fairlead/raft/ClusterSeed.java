@@ -57,13 +57,27 @@ public record ClusterSeed(long clusterId, long configuredId, List<Member> voters
      * @param state the initial state of the group; this method does not close it
      * @throws IOException if the directory already contains a member's data, or if an I/O error occurs
      */
-    public void plant(Path dataDirectory, long memberId, long incarnation, StateMachine.Snapshot state)
+    public void initialize(Path dataDirectory, long memberId, long incarnation, StateMachine.Snapshot state)
             throws IOException {
-        plant(new NioDisk(dataDirectory), dataDirectory.toString(), memberId, incarnation, state);
+        initialize(new NioDisk(dataDirectory), dataDirectory.toString(), memberId, incarnation, state);
     }
 
     /**
-     * Works like {@link #plant(Path, long, long, StateMachine.Snapshot)}, on any {@link Disk}.
+     * @param dataDirectory as for the new name
+     * @param memberId as for the new name
+     * @param incarnation as for the new name
+     * @param state as for the new name
+     * @throws IOException as for the new name
+     * @deprecated Use {@link #initialize(Path, long, long, StateMachine.Snapshot)}.
+     */
+    @Deprecated
+    public void plant(Path dataDirectory, long memberId, long incarnation, StateMachine.Snapshot state)
+            throws IOException {
+        initialize(dataDirectory, memberId, incarnation, state);
+    }
+
+    /**
+     * Works like {@link #initialize(Path, long, long, StateMachine.Snapshot)}, on any {@link Disk}.
      *
      * @param disk a disk whose root is the data directory
      * @param memberId the ID of one of the voters
@@ -71,11 +85,24 @@ public record ClusterSeed(long clusterId, long configuredId, List<Member> voters
      * @param state the initial state of the group; this method does not close it
      * @throws IOException if the directory already contains a member's data, or if an I/O error occurs
      */
-    public void plant(Disk disk, long memberId, long incarnation, StateMachine.Snapshot state) throws IOException {
-        plant(disk, "the directory", memberId, incarnation, state);
+    public void initialize(Disk disk, long memberId, long incarnation, StateMachine.Snapshot state) throws IOException {
+        initialize(disk, "the directory", memberId, incarnation, state);
     }
 
-    private void plant(Disk disk, String name, long memberId, long incarnation, StateMachine.Snapshot state)
+    /**
+     * @param disk as for the new name
+     * @param memberId as for the new name
+     * @param incarnation as for the new name
+     * @param state as for the new name
+     * @throws IOException as for the new name
+     * @deprecated Use {@link #initialize(Disk, long, long, StateMachine.Snapshot)}.
+     */
+    @Deprecated
+    public void plant(Disk disk, long memberId, long incarnation, StateMachine.Snapshot state) throws IOException {
+        initialize(disk, memberId, incarnation, state);
+    }
+
+    private void initialize(Disk disk, String name, long memberId, long incarnation, StateMachine.Snapshot state)
             throws IOException {
         if (MemberFile.read(disk).isPresent() || !disk.list("raft").isEmpty()) {
             throw new IOException(

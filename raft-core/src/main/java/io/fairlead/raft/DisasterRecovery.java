@@ -75,7 +75,7 @@ public final class DisasterRecovery implements AutoCloseable {
         try {
             MemberFile found = MemberFile.read(disk).orElseThrow(() -> notADataDirectoryError("this directory"));
             MemberFile member = OfflineGroups.finishDisasterRecovery(disk, new FileStores(), found);
-            return new DisasterRecovery(disk, lock, member, Survivor.in(disk));
+            return new DisasterRecovery(disk, lock, member, Survivor.read(disk));
         } catch (IOException | RuntimeException e) {
             releaseLock(lock);
             throw e;
@@ -116,7 +116,7 @@ public final class DisasterRecovery implements AutoCloseable {
      * @throws IllegalArgumentException if the plan is for another data directory; nothing was changed
      */
     public long forceNewCluster(RecoveryPlan plan, LongSupplier randomness) throws IOException {
-        List<String> objections = plan.objections();
+        List<String> objections = plan.problems();
         if (!objections.isEmpty()) {
             throw new InvalidConfigException(objections);
         }

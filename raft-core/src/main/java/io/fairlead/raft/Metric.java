@@ -65,7 +65,7 @@ public enum Metric {
     APPLY_TIME(Kind.DISTRIBUTION, Unit.NANOSECONDS, "Time to apply a batch of commands and return the results."),
     /** The number of commands per applied batch. */
     APPLY_BATCH(Kind.DISTRIBUTION, Unit.NUMBER, "Number of commands applied in one batch."),
-    /** The batching stage of a proposal: {@link ProposalTimes#gatherNanos}. */
+    /** The batching stage of a proposal: {@link ProposalTimes#batchNanos}. */
     PROPOSAL_GATHER_TIME(
             Kind.DISTRIBUTION,
             Unit.NANOSECONDS,
@@ -85,7 +85,7 @@ public enum Metric {
             Kind.DISTRIBUTION,
             Unit.NANOSECONDS,
             "Time for the state machine to apply the batch that" + " contains a proposal (1 in 64 is sampled)."),
-    /** The response stage of a proposal: {@link ProposalTimes#answerNanos}. */
+    /** The response stage of a proposal: {@link ProposalTimes#responseNanos}. */
     PROPOSAL_ANSWER_TIME(
             Kind.DISTRIBUTION,
             Unit.NANOSECONDS,

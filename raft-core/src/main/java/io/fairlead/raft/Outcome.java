@@ -31,17 +31,35 @@ public sealed interface Outcome<R> {
      * The command has no effect and never will have one.
      *
      * @param <R> the result type of the state machine
-     * @param why the failure, whose effect is {@link RaftException.Effect#NONE}
+     * @param cause the failure, whose effect is {@link RaftException.Effect#NONE}
      */
-    record NotAccepted<R>(RaftException why) implements Outcome<R> {}
+    record NotAccepted<R>(RaftException cause) implements Outcome<R> {
+        /**
+         * @return the same as the new name
+         * @deprecated Use {@link #cause()}.
+         */
+        @Deprecated
+        public RaftException why() {
+            return cause;
+        }
+    }
 
     /**
      * It is unknown whether the command has taken effect or will take effect.
      *
      * @param <R> the result type of the state machine
-     * @param why the failure, whose effect is {@link RaftException.Effect#UNKNOWN}
+     * @param cause the failure, whose effect is {@link RaftException.Effect#UNKNOWN}
      */
-    record Unknown<R>(RaftException why) implements Outcome<R> {}
+    record Unknown<R>(RaftException cause) implements Outcome<R> {
+        /**
+         * @return the same as the new name
+         * @deprecated Use {@link #cause()}.
+         */
+        @Deprecated
+        public RaftException why() {
+            return cause;
+        }
+    }
 
     /**
      * Converts the stage of a proposal to its outcome. The returned stage fails only if {@code proposal} fails with an

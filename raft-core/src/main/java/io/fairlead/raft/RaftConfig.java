@@ -51,8 +51,17 @@ public final class RaftConfig {
     }
 
     /** {@return the timeout for the leadership transfer that a leader attempts when it is closed} */
+    public Duration shutdownTransferTimeout() {
+        return values.shutdownTransferTimeout;
+    }
+
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #shutdownTransferTimeout()}.
+     */
+    @Deprecated
     public Duration shutdownPatience() {
-        return values.shutdownPatience;
+        return shutdownTransferTimeout();
     }
 
     /** {@return the maximum size of one command, in bytes} A larger command is rejected. */
@@ -172,8 +181,17 @@ public final class RaftConfig {
      * used again. They rely on one heartbeat per pair of processes instead. This is intended for processes with very
      * many groups. Use the same value on all members.
      */
+    public boolean quiesceIdleGroups() {
+        return values.quiesceIdleGroups;
+    }
+
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #quiesceIdleGroups()}.
+     */
+    @Deprecated
     public boolean idleGroupsGoQuiet() {
-        return values.idleGroupsGoQuiet;
+        return quiesceIdleGroups();
     }
 
     /**
@@ -181,9 +199,18 @@ public final class RaftConfig {
      * With a shorter value, a member that is cut off from the others fails requests early, so that its clients can try
      * another member. With a value much longer than an election, a leader change causes no such failures.
      */
-    public Duration leaderPatience() {
-        Duration configured = values.leaderPatience;
+    public Duration leaderWaitTimeout() {
+        Duration configured = values.leaderWaitTimeout;
         return configured == null || configured.compareTo(requestTimeout()) > 0 ? requestTimeout() : configured;
+    }
+
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #leaderWaitTimeout()}.
+     */
+    @Deprecated
+    public Duration leaderPatience() {
+        return leaderWaitTimeout();
     }
 
     /**
@@ -226,45 +253,63 @@ public final class RaftConfig {
      * loses its leadership, which does not happen with this setting off. A member that is the only voter cannot lose
      * its leadership, so it always behaves as if the setting were on.
      */
+    public boolean inlineLogSync() {
+        return values.inlineLogSync;
+    }
+
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #inlineLogSync()}.
+     */
+    @Deprecated
     public boolean loopWaitsForDisk() {
-        return values.loopWaitsForDisk;
+        return inlineLogSync();
     }
 
     /**
      * {@return warnings about settings that are valid but probably unintended, one line for each} The list is empty for
      * the defaults. A node logs the warnings when it starts.
      */
-    public List<String> advice() {
-        List<String> advice = new ArrayList<>();
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
         if (electionTimeout().compareTo(Duration.ofMillis(50)) < 0) {
-            advice.add("election-timeout is " + electionTimeout().toMillis()
+            warnings.add("election-timeout is " + electionTimeout().toMillis()
                     + "ms: a garbage collection pause can cause a leader change; use 100ms or more");
         }
         if (requestTimeout().compareTo(electionTimeout().multipliedBy(4)) < 0) {
-            advice.add("request-timeout is " + requestTimeout().toMillis()
+            warnings.add("request-timeout is " + requestTimeout().toMillis()
                     + "ms: requests can time out during a leader change, which takes up to two election timeouts and"
                     + " sometimes longer; use at least 4 x election-timeout ("
                     + electionTimeout().toMillis() + "ms)");
         }
         if (maxInflightBytes() < maxAppendBytes()) {
-            advice.add("max-inflight-bytes (" + maxInflightBytes() + ") is less than max-append-bytes ("
+            warnings.add("max-inflight-bytes (" + maxInflightBytes() + ") is less than max-append-bytes ("
                     + maxAppendBytes() + "): a follower receives more entries only after it has acknowledged the"
                     + " previous ones");
         }
         if (maxUncommittedBytes() < maxEntryBytes()) {
-            advice.add("max-uncommitted-bytes (" + maxUncommittedBytes() + ") is less than max-entry-bytes ("
+            warnings.add("max-uncommitted-bytes (" + maxUncommittedBytes() + ") is less than max-entry-bytes ("
                     + maxEntryBytes() + "): the largest commands are accepted only while no other command is"
                     + " uncommitted");
         }
         if (logCacheBytes() < maxInflightBytes()) {
-            advice.add("log-cache-bytes (" + logCacheBytes() + ") is less than max-inflight-bytes ("
+            warnings.add("log-cache-bytes (" + logCacheBytes() + ") is less than max-inflight-bytes ("
                     + maxInflightBytes() + "): entries for slightly lagging followers are read from disk");
         }
         if (segmentBytes() < maxAppendBytes()) {
-            advice.add("segment-bytes (" + segmentBytes() + ") is less than max-append-bytes (" + maxAppendBytes()
+            warnings.add("segment-bytes (" + segmentBytes() + ") is less than max-append-bytes (" + maxAppendBytes()
                     + "): nearly every batch starts a new segment file");
         }
-        return List.copyOf(advice);
+        return List.copyOf(warnings);
+    }
+
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #warnings()}.
+     */
+    @Deprecated
+    public List<String> advice() {
+        return warnings();
     }
 
     /** Builds a {@link RaftConfig}. */
@@ -272,8 +317,8 @@ public final class RaftConfig {
         private Duration electionTimeout = Duration.ofMillis(150);
         private Duration heartbeatInterval = Duration.ofMillis(50);
         private Duration requestTimeout = Duration.ofSeconds(5);
-        private @Nullable Duration leaderPatience;
-        private Duration shutdownPatience = Duration.ofSeconds(2);
+        private @Nullable Duration leaderWaitTimeout;
+        private Duration shutdownTransferTimeout = Duration.ofSeconds(2);
         private int maxEntryBytes = 8 << 20;
         private int maxAppendBytes = 1 << 20;
         private int maxInflightMessages = 256;
@@ -289,8 +334,8 @@ public final class RaftConfig {
         private long snapshotBytesPerSecond = 128L << 20;
         private long retainedEntries = 10_000;
         private long retainedBytes = 64L << 20;
-        private boolean idleGroupsGoQuiet;
-        private boolean loopWaitsForDisk;
+        private boolean quiesceIdleGroups;
+        private boolean inlineLogSync;
         private boolean stopsWhenRemoved = true;
         private boolean allowsJoining;
         private Duration membershipTimeout = Duration.ofSeconds(30);
@@ -302,8 +347,8 @@ public final class RaftConfig {
             electionTimeout = other.electionTimeout;
             heartbeatInterval = other.heartbeatInterval;
             requestTimeout = other.requestTimeout;
-            leaderPatience = other.leaderPatience;
-            shutdownPatience = other.shutdownPatience;
+            leaderWaitTimeout = other.leaderWaitTimeout;
+            shutdownTransferTimeout = other.shutdownTransferTimeout;
             maxEntryBytes = other.maxEntryBytes;
             maxAppendBytes = other.maxAppendBytes;
             maxInflightMessages = other.maxInflightMessages;
@@ -319,8 +364,8 @@ public final class RaftConfig {
             snapshotBytesPerSecond = other.snapshotBytesPerSecond;
             retainedEntries = other.retainedEntries;
             retainedBytes = other.retainedBytes;
-            idleGroupsGoQuiet = other.idleGroupsGoQuiet;
-            loopWaitsForDisk = other.loopWaitsForDisk;
+            quiesceIdleGroups = other.quiesceIdleGroups;
+            inlineLogSync = other.inlineLogSync;
             stopsWhenRemoved = other.stopsWhenRemoved;
             allowsJoining = other.allowsJoining;
             membershipTimeout = other.membershipTimeout;
@@ -363,12 +408,22 @@ public final class RaftConfig {
         /**
          * Sets the timeout for the leadership transfer that a leader attempts when it is closed.
          *
-         * @param shutdownPatience zero closes a leader without a leadership transfer; the default is 2 s
+         * @param shutdownTransferTimeout zero closes a leader without a leadership transfer; the default is 2 s
          * @return this builder
          */
-        public Builder shutdownPatience(Duration shutdownPatience) {
-            this.shutdownPatience = shutdownPatience;
+        public Builder shutdownTransferTimeout(Duration shutdownTransferTimeout) {
+            this.shutdownTransferTimeout = shutdownTransferTimeout;
             return this;
+        }
+
+        /**
+         * @param shutdownTransferTimeout as for the new name
+         * @return the same as the new name
+         * @deprecated Use {@link #shutdownTransferTimeout(Duration)}.
+         */
+        @Deprecated
+        public Builder shutdownPatience(Duration shutdownTransferTimeout) {
+            return shutdownTransferTimeout(shutdownTransferTimeout);
         }
 
         /**
@@ -538,25 +593,45 @@ public final class RaftConfig {
         }
 
         /**
-         * Sets whether idle groups {@linkplain RaftConfig#idleGroupsGoQuiet() quiesce}, which stops their heartbeats.
+         * Sets whether idle groups {@linkplain RaftConfig#quiesceIdleGroups() quiesce}, which stops their heartbeats.
          *
-         * @param idleGroupsGoQuiet true or false; the default is false
+         * @param quiesceIdleGroups true or false; the default is false
          * @return this builder
          */
-        public Builder idleGroupsGoQuiet(boolean idleGroupsGoQuiet) {
-            this.idleGroupsGoQuiet = idleGroupsGoQuiet;
+        public Builder quiesceIdleGroups(boolean quiesceIdleGroups) {
+            this.quiesceIdleGroups = quiesceIdleGroups;
             return this;
         }
 
         /**
-         * Sets the {@linkplain RaftConfig#leaderPatience() timeout for requests while no leader is known}.
+         * @param quiesceIdleGroups as for the new name
+         * @return the same as the new name
+         * @deprecated Use {@link #quiesceIdleGroups(boolean)}.
+         */
+        @Deprecated
+        public Builder idleGroupsGoQuiet(boolean quiesceIdleGroups) {
+            return quiesceIdleGroups(quiesceIdleGroups);
+        }
+
+        /**
+         * Sets the {@linkplain RaftConfig#leaderWaitTimeout() timeout for requests while no leader is known}.
          *
-         * @param leaderPatience at least the election timeout; the default is the request timeout
+         * @param leaderWaitTimeout at least the election timeout; the default is the request timeout
          * @return this builder
          */
-        public Builder leaderPatience(Duration leaderPatience) {
-            this.leaderPatience = leaderPatience;
+        public Builder leaderWaitTimeout(Duration leaderWaitTimeout) {
+            this.leaderWaitTimeout = leaderWaitTimeout;
             return this;
+        }
+
+        /**
+         * @param leaderWaitTimeout as for the new name
+         * @return the same as the new name
+         * @deprecated Use {@link #leaderWaitTimeout(Duration)}.
+         */
+        @Deprecated
+        public Builder leaderPatience(Duration leaderWaitTimeout) {
+            return leaderWaitTimeout(leaderWaitTimeout);
         }
 
         /**
@@ -604,15 +679,25 @@ public final class RaftConfig {
         }
 
         /**
-         * Sets whether the consensus loop {@linkplain RaftConfig#loopWaitsForDisk() writes and syncs} small batches of
+         * Sets whether the consensus loop {@linkplain RaftConfig#inlineLogSync() writes and syncs} small batches of
          * log entries itself.
          *
-         * @param loopWaitsForDisk true or false; the default is false
+         * @param inlineLogSync true or false; the default is false
          * @return this builder
          */
-        public Builder loopWaitsForDisk(boolean loopWaitsForDisk) {
-            this.loopWaitsForDisk = loopWaitsForDisk;
+        public Builder inlineLogSync(boolean inlineLogSync) {
+            this.inlineLogSync = inlineLogSync;
             return this;
+        }
+
+        /**
+         * @param inlineLogSync as for the new name
+         * @return the same as the new name
+         * @deprecated Use {@link #inlineLogSync(boolean)}.
+         */
+        @Deprecated
+        public Builder loopWaitsForDisk(boolean inlineLogSync) {
+            return inlineLogSync(inlineLogSync);
         }
 
         /**
@@ -637,8 +722,8 @@ public final class RaftConfig {
                         + "s, must be at most 50s: it determines how long a group has no leader after the leader"
                         + " crashes");
             }
-            if (leaderPatience != null && leaderPatience.compareTo(electionTimeout) < 0) {
-                problems.add("leader-patience is " + leaderPatience.toMillis()
+            if (leaderWaitTimeout != null && leaderWaitTimeout.compareTo(electionTimeout) < 0) {
+                problems.add("leader-wait-timeout is " + leaderWaitTimeout.toMillis()
                         + " ms, must be at least the election-timeout of " + electionTimeout.toMillis() + " ms");
             }
             if (requestTimeout.compareTo(electionTimeout) < 0) {

@@ -27,10 +27,14 @@ import java.util.function.Supplier;
  */
 public interface RaftGroup<R> extends AutoCloseable {
     /**
-     * The maximum size of an {@link #askLeader} request or response, in bytes. It is small because these messages share
+     * The maximum size of a {@link #queryLeader} request or response, in bytes. It is small because these messages share
      * a connection with heartbeats.
      */
-    int MAX_QUESTION_BYTES = 65_536;
+    int MAX_QUERY_BYTES = 65_536;
+
+    /** @deprecated Use {@link #MAX_QUERY_BYTES}. */
+    @Deprecated
+    int MAX_QUESTION_BYTES = MAX_QUERY_BYTES;
 
     /** {@return the ID of this group, which is the same on every member} */
     long groupId();
@@ -102,7 +106,7 @@ public interface RaftGroup<R> extends AutoCloseable {
 
     /**
      * Runs {@code read} as soon as {@code consistency} is satisfied. It runs on the apply thread, between two batches
-     * of commands. If the state machine {@linkplain io.fairlead.raft.spi.StateMachine#readableByAll allows concurrent
+     * of commands. If the state machine {@linkplain io.fairlead.raft.spi.StateMachine#allowsConcurrentReads allows concurrent
      * reads}, it runs immediately instead, possibly on the caller's thread and while commands are being applied.
      *
      * @param <T> the type of the value that is read
@@ -116,7 +120,7 @@ public interface RaftGroup<R> extends AutoCloseable {
 
     /**
      * Sends an application-defined request to the leader without writing to the log. The leader may be this member. The
-     * leader's {@linkplain #answerAsLeader handler} produces the response.
+     * leader's {@linkplain #setLeaderQueryHandler handler} produces the response.
      *
      * <p><b>Failure:</b> {@link NotAcceptedException} if no leader is known, or if the receiver is no longer the
      * leader, has no handler or rejects the request. {@link OutcomeUnknownException} if the handler fails or no
@@ -126,28 +130,47 @@ public interface RaftGroup<R> extends AutoCloseable {
      * <p><b>Memory:</b> up to 4 MiB of requests may be in flight, counting 256 bytes of overhead for each. Further
      * requests are rejected as {@code OVERLOADED}.
      *
-     * @param question the request, at most {@value #MAX_QUESTION_BYTES} bytes; it is copied before this method returns
+     * @param query the request, at most {@value #MAX_QUERY_BYTES} bytes; it is copied before this method returns
      * @return the leader's response, read-only; the stage completes on the group's notifier thread
      */
-    default CompletionStage<ByteBuffer> askLeader(ByteBuffer question) {
-        throw new UnsupportedOperationException("RaftGroup.askLeader() is not implemented by "
+    default CompletionStage<ByteBuffer> queryLeader(ByteBuffer query) {
+        return askLeader(query);
+    }
+
+    /**
+     * @param query as for the new name
+     * @return the same as the new name
+     * @deprecated Use {@link #queryLeader(ByteBuffer)}.
+     */
+    @Deprecated
+    default CompletionStage<ByteBuffer> askLeader(ByteBuffer query) {
+        throw new UnsupportedOperationException("RaftGroup.queryLeader() is not implemented by "
                 + getClass().getName() + ": override it, or use a group that a RaftNode created");
     }
 
     /**
-     * Registers the handler for {@link #askLeader} requests. It is called while this member is the leader. Leadership
+     * Registers the handler for {@link #queryLeader} requests. It is called while this member is the leader. Leadership
      * can be lost before the response arrives, so a handler that depends on it must call {@link #readBarrier} before it
      * responds. If the network duplicates messages, the handler may receive a request more than once.
      *
      * <p>A failure of the handler is returned to the requesting member. A {@link NotAcceptedException} keeps its type
      * and reason. Any other exception is passed on as text.
      *
-     * @param answerer the handler, which replaces the previous one. It is called on a thread that all groups share, and
-     *     must not block. Its response is limited to {@value #MAX_QUESTION_BYTES} bytes and is copied as soon as it is
+     * @param handler the handler, which replaces the previous one. It is called on a thread that all groups share, and
+     *     must not block. Its response is limited to {@value #MAX_QUERY_BYTES} bytes and is copied as soon as it is
      *     available
      */
-    default void answerAsLeader(Function<ByteBuffer, CompletionStage<ByteBuffer>> answerer) {
-        throw new UnsupportedOperationException("RaftGroup.answerAsLeader() is not implemented by "
+    default void setLeaderQueryHandler(Function<ByteBuffer, CompletionStage<ByteBuffer>> handler) {
+        answerAsLeader(handler);
+    }
+
+    /**
+     * @param handler as for the new name
+     * @deprecated Use {@link #setLeaderQueryHandler(Function)}.
+     */
+    @Deprecated
+    default void answerAsLeader(Function<ByteBuffer, CompletionStage<ByteBuffer>> handler) {
+        throw new UnsupportedOperationException("RaftGroup.setLeaderQueryHandler() is not implemented by "
                 + getClass().getName() + ": override it, or use a group that a RaftNode created");
     }
 
@@ -343,11 +366,11 @@ public interface RaftGroup<R> extends AutoCloseable {
      * apply thread is blocked, leadership and proposals still end in time, but this method waits until the state
      * machine can be closed.
      *
-     * @param patience the timeout for the leadership transfer; zero or greater
+     * @param timeout the timeout for the leadership transfer; zero or greater
      */
-    void close(Duration patience);
+    void close(Duration timeout);
 
-    /** Calls {@link #close(Duration)} with {@link RaftConfig#shutdownPatience()} as the timeout. */
+    /** Calls {@link #close(Duration)} with {@link RaftConfig#shutdownTransferTimeout()} as the timeout. */
     @Override
     void close();
 
@@ -372,8 +395,18 @@ public interface RaftGroup<R> extends AutoCloseable {
         /**
          * {@return whether the caller has canceled the proposal} The group's consensus loop checks this each time
          * before it submits the command to a leader. A canceled command is not submitted and has no effect. A command
-         * that was already submitted cannot be canceled.
+         * that was already submitted cannot be canceled. A callback that is also a
+         * {@link java.util.concurrent.Future} inherits this method from it.
          */
+        default boolean isCancelled() {
+            return hasGivenUp();
+        }
+
+        /**
+         * @return the same as the new name
+         * @deprecated Use {@link #isCancelled()}.
+         */
+        @Deprecated
         default boolean hasGivenUp() {
             return false;
         }

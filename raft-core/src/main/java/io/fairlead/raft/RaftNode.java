@@ -261,11 +261,11 @@ public final class RaftNode implements AutoCloseable {
      * Starts closing all groups without blocking. Leaders first try to transfer leadership. Call {@link #close}
      * afterward to release the remaining resources.
      *
-     * @param patience the timeout for each group's leadership transfer; zero or greater
+     * @param timeout the timeout for each group's leadership transfer; zero or greater
      * @return a future that completes when all groups have stopped, normally or not
      */
-    public CompletableFuture<Void> beginClose(Duration patience) {
-        return host.beginClose(patience);
+    public CompletableFuture<Void> beginClose(Duration timeout) {
+        return host.beginClose(timeout);
     }
 
     /**
@@ -278,7 +278,7 @@ public final class RaftNode implements AutoCloseable {
     @Override
     public void close() {
         host.checkCloseWouldNotDeadlock();
-        host.beginClose(config.shutdownPatience()).join();
+        host.beginClose(config.shutdownTransferTimeout()).join();
         try {
             transport.close();
         } finally {
@@ -502,7 +502,7 @@ public final class RaftNode implements AutoCloseable {
                 problems.add("loops (the number of consensus threads) is " + loops + ", must be at least 1");
             }
             newAddresses.findBootstrapProblems().forEach(problem -> problems.add("new-addresses: " + problem));
-            config.advice().forEach(advice -> log.warn("configuration warning: member={} {}", memberId, advice));
+            config.warnings().forEach(advice -> log.warn("configuration warning: member={} {}", memberId, advice));
             Disk files = dataDirectory == null ? disk : new NioDisk(dataDirectory);
             if (!problems.isEmpty() || transport == null || files == null) {
                 throw new InvalidConfigException(problems);

@@ -1,5 +1,6 @@
 package io.fairlead.raft;
 
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.Standing;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param commitIndex the index of the last entry that is known to be committed
  * @param appliedIndex the index of the last entry that the state machine has applied
  * @param configurationIndex the index of the current configuration
- * @param standing whether this member has lost data; any value other than WHOLE means repair mode, which restricts
- *     voting
+ * @param standing the {@linkplain RepairState#toWire() wire form} of {@link #repairState()}
  * @param failedSnapshots the number of attempts to write a snapshot that have failed since this member last took or
  *     installed one. The log keeps growing while this is not 0. {@link RaftGroup#explain()} names the cause
  * @param stopCause the failure or removal that stopped the group; null if it is running or was closed without a failure
@@ -51,7 +51,7 @@ public record RaftStatus(
      * @param commitIndex the index of the last committed entry
      * @param appliedIndex the index of the last applied entry
      * @param configurationIndex the index of the current configuration
-     * @param standing whether this member has lost data
+     * @param standing the wire form of the repair state
      * @param failedSnapshots the number of failed attempts to write a snapshot
      */
     public RaftStatus(
@@ -95,7 +95,7 @@ public record RaftStatus(
      * @param commitIndex the index of the last committed entry
      * @param appliedIndex the index of the last applied entry
      * @param configurationIndex the index of the current configuration
-     * @param standing whether this member has lost data
+     * @param standing the wire form of the repair state
      */
     public RaftStatus(
             Role role,
@@ -120,6 +120,33 @@ public record RaftStatus(
                 configurationIndex,
                 standing,
                 0);
+    }
+
+    /**
+     * {@return whether this member has lost data} Any value other than {@link RepairState#INTACT} means repair mode,
+     * which restricts voting.
+     */
+    public RepairState repairState() {
+        return standing.toRepairState();
+    }
+
+    /**
+     * @return the {@linkplain RepairState#toWire() wire form} of the repair state
+     * @deprecated Use {@link #repairState()}.
+     */
+    @Deprecated
+    @Override
+    public Standing standing() {
+        return standing;
+    }
+
+    @Override
+    public String toString() {
+        return "RaftStatus[role=" + role + ", term=" + term + ", leader=" + leader + ", firstIndex=" + firstIndex
+                + ", lastIndex=" + lastIndex + ", durableIndex=" + durableIndex + ", commitIndex=" + commitIndex
+                + ", appliedIndex=" + appliedIndex + ", configurationIndex=" + configurationIndex + ", repairState="
+                + repairState() + ", failedSnapshots=" + failedSnapshots + ", stopCause=" + stopCause
+                + ", callbackFailures=" + callbackFailures + ", lastCallbackFailure=" + lastCallbackFailure + "]";
     }
 
     /** The roles of a member. */

@@ -2,7 +2,7 @@ package io.fairlead.raft;
 
 import io.fairlead.raft.Survivor.GroupState;
 import io.fairlead.raft.message.Configuration;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -19,96 +19,104 @@ import java.util.stream.Collectors;
  * @param base the survivor whose data the new cluster uses
  * @param others the other survivors, which are compared with {@code base} and whose data is discarded
  * @param lost the IDs of the members whose data is lost
- * @param worseIn the IDs of the groups in which {@code base} is allowed to have a less complete log than one of
+ * @param groupsWithAcceptedLoss the IDs of the groups in which {@code base} is allowed to have a less complete log than one of
  *     {@code others}
  */
-public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost, Set<Long> worseIn) {
+public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost, Set<Long> groupsWithAcceptedLoss) {
     /**
      * Creates a plan with immutable copies of the collections.
      *
      * @param base the survivor whose data the new cluster uses
      * @param others the other survivors
      * @param lost the IDs of the members whose data is lost
-     * @param worseIn the IDs of the groups for which a less complete log is accepted
+     * @param groupsWithAcceptedLoss the IDs of the groups for which a less complete log is accepted
      */
     public RecoveryPlan {
         others = List.copyOf(others);
         lost = Set.copyOf(lost);
-        worseIn = Set.copyOf(worseIn);
+        groupsWithAcceptedLoss = Set.copyOf(groupsWithAcceptedLoss);
     }
 
     /** {@return the reasons why this plan must not be executed, each with its remedy; empty if there are none} */
-    public List<String> objections() {
-        List<String> objections = findProblemsWithSurvivor(base);
-        checkOtherSurvivors(objections);
-        checkAllVotersAccountedFor(objections);
+    public List<String> problems() {
+        List<String> problems = findProblemsWithSurvivor(base);
+        checkOtherSurvivors(problems);
+        checkAllVotersAccountedFor(problems);
         if (!base.groups().isEmpty() && base.groups().stream().allMatch(this::survivorsHaveQuorum)) {
-            objections.add("the surviving members (" + formatHex(survivorIds()) + ") are a majority in every group:"
+            problems.add("the surviving members (" + formatHex(survivorIds()) + ") are a majority in every group:"
                     + " start them instead, and no data is lost");
         }
-        return objections;
+        return problems;
+    }
+
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #problems()}.
+     */
+    @Deprecated
+    public List<String> objections() {
+        return problems();
     }
 
     /** Returns the reasons why a new cluster cannot be started from the data of {@code base}. */
     static List<String> findProblemsWithSurvivor(Survivor base) {
-        List<String> objections = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
         if (base.groups().isEmpty()) {
-            objections.add("the data directory has no groups: there is nothing to recover");
+            problems.add("the data directory has no groups: there is nothing to recover");
         }
         for (GroupState group : base.groups()) {
-            if (!group.damage().isEmpty()) {
-                objections.add(groupName(group) + " is corrupt on this member: " + group.damage()
+            if (!group.corruption().isEmpty()) {
+                problems.add(groupName(group) + " is corrupt on this member: " + group.corruption()
                         + "; use another surviving member, or restore this directory from a backup");
             } else if (!group.configuration().contains(base.memberId())) {
-                objections.add(groupName(group) + " does not contain member " + formatHex(base.memberId())
+                problems.add(groupName(group) + " does not contain member " + formatHex(base.memberId())
                         + " (it was removed, or never received the membership); use another surviving member");
             }
         }
-        return objections;
+        return problems;
     }
 
-    private void checkOtherSurvivors(List<String> objections) {
+    private void checkOtherSurvivors(List<String> problems) {
         for (Survivor other : others) {
             if (other.clusterId() != base.clusterId()) {
-                objections.add(
+                problems.add(
                         "member " + formatHex(other.memberId()) + " belongs to cluster " + formatHex(other.clusterId())
                                 + ", not to " + formatHex(base.clusterId()) + ": compare members of one cluster");
             } else if (other.memberId() == base.memberId()) {
-                objections.add("member " + formatHex(other.memberId()) + " is compared with itself");
+                problems.add("member " + formatHex(other.memberId()) + " is compared with itself");
             } else {
                 base.groups()
                         .forEach(group -> other.group(group.groupId()).ifPresent(otherGroup -> {
                             if (!group.last().isAtLeastAsUpToDateAs(otherGroup.last())
-                                    && !worseIn.contains(group.groupId())) {
-                                objections.add(
-                                        groupName(group) + " ends with entry " + group.last() + " on this member,"
-                                                + " but with entry "
-                                                + otherGroup.last() + " on member " + formatHex(other.memberId())
-                                                + ": recover from that member, or accept the data loss for this group");
+                                    && !groupsWithAcceptedLoss.contains(group.groupId())) {
+                                problems.add(groupName(group) + " ends with entry " + group.last() + " on this member,"
+                                        + " but with entry "
+                                        + otherGroup.last() + " on member " + formatHex(other.memberId())
+                                        + ": recover from that member, or accept the data loss for this group");
                             }
                         }));
             }
         }
     }
 
-    private void checkAllVotersAccountedFor(List<String> objections) {
+    private void checkAllVotersAccountedFor(List<String> problems) {
         SortedSet<Long> unaccounted = new TreeSet<>(otherVoters());
         unaccounted.removeAll(lost);
         unaccounted.removeAll(survivorIds());
         if (!unaccounted.isEmpty()) {
-            objections.add("members " + formatHex(unaccounted)
+            problems.add("members " + formatHex(unaccounted)
                     + " are not accounted for: compare with their data, or declare them lost");
         }
         SortedSet<Long> unknownIds = new TreeSet<>(lost);
         unknownIds.removeAll(otherVoters());
         if (!unknownIds.isEmpty()) {
-            objections.add("members " + formatHex(unknownIds)
+            problems.add("members " + formatHex(unknownIds)
                     + " are declared lost, but are not among the other voters of" + " any group");
         }
         SortedSet<Long> both = new TreeSet<>(lost);
         both.retainAll(survivorIds());
         if (!both.isEmpty()) {
-            objections.add("members " + formatHex(both) + " are declared lost, but are also listed as survivors");
+            problems.add("members " + formatHex(both) + " are declared lost, but are also listed as survivors");
         }
     }
 
@@ -128,8 +136,8 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
             }
             lines.add(name + ": entries that other members committed after entry " + group.commitIndex()
                     + " are lost unless this log contains them, even if they were acknowledged to clients");
-            if (group.standing() != Standing.WHOLE) {
-                lines.add(name + ": this member was in repair mode (" + group.standing() + ") and may be missing"
+            if (group.repairState() != RepairState.INTACT) {
+                lines.add(name + ": this member was in repair mode (" + group.repairState() + ") and may be missing"
                         + " entries that it once had");
             }
             for (Survivor other : others) {
@@ -169,8 +177,8 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
         SortedSet<Long> ids = new TreeSet<>();
         for (Survivor survivor : allSurvivors()) {
             if (survivor.group(groupId)
-                    .filter(group ->
-                            group.standing() == Standing.WHOLE && group.damage().isEmpty())
+                    .filter(group -> group.repairState() == RepairState.INTACT
+                            && group.corruption().isEmpty())
                     .isPresent()) {
                 ids.add(survivor.memberId());
             }
@@ -213,5 +221,14 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
 
     private static String formatHex(Collection<Long> ids) {
         return ids.stream().map(Long::toHexString).collect(Collectors.joining(","));
+    }
+
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #groupsWithAcceptedLoss()}.
+     */
+    @Deprecated
+    public Set<Long> worseIn() {
+        return groupsWithAcceptedLoss;
     }
 }

@@ -72,7 +72,7 @@ public final class SnapshotFiles {
 
     /**
      * Writes the files as one stream, in the format that members exchange. Use it to pass a checkpoint to
-     * {@link ClusterSeed#plant}, for example.
+     * {@link ClusterSeed#initialize}, for example.
      *
      * @param out the stream, which is not closed
      * @throws IOException if the directory does not exist, a name is invalid, or an I/O error occurs

@@ -2,6 +2,7 @@ package io.fairlead.raft;
 
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.EntryId;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.runtime.OfflineGroups;
 import io.fairlead.raft.spi.Disk;
@@ -35,8 +36,8 @@ public record Survivor(long clusterId, long memberId, List<GroupState> groups) {
      * @param term the latest term that the member has seen
      * @param commitIndex the last index that was known to be committed; later entries may also have been committed
      * @param configuration the member's newest configuration, committed or not
-     * @param standing whether the member may have lost acknowledged entries or votes
-     * @param damage a description of corrupt data, or an empty string if all data is readable
+     * @param standing the {@linkplain RepairState#toWire() wire form} of {@link #repairState()}
+     * @param corruption a description of corrupt data, or an empty string if all data is readable
      */
     public record GroupState(
             long groupId,
@@ -45,7 +46,38 @@ public record Survivor(long clusterId, long memberId, List<GroupState> groups) {
             long commitIndex,
             Configuration configuration,
             Standing standing,
-            String damage) {}
+            String corruption) {
+        /**
+         * @return the same as the new name
+         * @deprecated Use {@link #corruption()}.
+         */
+        @Deprecated
+        public String damage() {
+            return corruption;
+        }
+
+        /** {@return whether the member may have lost acknowledged entries or votes} */
+        public RepairState repairState() {
+            return standing.toRepairState();
+        }
+
+        /**
+         * @return the {@linkplain RepairState#toWire() wire form} of the repair state
+         * @deprecated Use {@link #repairState()}.
+         */
+        @Deprecated
+        @Override
+        public Standing standing() {
+            return standing;
+        }
+
+        @Override
+        public String toString() {
+            return "GroupState[groupId=" + groupId + ", last=" + last + ", term=" + term + ", commitIndex="
+                    + commitIndex + ", configuration=" + configuration + ", repairState=" + repairState()
+                    + ", corruption=" + corruption + "]";
+        }
+    }
 
     /**
      * Creates a survivor with an immutable copy of the list of groups.
@@ -65,21 +97,43 @@ public record Survivor(long clusterId, long memberId, List<GroupState> groups) {
      * @return the state of the directory
      * @throws IOException if it is not a data directory, or cannot be read
      */
-    public static Survivor in(Path dataDirectory) throws IOException {
-        return in(NioDisk.readOnly(dataDirectory));
+    public static Survivor read(Path dataDirectory) throws IOException {
+        return read(NioDisk.readOnly(dataDirectory));
     }
 
     /**
-     * Works like {@link #in(Path)}, on any {@link Disk}.
+     * @param dataDirectory as for the new name
+     * @return the same as the new name
+     * @throws IOException as for the new name
+     * @deprecated Use {@link #read(Path)}.
+     */
+    @Deprecated
+    public static Survivor in(Path dataDirectory) throws IOException {
+        return read(dataDirectory);
+    }
+
+    /**
+     * Works like {@link #read(Path)}, on any {@link Disk}.
      *
      * @param disk a disk whose root is the data directory
      * @return the state of the directory
      * @throws IOException if it is not a data directory, or cannot be read
      */
-    public static Survivor in(Disk disk) throws IOException {
+    public static Survivor read(Disk disk) throws IOException {
         MemberFile member = MemberFile.read(disk)
                 .orElseThrow(() -> new IOException("not a member's data directory: it has no file 'member'"));
         return new Survivor(member.clusterId(), member.memberId(), OfflineGroups.inspectGroups(disk, GroupState::new));
+    }
+
+    /**
+     * @param disk as for the new name
+     * @return the same as the new name
+     * @throws IOException as for the new name
+     * @deprecated Use {@link #read(Disk)}.
+     */
+    @Deprecated
+    public static Survivor in(Disk disk) throws IOException {
+        return read(disk);
     }
 
     /**
@@ -111,7 +165,7 @@ public record Survivor(long clusterId, long memberId, List<GroupState> groups) {
                     .append(' ')
                     .append(HexFormat.of().formatHex(group.configuration.encode()))
                     .append(' ')
-                    .append(group.damage.replace('\n', ' '));
+                    .append(group.corruption.replace('\n', ' '));
         }
         return text + "\n" + Integer.toHexString(crc(text.toString())) + "\n";
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class RaftConfigTest {
     @Test
     void default_settings_cause_no_warnings() {
-        assertThat(RaftConfig.defaults().advice()).isEmpty();
+        assertThat(RaftConfig.defaults().warnings()).isEmpty();
     }
 
     @Test
@@ -33,7 +33,7 @@ class RaftConfigTest {
         assertThat(RaftConfig.builder()
                         .requestTimeout(Duration.ofMillis(300))
                         .build()
-                        .advice())
+                        .warnings())
                 .singleElement()
                 .asString()
                 .startsWith("request-timeout is 300ms")
@@ -50,7 +50,7 @@ class RaftConfigTest {
                 .logCacheBytes(500)
                 .segmentBytes(4096)
                 .build();
-        assertThat(odd.advice())
+        assertThat(odd.warnings())
                 .satisfiesExactly(
                         line -> assertThat(line).startsWith("election-timeout is 30ms: a garbage collection pause"),
                         line -> assertThat(line).startsWith("max-inflight-bytes (1000) is less than max-append-bytes"),

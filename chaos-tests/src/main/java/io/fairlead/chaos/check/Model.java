@@ -46,6 +46,12 @@ public interface Model<S, I, O> {
      * {@link #step} may reject a step that is legal by itself but is not part of any valid order of {@code partition}.
      * The verdict must not change.
      */
+    default Model<S, I, O> specializeFor(List<Operation<I, O>> partition) {
+        return knowing(partition);
+    }
+
+    /** @deprecated Use {@link #specializeFor(List)}. */
+    @Deprecated
     default Model<S, I, O> knowing(List<Operation<I, O>> partition) {
         return this;
     }

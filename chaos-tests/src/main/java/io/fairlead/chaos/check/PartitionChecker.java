@@ -30,7 +30,7 @@ final class PartitionChecker<S, I, O> {
                 return known;
             }
             running = register == null
-                    ? new PartitionSearch<>(model.knowing(calls), calls, input -> input)
+                    ? new PartitionSearch<>(model.specializeFor(calls), calls, input -> input)
                     : new PartitionSearch<>(model, register.operations(), register::equivalenceKey);
             search = running;
         }

@@ -75,7 +75,7 @@ final class CoverageCommand implements Callable<Integer> {
             Optional<Scenario> scenario = seeds.scenarioForSeed(seed);
             if (scenario.isPresent()) {
                 SimulationResult result = seeds.store().runSimulation(scenario.get(), false);
-                result.failure().ifPresent(failure -> reportFailure(result.seed(), failure.what()));
+                result.failure().ifPresent(failure -> reportFailure(result.seed(), failure.summary()));
                 coverage.recordRunCoverage();
             }
         }

@@ -187,7 +187,7 @@ final class SimulateCommand implements Callable<Integer> {
         FailureReport found = result.failure().orElseThrow();
         synchronized (totals) {
             System.out.println("=".repeat(100));
-            System.out.println("seed " + scenario.seed() + " failed: " + found.what());
+            System.out.println("seed " + scenario.seed() + " failed: " + found.summary());
         }
         FailureReport shown = found;
         if (!noShrink && keep == null) {

@@ -34,8 +34,8 @@ public abstract class ForwardingMachine<M extends StateMachine<R>, R> implements
     }
 
     @Override
-    public boolean neverWaits() {
-        return delegate.neverWaits();
+    public boolean isNonBlocking() {
+        return delegate.isNonBlocking();
     }
 
     @Override

@@ -77,7 +77,7 @@ final class ObservedLog implements LogStore {
             found.loadRecovered(recovered);
             found.recordSnapshot(image.lastSnapshotEntryId());
             DurableImage expected = image.copy();
-            boolean matches = !known || recovered.damage() != null || found.isSameAs(expected);
+            boolean matches = !known || recovered.corruption() != null || found.isSameAs(expected);
             for (int i = 0; i < unsynced.size() && !matches; i++) {
                 expected.applySyncedWrite(unsynced.get(i));
                 matches = found.isSameAs(expected);

@@ -7,23 +7,23 @@ import java.util.function.Consumer;
 
 /** Wraps a state machine, and passes every command to an observer before it is applied. */
 final class ObservedMachine<R> extends ForwardingMachine<StateMachine<R>, R> {
-    private final boolean neverWaits;
+    private final boolean isNonBlocking;
     private final Consumer<Command> observer;
 
     /**
      * Wraps a state machine.
      *
-     * @param neverWaits whether to declare it non-blocking, so that commands are applied on the consensus loop
+     * @param isNonBlocking whether to declare it non-blocking, so that commands are applied on the consensus loop
      */
-    ObservedMachine(StateMachine<R> real, boolean neverWaits, Consumer<Command> observer) {
+    ObservedMachine(StateMachine<R> real, boolean isNonBlocking, Consumer<Command> observer) {
         super(real);
-        this.neverWaits = neverWaits;
+        this.isNonBlocking = isNonBlocking;
         this.observer = observer;
     }
 
     @Override
-    public boolean neverWaits() {
-        return neverWaits;
+    public boolean isNonBlocking() {
+        return isNonBlocking;
     }
 
     @Override

@@ -15,7 +15,7 @@ import io.fairlead.raft.Metric;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.RaftMessage;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.runtime.Group;
 import io.fairlead.raft.spi.StateMachine;
 import java.time.Duration;
@@ -265,7 +265,7 @@ public final class SimMember<R> implements MemberView {
     /** Checks that a running member finds no loss, which a repair would hide. Faults destroy data only between runs. */
     void checkStaysIntact() {
         RaftServer server = server();
-        if (server != null && server.repairState() == Standing.WHOLE) {
+        if (server != null && server.repairState() == RepairState.INTACT) {
             intactRun = processRun;
         } else if (server != null && intactRun == processRun && !mayFail) {
             throw new AssertionError("member " + id + " lacks entries that the leader counts as acknowledged");

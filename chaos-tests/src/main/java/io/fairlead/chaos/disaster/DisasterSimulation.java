@@ -177,7 +177,7 @@ public final class DisasterSimulation {
         TreeSet<Long> voters = new TreeSet<>();
         for (SimMember<Long> member : cluster.members().values()) {
             if (member.disk().fileSizesByPath().containsKey("member")) {
-                Survivor report = Survivor.in(mountDiskWithoutFaults(member));
+                Survivor report = Survivor.read(mountDiskWithoutFaults(member));
                 Optional<GroupState> group = report.group(SimCluster.GROUP);
                 if (group.isPresent() && group.get().configuration().isVoter(member.id())) {
                     all.add(member);

@@ -56,11 +56,9 @@ final class RecoveryOperator {
             RecoveryPlan plan = createPlan(base, survivors);
             cluster.trace()
                     .recordEvent(
-                            base.id(),
-                            "recovery tool output:",
-                            plan.objections().isEmpty() ? plan : plan.objections());
-            objections.addAll(plan.objections());
-            if (plan.objections().isEmpty()) {
+                            base.id(), "recovery tool output:", plan.problems().isEmpty() ? plan : plan.problems());
+            objections.addAll(plan.problems());
+            if (plan.problems().isEmpty()) {
                 return Optional.of(new RecoveryResult(base, plan, plan.base(), runRecoveryTool(base, plan)));
             }
         }
@@ -85,7 +83,7 @@ final class RecoveryOperator {
     }
 
     private static Survivor readSurvivorReport(SimMember<Long> member) throws IOException {
-        return Survivor.in(member.disk().mount((operation, path, bytes) -> {}));
+        return Survivor.read(member.disk().mount((operation, path, bytes) -> {}));
     }
 
     /** Runs the recovery tool, again after each injected crash, until it completes. Returns the new cluster ID. */

@@ -5,7 +5,7 @@ import io.fairlead.chaos.cluster.SimMember;
 import io.fairlead.chaos.sim.Randomness;
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.Configuration;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -64,7 +64,7 @@ final class DataLossInjector {
             return other != member
                     && !corruptMembers.contains(other.id())
                     && server != null
-                    && server.repairState().hasLost();
+                    && server.repairState().mayHaveLostEntries();
         });
     }
 
@@ -106,7 +106,7 @@ final class DataLossInjector {
     private boolean isIntact(long voter) {
         RaftServer server = cluster.member(voter).server();
         return server != null
-                && server.repairState() == Standing.WHOLE
+                && server.repairState() == RepairState.INTACT
                 && !server.configuration().isJoint()
                 && server.configuration().voters().size() >= 3
                 && !corruptMembers.contains(voter);

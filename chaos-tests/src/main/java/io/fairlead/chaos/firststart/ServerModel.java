@@ -9,7 +9,7 @@ import io.fairlead.chaos.firststart.ServerState.Listed;
 import io.fairlead.chaos.firststart.ServerState.Log;
 import io.fairlead.chaos.firststart.ServerState.Run;
 import io.fairlead.chaos.firststart.Violation.Rule;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.server.bootstrap.entry.Entry;
 import io.fairlead.server.bootstrap.entry.Entry.Action;
 import io.fairlead.server.bootstrap.entry.Entry.RollCallRole;
@@ -308,10 +308,10 @@ record ServerModel(ServerSetup setup) implements Model<ServerState> {
             }
         }
         long index = disk.log() == Log.DATA ? 2 + names.size() : disk.log() == Log.SEEDED ? 1 : 0;
-        Standing standing = switch (disk.log()) {
-            case MISSING, EMPTY, SEEDED -> Standing.UNPROVEN;
-            case CALLED, DATA -> Standing.WHOLE;
-            case LOST -> Standing.IN_DOUBT;
+        RepairState repairState = switch (disk.log()) {
+            case MISSING, EMPTY, SEEDED -> RepairState.UNVERIFIED;
+            case CALLED, DATA -> RepairState.INTACT;
+            case LOST -> RepairState.IN_DOUBT;
         };
         return new PeerReply(
                 "m" + peer,
@@ -320,7 +320,7 @@ record ServerModel(ServerSetup setup) implements Model<ServerState> {
                 hasLeader,
                 index,
                 true,
-                EntryRules.describe(entry, index, Math.min(index, 2), standing));
+                EntryRules.describe(entry, index, Math.min(index, 2), repairState));
     }
 
     // ---------------------------------------------------------------------------------- consensus

@@ -130,7 +130,7 @@ final class RevisionStoreModel
      * earlier one is trusted, so that the later one is reported as the violation.
      */
     @Override
-    public RevisionStoreModel knowing(List<Operation<Input, Response>> history) {
+    public RevisionStoreModel specializeFor(List<Operation<Input, Response>> history) {
         List<Operation<Input, Response>> byResponseTime = new ArrayList<>(history);
         byResponseTime.sort(Comparator.comparingLong(Operation::returnedAt));
         Map<Long, Change> changes = new HashMap<>();

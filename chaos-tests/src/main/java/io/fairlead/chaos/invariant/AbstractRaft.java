@@ -393,7 +393,7 @@ final class AbstractRaft extends Invariant
                 () -> "HandleAppendEntries: acknowledges " + reply.index() + ", but the leader sent only up to "
                         + follower.leaderMessages(reply.term()).matchIndex + ", committed " + known);
         leader.recordAcknowledgment(
-                reply.term(), reply.from(), reply.index(), reply.standing().counts());
+                reply.term(), reply.from(), reply.index(), reply.repairState().countsTowardQuorum());
     }
 
     /** Throws a violation unless the condition holds. The message is built lazily, because violations are rare. */

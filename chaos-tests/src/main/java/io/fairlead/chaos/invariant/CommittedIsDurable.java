@@ -6,7 +6,7 @@ import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.RaftMessage;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import java.util.Map;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +92,7 @@ final class CommittedIsDurable extends Invariant implements Invariant.StepObserv
 
     private static boolean hadEntryBeforeDataLoss(MemberView member, EntryId id) {
         RaftServer server = member.server();
-        return (server == null || server.repairState() != Standing.WHOLE)
+        return (server == null || server.repairState() != RepairState.INTACT)
                 && member.durableState().containedBeforeDataLoss(id);
     }
 }

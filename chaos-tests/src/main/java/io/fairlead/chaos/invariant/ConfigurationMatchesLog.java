@@ -2,7 +2,7 @@ package io.fairlead.chaos.invariant;
 
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.EntryId;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,7 +25,7 @@ public final class ConfigurationMatchesLog extends Invariant implements Invarian
     @Override
     public void afterStep(MemberView member) {
         RaftServer server = member.server();
-        if (server == null || server.repairState() != Standing.WHOLE) {
+        if (server == null || server.repairState() != RepairState.INTACT) {
             return;
         }
         EntryId inUse = server.configurationEntryId();

@@ -35,10 +35,10 @@ public final class LeaderLeaseSafety extends Invariant implements Invariant.Step
 
     @Override
     public void onSend(MemberView from, RaftMessage message) {
-        if (message instanceof HeartbeatReply reply && reply.standing().counts()) {
+        if (message instanceof HeartbeatReply reply && reply.repairState().countsTowardQuorum()) {
             recordAcknowledgment(reply, reply.term(), reply.sentAtNanos());
         } else if (message instanceof AppendEntriesReply reply
-                && reply.standing().counts()) {
+                && reply.repairState().countsTowardQuorum()) {
             recordAcknowledgment(reply, reply.term(), reply.sentAtNanos());
         }
     }

@@ -2,7 +2,7 @@ package io.fairlead.chaos.invariant;
 
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.HardState;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 
 /**
  * Checks that the durable term never decreases and the vote of a term never changes, even across crashes, and that the
@@ -27,7 +27,7 @@ final class MonotonicState extends Invariant implements Invariant.StartObserver,
     public void onStarted(MemberView member) {
         RaftServer server = member.server();
         PreviousState before = previousStates.getOrCreate(member.id());
-        if (server != null && server.repairState() != Standing.WHOLE) {
+        if (server != null && server.repairState() != RepairState.INTACT) {
             // A member in repair mode may have lost its term and vote.
             before.durable = member.durableState().hardState();
         }
@@ -72,7 +72,7 @@ final class MonotonicState extends Invariant implements Invariant.StartObserver,
         before.applied = server.appliedIndex();
         boolean ordered = server.firstIndex() - 1 <= server.appliedIndex()
                 && (server.appliedIndex() <= server.commitIndex()
-                        || server.repairState().hasLost())
+                        || server.repairState().mayHaveLostEntries())
                 && server.commitIndex() <= server.lastIndex()
                 && server.durableIndex() <= server.lastIndex();
         if (!ordered) {

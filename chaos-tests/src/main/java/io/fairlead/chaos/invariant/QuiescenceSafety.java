@@ -2,7 +2,7 @@ package io.fairlead.chaos.invariant;
 
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.EntryId;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import java.util.Map;
 
 /**
@@ -38,7 +38,7 @@ final class QuiescenceSafety extends Invariant implements Invariant.StepObserver
         for (MemberView member : members.values()) {
             RaftServer server = member.server();
             boolean counts = server != null
-                    && server.repairState() == Standing.WHOLE // A member in repair may have lost entries.
+                    && server.repairState() == RepairState.INTACT // A member in repair may have lost entries.
                     && leader.configuration().contains(member.id());
             if (counts && !member.durableState().containsEntry(last)) {
                 throw violation("member " + leader.leader() + " quiesces as leader, but member " + member.id()

@@ -99,8 +99,8 @@ public final class JoinSimulation {
                 .retainedEntries(random.logUniform(1, 20))
                 .retainedBytes(random.logUniform(10, 10_000))
                 .snapshotBytesPerSecond(random.logUniform(1 << 16, 128 << 20))
-                .idleGroupsGoQuiet(random.chance(0.3))
-                .loopWaitsForDisk(random.chance(0.3))
+                .quiesceIdleGroups(random.chance(0.3))
+                .inlineLogSync(random.chance(0.3))
                 .build();
     }
 }

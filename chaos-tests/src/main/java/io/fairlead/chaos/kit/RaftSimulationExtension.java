@@ -65,7 +65,7 @@ final class RaftSimulationExtension implements ParameterResolver, InvocationInte
         Shrinker.Shrunk shrunk =
                 Shrinker.shrink(scenario, result, smaller -> runScenario(simulated, smaller, false), maxShrinkNanos);
         FailureReport report = shrunk.result().failure().orElseThrow();
-        StringBuilder text = new StringBuilder("seed " + scenario.seed() + " fails: " + report.what());
+        StringBuilder text = new StringBuilder("seed " + scenario.seed() + " fails: " + report.summary());
         text.append("\nto reproduce: -Dfairlead.seed=").append(scenario.seed());
         text.append("\npage: ").append(writeReport(scenario.seed(), report.page()));
         text.append("\nof ").append(scenario.plan().faults().size()).append(" faults, these reproduce the failure:");

@@ -175,9 +175,19 @@ public final class Simulated<M extends StateMachine<R>, R> {
      * @param allowed receives a command and its result, and returns whether the result is valid
      * @return this
      */
-    public Simulated<M, R> answers(BiPredicate<ByteBuffer, R> allowed) {
+    public Simulated<M, R> checkResults(BiPredicate<ByteBuffer, R> allowed) {
         resultCheck = allowed;
         return this;
+    }
+
+    /**
+     * @param allowed as for the new name
+     * @return the same as the new name
+     * @deprecated Use {@link #checkResults(BiPredicate)}.
+     */
+    @Deprecated
+    public Simulated<M, R> answers(BiPredicate<ByteBuffer, R> allowed) {
+        return checkResults(allowed);
     }
 
     /** Throws unless a state machine and at least one command generator are defined. */

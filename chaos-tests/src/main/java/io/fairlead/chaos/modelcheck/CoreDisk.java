@@ -8,8 +8,8 @@ import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.message.HardState;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.SnapshotMeta;
-import io.fairlead.raft.message.Standing;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -125,7 +125,7 @@ public final class CoreDisk {
                 configurations,
                 List.copyOf(entries),
                 applied,
-                Standing.WHOLE,
+                RepairState.INTACT,
                 fresh);
     }
 

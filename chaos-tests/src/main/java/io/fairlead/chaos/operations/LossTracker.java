@@ -15,11 +15,11 @@ import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.message.Heartbeat;
 import io.fairlead.raft.message.HeartbeatReply;
 import io.fairlead.raft.message.RaftMessage;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.RequestVote;
 import io.fairlead.raft.message.RequestVoteReply;
 import io.fairlead.raft.message.RollCall;
 import io.fairlead.raft.message.RollCallReply;
-import io.fairlead.raft.message.Standing;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -256,7 +256,7 @@ final class LossTracker {
         if (record.stoppedForConflict) {
             cluster.fail("O6 a conflict is forgotten: n" + member.id + " starts again");
         }
-        if (record.mustResumeRepair && run.server().repairState() == Standing.WHOLE && mustBeInHistory(member)) {
+        if (record.mustResumeRepair && run.server().repairState() == RepairState.INTACT && mustBeInHistory(member)) {
             cluster.fail("O3 a loss is forgotten: after " + record.fault + ", " + member);
         }
         record.repairingSince = -1;
@@ -321,7 +321,7 @@ final class LossTracker {
         // A repair ends with a committed entry that is newer than all that the member has lost.
         record.mustResumeRepair = record.repairingSince >= 0
                 && cluster.scheduler.now() - record.repairingSince >= RECORDING_MILLIS * MILLIS
-                && run.server().repairState().hasLost()
+                && run.server().repairState().mayHaveLostEntries()
                 && run.server().commitIndex() <= record.appliedBeforeFault;
         if (!record.stray) {
             EntryId last = run.server().entryId(run.server().lastIndex());
@@ -338,7 +338,7 @@ final class LossTracker {
         }
         MemberRecord record = recordOf(member);
         RaftServer server = run.server();
-        if (server.repairState() != Standing.WHOLE) {
+        if (server.repairState() != RepairState.INTACT) {
             if (record.repairingSince < 0) {
                 record.repairingSince = cluster.scheduler.now();
             }
@@ -425,10 +425,10 @@ final class LossTracker {
     private static boolean confirmsLeaderBefore(long term, RaftMessage message) {
         return (message instanceof AppendEntriesReply appended
                         && appended.term() < term
-                        && appended.standing().counts())
+                        && appended.repairState().countsTowardQuorum())
                 || (message instanceof HeartbeatReply heard
                         && heard.term() < term
-                        && heard.standing().counts());
+                        && heard.repairState().countsTowardQuorum());
     }
 
     /** Recognizes a won election in which the member would not have taken part with the data that it has lost. */
@@ -464,7 +464,7 @@ final class LossTracker {
 
     private void checkLogIsKept(OperatedMember member, MemberRecord record) {
         try {
-            long last = Survivor.in(member.mountOffline())
+            long last = Survivor.read(member.mountOffline())
                     .group(OperatedCluster.GROUP)
                     .map(group -> group.last().index())
                     .orElse(0L);

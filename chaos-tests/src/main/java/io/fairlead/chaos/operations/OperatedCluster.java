@@ -63,8 +63,8 @@ final class OperatedCluster {
                 .segmentBytes(4096)
                 .snapshotEveryEntries(random.logUniform(5, 200))
                 .retainedEntries(random.chance(0.6) ? 0 : random.logUniform(1, 100))
-                .idleGroupsGoQuiet(random.chance(0.3))
-                .loopWaitsForDisk(random.chance(0.3))
+                .quiesceIdleGroups(random.chance(0.3))
+                .inlineLogSync(random.chance(0.3))
                 .allowsJoining(true)
                 .build();
         this.losses = new LossTracker(this);

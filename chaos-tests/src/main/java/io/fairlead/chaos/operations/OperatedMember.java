@@ -18,7 +18,7 @@ import io.fairlead.raft.RaftNode;
 import io.fairlead.raft.RaftStatus;
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.Configuration;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.runtime.Group;
 import io.fairlead.raft.spi.Disk;
 import java.util.concurrent.CompletionStage;
@@ -83,7 +83,7 @@ final class OperatedMember {
         }
         RaftServer server = run.server();
         Configuration configuration = server.configuration();
-        return server.repairState() == Standing.WHOLE
+        return server.repairState() == RepairState.INTACT
                 && configuration.voters().size() == cluster.members.size()
                 && !configuration.isJoint()
                 && server.configurationEntryId().index() <= server.commitIndex();

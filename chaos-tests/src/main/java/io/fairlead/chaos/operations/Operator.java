@@ -78,7 +78,7 @@ final class Operator {
     }
 
     private void plant(OperatedMember member) throws IOException {
-        Objects.requireNonNull(seed).plant(member.mountOffline(), member.id, random.next(), backup);
+        Objects.requireNonNull(seed).initialize(member.mountOffline(), member.id, random.next(), backup);
         member.disk.crash(); // A planted directory must be durable.
     }
 

@@ -146,12 +146,12 @@ final class HttpCalls {
         }
 
         @Override
-        public boolean hasGivenUp() {
+        public boolean isCancelled() {
             return hasEnded;
         }
 
         @Override
-        public void whenGivenUp(Runnable action) {
+        public void whenCancelled(Runnable action) {
             if (hasEnded) {
                 action.run();
             } else {

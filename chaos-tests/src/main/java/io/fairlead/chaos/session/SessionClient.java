@@ -123,7 +123,7 @@ final class SessionClient {
      * Saves the first unanswered sequence number, which is needed to resume the session, and discards earlier commands.
      */
     private void saveFirstUnansweredSequence(Connection current) {
-        firstUnanswered = current.session().firstUnanswered();
+        firstUnanswered = current.session().firstPendingSequence();
         commands.headMap(firstUnanswered).clear();
     }
 
@@ -151,7 +151,7 @@ final class SessionClient {
         } else if ((choice -= MOVE_PROBABILITY) < 0) {
             detachSession(current);
             resumeSession();
-        } else if (commands.size() < clients.config().maxUnanswered()) {
+        } else if (commands.size() < clients.config().maxInflightCommands()) {
             proposeNewCommand(current);
         }
         scheduleNextRequest();

@@ -65,8 +65,8 @@ public final class SessionClients implements Workload<Answer<Long>> {
         this.config = SessionConfig.builder(ResultCodec.LONG)
                 .timeout(Duration.ofNanos(random.logUniform(300_000_000, 6_000_000_000L)))
                 .maxSessions((int) random.logUniform(1, 3L * load.clients()))
-                .maxUnanswered((int) random.logUniform(1, 16))
-                .patience(Duration.ofNanos(random.logUniform(1_000_000_000, 20_000_000_000L)))
+                .maxInflightCommands((int) random.logUniform(1, 16))
+                .commandTimeout(Duration.ofNanos(random.logUniform(1_000_000_000, 20_000_000_000L)))
                 .build();
         this.sessionChurnFactor = random.pick(List.of(0.01, 0.2, 1.0));
         checker.attachTo(cluster);
@@ -194,7 +194,7 @@ public final class SessionClients implements Workload<Answer<Long>> {
     @Override
     public long ownPatience() {
         return SessionClient.LONGEST_SLEEP_TIMEOUTS * config.timeout().toNanos()
-                + config.patience().toNanos();
+                + config.commandTimeout().toNanos();
     }
 
     @Override

@@ -261,7 +261,7 @@ public final class SimNetwork {
                 copies.add(Entry.decode(bytes.array(), 0, bytes.capacity()));
             }
             return new ForwardProposals(
-                    forward.from(), forward.to(), forward.leaderTerm(), forward.life(), forward.number(), copies);
+                    forward.from(), forward.to(), forward.leaderTerm(), forward.runId(), forward.number(), copies);
         }
         if (message instanceof SnapshotChunk chunk) {
             ByteBuffer copy = ByteBuffer.allocate(chunk.data().remaining());

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In some runs, sends requests that bypass the log: status queries, local reads, and {@code askLeader} requests. The
+ * In some runs, sends requests that bypass the log: status queries, local reads, and {@code queryLeader} requests. The
  * leader's handler responds, rejects, fails or never completes.
  *
  * <p><b>Threads:</b> one.
@@ -65,7 +65,7 @@ final class QueryClient {
                     member,
                     group.followers(),
                     followers -> followers.stream()
-                            .noneMatch(element -> element.member() == member.id() || element.silentNanos() < 0));
+                            .noneMatch(element -> element.member() == member.id() || element.sinceContactNanos() < 0));
         } else if (random.chance(0.3) && member.machine() instanceof MapMachine map) {
             long applied = map.appliedIndex();
             checkResultWhenComplete(member, group.readBarrier(Consistency.LOCAL), index -> index >= applied);
@@ -76,16 +76,16 @@ final class QueryClient {
                     .putLong(0, number);
             checkResultWhenComplete(
                     member,
-                    group.askLeader(request),
+                    group.queryLeader(request),
                     response -> shouldLeaderRequestSucceed(number) && response.getLong(0) == ~number);
         }
     }
 
-    /** Registers the {@code askLeader} handler again, because a member loses it in a restart. */
+    /** Registers the {@code queryLeader} handler again, because a member loses it in a restart. */
     private void registerLeaderHandler(SimMember<?> member) {
         RaftGroup<?> group = member.group();
         if (group != null) {
-            group.answerAsLeader(QueryClient::handleLeaderRequest);
+            group.setLeaderQueryHandler(QueryClient::handleLeaderRequest);
         }
     }
 

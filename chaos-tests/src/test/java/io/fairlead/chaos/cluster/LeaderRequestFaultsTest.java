@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests {@code askLeader} on three simulated members while messages are dropped, delayed and duplicated, and leaders
+ * Tests {@code queryLeader} on three simulated members while messages are dropped, delayed and duplicated, and leaders
  * are isolated. {@code -Dseed=N} repeats one run.
  */
 class LeaderRequestFaultsTest {
@@ -59,7 +59,8 @@ class LeaderRequestFaultsTest {
         });
         cluster.startAll();
         for (long id = 1; id <= 3; id++) {
-            raftGroupOf(cluster, id).answerAsLeader(request -> CompletableFuture.completedFuture(responseTo(request)));
+            raftGroupOf(cluster, id)
+                    .setLeaderQueryHandler(request -> CompletableFuture.completedFuture(responseTo(request)));
         }
 
         for (int number = 0; number < REQUESTS; number++) {
@@ -71,7 +72,7 @@ class LeaderRequestFaultsTest {
             }
             ByteBuffer request = ByteBuffer.allocate(Integer.BYTES).putInt(0, number);
             responses.add(raftGroupOf(cluster, random.between(1L, 3L))
-                    .askLeader(request)
+                    .queryLeader(request)
                     .toCompletableFuture());
             advanceTime(cluster, MILLIS);
         }

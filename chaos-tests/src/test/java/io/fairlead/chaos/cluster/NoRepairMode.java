@@ -16,7 +16,7 @@ final class NoRepairMode extends Invariant implements Invariant.StartObserver {
     @Override
     public void onStarted(MemberView member) {
         RaftServer server = member.server();
-        if (server != null && server.repairState().hasLost()) {
+        if (server != null && server.repairState().mayHaveLostEntries()) {
             throw violation("member " + member.id() + " starts as " + server.repairState());
         }
     }

@@ -26,7 +26,7 @@ class QuiescentGroupsTest {
             RaftConfig.builder()
                     .electionTimeout(Duration.ofNanos(ELECTION_TIMEOUT))
                     .heartbeatInterval(Duration.ofNanos(HEARTBEAT_INTERVAL))
-                    .idleGroupsGoQuiet(true)
+                    .quiesceIdleGroups(true)
                     .build(),
             3,
             0,

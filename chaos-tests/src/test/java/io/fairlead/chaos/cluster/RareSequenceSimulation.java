@@ -72,7 +72,7 @@ public final class RareSequenceSimulation {
                 .segmentBytes(4096)
                 .retainedEntries(0)
                 .retainedBytes(0)
-                .loopWaitsForDisk(random.chance(0.3))
+                .inlineLogSync(random.chance(0.3))
                 .stopsWhenRemoved(false)
                 .build();
         cluster = new SimCluster<>(seed, config, 3, 3, 0.0001, this::openMachine);

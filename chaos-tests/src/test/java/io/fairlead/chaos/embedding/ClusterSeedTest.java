@@ -31,7 +31,7 @@ class ClusterSeedTest {
                 LongStream.of(initialMembers).mapToObj(nodes::member).toList(),
                 1);
         for (long id : initialMembers) {
-            seed.plant(nodes.directoryOf(id), id, 100 + id, STATE);
+            seed.initialize(nodes.directoryOf(id), id, 100 + id, STATE);
         }
     }
 

@@ -8,7 +8,7 @@ import io.fairlead.raft.InvalidConfigException;
 import io.fairlead.raft.Membership;
 import io.fairlead.raft.RecoveryPlan;
 import io.fairlead.raft.Survivor;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -75,7 +75,7 @@ class DisasterRecoveryTest {
             for (int group = 0; group < CounterNodes.GROUPS; group++) {
                 assertThat(nodes.addToCounter(3, group, 1)).isEqualTo(WRITES + 1);
                 assertThat(nodes.raftGroupOf(3, group).configuration().voters()).containsExactly(3L);
-                assertThat(nodes.raftGroupOf(3, group).status().standing()).isEqualTo(Standing.WHOLE);
+                assertThat(nodes.raftGroupOf(3, group).status().repairState()).isEqualTo(RepairState.INTACT);
             }
 
             nodes.startMember(OLD_CLUSTER, 1, nodes.membershipOfVoters(1, 2, 3));
@@ -124,7 +124,7 @@ class DisasterRecoveryTest {
             }
             Awaitility.await("both members are repaired")
                     .until(() -> Stream.of(1L, 2L)
-                            .allMatch(id -> nodes.raftGroupOf(id, 0).status().standing() == Standing.WHOLE));
+                            .allMatch(id -> nodes.raftGroupOf(id, 0).status().repairState() == RepairState.INTACT));
             nodes.stopMember(3);
             assertThat(nodes.addToCounter(2, 0, 1)).isEqualTo(WRITES + 2);
         }
@@ -174,8 +174,8 @@ class DisasterRecoveryTest {
             nodes.addToCounter(1, 0, 1);
             nodes.stopMember(1);
             nodes.stopMember(2);
-            Survivor better = Survivor.parse(Survivor.in(nodes.directoryOf(2)).format());
-            Survivor worse = Survivor.in(nodes.directoryOf(3));
+            Survivor better = Survivor.parse(Survivor.read(nodes.directoryOf(2)).format());
+            Survivor worse = Survivor.read(nodes.directoryOf(3));
             try (DisasterRecovery recovery = DisasterRecovery.open(nodes.directoryOf(3))) {
                 RecoveryPlan plan = new RecoveryPlan(recovery.survivor(), List.of(better), Set.of(1L), Set.of());
                 assertThatThrownBy(() -> recovery.forceNewCluster(plan, () -> 99))
@@ -185,7 +185,7 @@ class DisasterRecoveryTest {
                         .isInstanceOf(IOException.class)
                         .hasMessageContaining("another process");
             }
-            assertThat(Survivor.in(nodes.directoryOf(3))).isEqualTo(worse);
+            assertThat(Survivor.read(nodes.directoryOf(3))).isEqualTo(worse);
             nodes.startMember(OLD_CLUSTER, 3, nodes.membershipOfVoters(1, 2, 3));
         }
     }

@@ -158,10 +158,10 @@ class EmbeddedCounterTest {
     void ask_leader_returns_the_response_of_the_leader_on_every_member() throws Exception {
         addToCounter(0, 1);
         for (RaftGroup<Long> group : groups) {
-            group.answerAsLeader(request -> group.readBarrier(Consistency.LINEARIZABLE)
+            group.setLeaderQueryHandler(request -> group.readBarrier(Consistency.LINEARIZABLE)
                     .thenApply(index -> ByteBuffer.allocate(Long.BYTES).putLong(0, request.getLong() + 1)));
         }
-        ByteBuffer largest = ByteBuffer.allocate(RaftGroup.MAX_QUESTION_BYTES);
+        ByteBuffer largest = ByteBuffer.allocate(RaftGroup.MAX_QUERY_BYTES);
         for (int i = 0; i < 300; i++) {
             ByteBuffer response = askLeaderWithRetries(groups.get(i % MEMBERS), largest.putLong(0, i));
             assertThat(response.getLong()).isEqualTo(i + 1);
@@ -173,7 +173,7 @@ class EmbeddedCounterTest {
         for (int attempt = 1; ; attempt++) {
             group.readBarrier(Consistency.LINEARIZABLE).toCompletableFuture().get(60, TimeUnit.SECONDS);
             try {
-                return group.askLeader(request).toCompletableFuture().get(60, TimeUnit.SECONDS);
+                return group.queryLeader(request).toCompletableFuture().get(60, TimeUnit.SECONDS);
             } catch (ExecutionException e) {
                 if (attempt == MAX_ATTEMPTS || !(e.getCause() instanceof RaftException)) {
                     throw e;

@@ -115,7 +115,7 @@ class KvGroupTest {
                     .build();
             seed.apply(new Command(1, 1, KvCommand.encode(KvCommand.Kind.PUT, KvCommand.Origin.NONE, put), false));
             try (StateMachine.Snapshot state = seed.snapshot()) {
-                new ClusterSeed(1, 1, ALONE.voters(), 0).plant(home(1), 1, 1, state);
+                new ClusterSeed(1, 1, ALONE.voters(), 0).initialize(home(1), 1, 1, state);
             }
         }
         RaftGroup<KvResult> leader = start(1);

@@ -10,7 +10,7 @@ import io.fairlead.raft.RecoveryPlan;
 import io.fairlead.raft.Survivor;
 import io.fairlead.raft.Survivor.GroupState;
 import io.fairlead.raft.message.EntryId;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.spi.Disk;
 import io.fairlead.raft.spi.DiskFile;
 import java.io.IOException;
@@ -65,7 +65,7 @@ class RecoveryCrashTest {
                 image.put(root.relativize(file).toString(), Files.readAllBytes(file));
             }
         }
-        before = Survivor.in(root);
+        before = Survivor.read(root);
         assertThat(before.groups()).hasSize(CounterNodes.GROUPS);
     }
 
@@ -154,8 +154,8 @@ class RecoveryCrashTest {
             DisasterRecovery.open(mountWithFaultAtOperation(Long.MAX_VALUE, true))
                     .close();
             disk.crash();
-            boolean isOld =
-                    Survivor.in(mountWithFaultAtOperation(Long.MAX_VALUE, true)).equals(before);
+            boolean isOld = Survivor.read(mountWithFaultAtOperation(Long.MAX_VALUE, true))
+                    .equals(before);
             if (!isOld) {
                 assertRecovered();
             }
@@ -182,10 +182,10 @@ class RecoveryCrashTest {
             disk.simulateProcessExit();
             DisasterRecovery.open(mountWithFaultAtOperation(Long.MAX_VALUE, false))
                     .close();
-            boolean isOld = Survivor.in(mountWithFaultAtOperation(Long.MAX_VALUE, false))
+            boolean isOld = Survivor.read(mountWithFaultAtOperation(Long.MAX_VALUE, false))
                     .equals(before);
             disk.crash();
-            assertThat(Survivor.in(mountWithFaultAtOperation(Long.MAX_VALUE, false))
+            assertThat(Survivor.read(mountWithFaultAtOperation(Long.MAX_VALUE, false))
                             .equals(before))
                     .as("a power loss preserves the state seen after a process restart")
                     .isEqualTo(isOld);
@@ -199,7 +199,7 @@ class RecoveryCrashTest {
      * Asserts that every group has its old log plus one configuration entry, which makes the survivor the only voter.
      */
     private void assertRecovered() throws IOException {
-        Survivor now = Survivor.in(mountWithFaultAtOperation(Long.MAX_VALUE, true));
+        Survivor now = Survivor.read(mountWithFaultAtOperation(Long.MAX_VALUE, true));
         assertThat(now.clusterId()).isEqualTo(NEW_CLUSTER);
         for (GroupState oldState : before.groups()) {
             GroupState newState = now.group(oldState.groupId()).orElseThrow();
@@ -209,8 +209,8 @@ class RecoveryCrashTest {
             assertThat(newState.configuration().members()).hasSize(1);
             assertThat(newState.configuration().member(3).orElseThrow().address())
                     .isEqualTo(oldState.configuration().member(3).orElseThrow().address());
-            assertThat(newState.standing()).isEqualTo(Standing.WHOLE);
-            assertThat(newState.damage()).isEmpty();
+            assertThat(newState.repairState()).isEqualTo(RepairState.INTACT);
+            assertThat(newState.corruption()).isEmpty();
         }
     }
 }

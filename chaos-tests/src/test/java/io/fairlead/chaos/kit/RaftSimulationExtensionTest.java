@@ -165,7 +165,7 @@ class RaftSimulationExtensionTest {
     @Test
     void invalid_command_result_is_reported() {
         Simulated<Bank, Boolean> simulated = defineSimulation(AlwaysSucceedingBank::new)
-                .answers((command, done) -> !done || command.getLong(16) <= 50);
+                .checkResults((command, done) -> !done || command.getLong(16) <= 50);
         assertThatThrownBy(() -> simulateFiveSeeds(simulated)).hasMessageContaining("K4 results are valid");
     }
 

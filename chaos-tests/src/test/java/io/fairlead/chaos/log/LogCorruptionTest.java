@@ -120,7 +120,7 @@ class LogCorruptionTest {
             Map<String, byte[]> left = new TreeMap<>(files);
             left.remove(name);
             try (SegmentedLog log = SegmentedLog.open(DiskImages.createDisk(DIRECTORY, left), DIRECTORY, SETTINGS)) {
-                assertThat(log.recovered().damage()).as(name).isNotNull();
+                assertThat(log.recovered().corruption()).as(name).isNotNull();
             }
         }
     }
@@ -132,9 +132,9 @@ class LogCorruptionTest {
         List<String> names = List.copyOf(files.keySet());
         changed.put(names.get(1), requireNonNull(files.get(names.get(0))));
         try (SegmentedLog log = SegmentedLog.open(DiskImages.createDisk(DIRECTORY, changed), DIRECTORY, SETTINGS)) {
-            Damage corruption = requireNonNull(log.recovered().damage());
+            Damage corruption = requireNonNull(log.recovered().corruption());
             assertThat(corruption.file()).isEqualTo(names.get(1));
-            assertThat(corruption.what()).contains("header");
+            assertThat(corruption.description()).contains("header");
         }
     }
 
@@ -168,7 +168,7 @@ class LogCorruptionTest {
             }
             try (SegmentedLog found =
                     SegmentedLog.open(DiskImages.createDisk(DIRECTORY, Map.of(name, torn)), DIRECTORY, settings)) {
-                assertThat(found.recovered().damage()).isNull();
+                assertThat(found.recovered().corruption()).isNull();
                 assertThat(found.recovered().last().index()).isIn(1L, 3L);
                 assertThat(found.recovered().hardState()).isEqualTo(new HardState(1, 1, 0));
             }
@@ -183,7 +183,7 @@ class LogCorruptionTest {
         Disk disk = DiskImages.createDisk(DIRECTORY, image);
         try (SegmentedLog log = SegmentedLog.open(disk, DIRECTORY, SETTINGS)) {
             Recovered found = log.recovered();
-            Damage corruption = found.damage();
+            Damage corruption = found.corruption();
             Content newest = history.get(history.size() - 1);
             if (corruption == null) {
                 Content content = closed || hasSameContent(newest, log) ? newest : history.get(history.size() - 2);

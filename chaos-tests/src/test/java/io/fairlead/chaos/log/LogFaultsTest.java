@@ -89,7 +89,7 @@ class LogFaultsTest {
             assertThatIOException().isThrownBy(log::sync).withMessageContaining("failed before");
             faults.disk.simulateProcessExit();
             try (SegmentedLog again = SegmentedLog.open(faults.mountWithoutFaults(), "log", LARGE)) {
-                assertThat(again.recovered().damage()).isNull();
+                assertThat(again.recovered().corruption()).isNull();
                 assertThat(again.recovered().last().index()).isEqualTo(3);
                 again.append(newEntryBatch(4, 1, 10));
             }
@@ -158,12 +158,12 @@ class LogFaultsTest {
         }
         try (SegmentedLog log = SegmentedLog.open(faults.mountWithoutFaults(), "log", settings)) {
             Recovered recovered = log.recovered();
-            if (recovered.damage() == null) {
+            if (recovered.corruption() == null) {
                 assertThat(recovered.last().index()).as("write %d", number).isEqualTo(40);
                 assertThat(LogModel.readAllEntriesFrom(log, 1)).hasSize(40);
                 return false;
             }
-            assertThat(recovered.damage().firstIndex())
+            assertThat(recovered.corruption().firstIndex())
                     .isEqualTo(recovered.last().index() + 1);
             return true;
         }

@@ -64,7 +64,7 @@ class LogKillTest {
 
     private void assertLogHasAcknowledgedEntries(long acknowledged) throws IOException {
         try (SegmentedLog log = SegmentedLog.open(new NioDisk(directory), "log", LogWriterProcess.SETTINGS)) {
-            assertThat(log.recovered().damage()).isNull();
+            assertThat(log.recovered().corruption()).isNull();
             assertThat(log.recovered().last().index()).isGreaterThanOrEqualTo(acknowledged);
             long first = log.firstIndex();
             List<Entry> all = LogModel.readAllEntriesFrom(log, first);

@@ -87,7 +87,7 @@ final class LogModel {
     /** Checks a recovered log against the model, and then treats the recovered content as durable. */
     void verifyAndAdoptRecoveredLog(LogStore log) throws IOException {
         Recovered found = log.recovered();
-        assertThat(found.damage()).isNull();
+        assertThat(found.corruption()).isNull();
         List<Content> matches = new ArrayList<>();
         for (Content content : possible) {
             if (content.lastEntryId().equals(found.last())

@@ -16,7 +16,7 @@ public final class JoinRunner implements LongFunction<String> {
         return JoinSimulation.run(
                         JoinSimulation.generateScenario(seed, Scenario.Limits.NONE), false, new StepCoverage())
                 .failure()
-                .map(FailureReport::what)
+                .map(FailureReport::summary)
                 .orElse("");
     }
 }

@@ -14,7 +14,7 @@ public final class OperatorRunner implements LongFunction<String> {
     public String apply(long seed) {
         return OperatorSimulation.run(OperatorPlan.of(seed))
                 .failure()
-                .map(FailureReport::what)
+                .map(FailureReport::summary)
                 .orElse("");
     }
 }

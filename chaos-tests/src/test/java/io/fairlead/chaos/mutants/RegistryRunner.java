@@ -14,7 +14,7 @@ public final class RegistryRunner implements LongFunction<String> {
     public String apply(long seed) {
         return RegistrySimulation.run(RegistrySimulation.generateScenario(seed, Scenario.Limits.NONE), false)
                 .failure()
-                .map(FailureReport::what)
+                .map(FailureReport::summary)
                 .orElse("");
     }
 }

@@ -14,7 +14,7 @@ public final class SeedRunner implements LongFunction<String> {
 
     @Override
     public String apply(long seed) {
-        return Simulation.run(seed).failure().map(FailureReport::what).orElse("");
+        return Simulation.run(seed).failure().map(FailureReport::summary).orElse("");
     }
 
     /** Instantiates a runner class in the given class loader, so that it uses the mutated library. */

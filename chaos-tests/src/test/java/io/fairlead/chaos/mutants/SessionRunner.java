@@ -17,7 +17,7 @@ public final class SessionRunner implements LongFunction<String> {
     public String apply(long seed) {
         return SessionSimulation.run(Scenario.of(seed), false)
                 .failure()
-                .map(FailureReport::what)
+                .map(FailureReport::summary)
                 .orElse("");
     }
 }

@@ -42,7 +42,7 @@ public final class LibraryMember implements AutoCloseable {
                 .transport(new NettyTransport(network))
                 .config(config.electionTimeout(Duration.ofSeconds(3))
                         .requestTimeout(timeout)
-                        .shutdownPatience(Duration.ZERO)
+                        .shutdownTransferTimeout(Duration.ZERO)
                         .build())
                 .build();
         group = node.openGroup(bootstraps ? Membership.at(address) : Membership.of(), new Counter());

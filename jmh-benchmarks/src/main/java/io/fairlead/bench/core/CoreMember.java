@@ -12,8 +12,8 @@ import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.message.Refusal;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.SnapshotMeta;
-import io.fairlead.raft.message.Standing;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.SortedSet;
@@ -53,7 +53,7 @@ final class CoreMember implements Outbox {
                         List.of(new ConfigurationAt(EntryId.ZERO, configuration)),
                         List.of(),
                         0,
-                        Standing.WHOLE,
+                        RepairState.INTACT,
                         true),
                 id,
                 0,

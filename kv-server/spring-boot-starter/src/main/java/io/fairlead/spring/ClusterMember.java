@@ -94,8 +94,14 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Returns the current values of the member's metrics. */
+    public List<Figure> metrics() {
+        return server.metrics();
+    }
+
+    /** @deprecated Use {@link #metrics()}. */
+    @Deprecated
     public List<Figure> figures() {
-        return server.figures();
+        return metrics();
     }
 
     @Override

@@ -87,7 +87,7 @@ public class FairleadAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(name = "fairleadMeters")
         MeterBinder fairleadMeters(ClusterMember member) {
-            return new MemberMeters(member::figures);
+            return new MemberMeters(member::metrics);
         }
     }
 }

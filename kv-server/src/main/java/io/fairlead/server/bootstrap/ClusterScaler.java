@@ -125,13 +125,13 @@ final class ClusterScaler {
 
     private CompletionStage<String> change(int size, List<FollowerStatus> followers) {
         List<Member> members = consensus.members().list();
-        long timeoutNanos = consensus.raft().leaderPatience().toNanos();
+        long timeoutNanos = consensus.raft().leaderWaitTimeout().toNanos();
         for (Member member : members) {
             boolean isSurplus = listed.stream().skip(size).anyMatch(entry -> isSame(entry, member));
             if (isSurplus
                     && followers.stream()
-                            .anyMatch(follower ->
-                                    follower.member() == member.getID() && follower.silentNanos() > timeoutNanos)) {
+                            .anyMatch(follower -> follower.member() == member.getID()
+                                    && follower.sinceContactNanos() > timeoutNanos)) {
                 return apply(new MemberChange(MemberChange.Kind.REMOVE, member.getID(), List.of()));
             }
         }

@@ -4,7 +4,7 @@ import io.fairlead.raft.Membership;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftStatus;
 import io.fairlead.raft.message.Member;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.spi.Transport;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.raft.spi.Workers;
@@ -188,7 +188,7 @@ final class ClusterSearch {
 
     /** The response to an {@link io.fairlead.server.members.InitialStoreQuery}. */
     String describe(RaftStatus status) {
-        return EntryRules.describe(entry, status.lastIndex(), status.term(), status.standing());
+        return EntryRules.describe(entry, status.lastIndex(), status.term(), status.repairState());
     }
 
     /**
@@ -220,7 +220,7 @@ final class ClusterSearch {
     private boolean hasEntered(RaftGroup<?> group) {
         if (group.isStopped()
                 || group.status().lastIndex() > 0
-                || group.status().standing() != Standing.UNPROVEN) {
+                || group.status().repairState() != RepairState.UNVERIFIED) {
             acceptsData = true;
             return true;
         }

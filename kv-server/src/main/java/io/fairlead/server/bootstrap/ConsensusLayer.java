@@ -97,7 +97,7 @@ public record ConsensusLayer(
                 () -> membersFuture
                         .thenApply(known -> withStoredNames(known.list(), cluster))
                         .getNow(List.of()),
-                Version.PAGE);
+                Version.JSON);
         LatencyTracker latencies =
                 new LatencyTracker(new RaftMetrics(registry, DataDirectory.KV_GROUP), DataDirectory.KV_GROUP);
         NettyTransport transport = transport(config, tls.peers(), peerHandler);
@@ -258,7 +258,7 @@ public record ConsensusLayer(
         return RaftConfig.builder()
                 .heartbeatInterval(config.heartbeatInterval())
                 .electionTimeout(config.electionTimeout())
-                .leaderPatience(leaderWait)
+                .leaderWaitTimeout(leaderWait)
                 .requestTimeout(Collections.max(List.of(defaults.requestTimeout(), leaderWait)))
                 .maxEntryBytes(MAX_ENTRY_BYTES)
                 .maxPendingBytes(Math.min(defaults.maxPendingBytes(), memory / 4))
@@ -283,7 +283,7 @@ public record ConsensusLayer(
                         config.self().id(),
                         config.listenPeers().stream().map(Object::toString).collect(Collectors.joining(",")))
                 .advertisedAddress(config.self().address())
-                .guests(pages);
+                .nonPeerHandler(pages);
         tls.ifPresent(port -> transportConfig.tls(port.forPeers()));
         return new NettyTransport(transportConfig.build());
     }

@@ -255,7 +255,7 @@ public final class DataDirectory {
 
     /** The newest membership in the log; empty if there is none. */
     static Configuration storedMembers(Path path) throws IOException {
-        return Survivor.in(path).groups().stream()
+        return Survivor.read(path).groups().stream()
                 .filter(group -> group.last().index() > 0)
                 .map(Survivor.GroupState::configuration)
                 .findFirst()

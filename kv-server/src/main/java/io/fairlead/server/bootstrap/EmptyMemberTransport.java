@@ -4,8 +4,8 @@ import io.fairlead.raft.message.AppendEntriesReply;
 import io.fairlead.raft.message.FetchSnapshotChunk;
 import io.fairlead.raft.message.HeartbeatReply;
 import io.fairlead.raft.message.RaftMessage;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.RollCallReply;
-import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.runtime.ForwardingTransport;
 import io.fairlead.raft.spi.Transport;
 import java.util.concurrent.CompletableFuture;
@@ -45,9 +45,9 @@ final class EmptyMemberTransport extends ForwardingTransport {
 
     private static boolean requestsData(RaftMessage message) {
         return message instanceof FetchSnapshotChunk
-                || (message instanceof HeartbeatReply heartbeat && heartbeat.standing() == Standing.UNPROVEN)
+                || (message instanceof HeartbeatReply heartbeat && heartbeat.repairState() == RepairState.UNVERIFIED)
                 || (message instanceof AppendEntriesReply append
-                        && append.standing() == Standing.UNPROVEN
+                        && append.repairState() == RepairState.UNVERIFIED
                         && !append.success());
     }
 }

@@ -67,7 +67,7 @@ public final class ForcedRecovery {
      */
     public static void requireSoleVoter(Path path) {
         try {
-            String lost = hasMember(path) ? others(Survivor.in(path), Configuration::isVoter) : "";
+            String lost = hasMember(path) ? others(Survivor.read(path), Configuration::isVoter) : "";
             if (!lost.isEmpty()) {
                 throw new StartException("--force-new-cluster: other voting members are recorded in " + path
                         + ". If they are permanently lost, run 'bin/force-new-cluster " + path + " --lost " + lost

@@ -65,7 +65,7 @@ public final class MemberSeeder {
             for (ClusterMember member : members) {
                 Path data = directoryOf.apply(member.name());
                 DataDirectory.prepare(data);
-                seed.plant(data, member.id(), RANDOM.nextLong(), snapshot);
+                seed.initialize(data, member.id(), RANDOM.nextLong(), snapshot);
                 DataDirectory.recordFeatureLevel(data, FeatureLevel.SUPPORTED);
             }
         } finally {

@@ -108,7 +108,7 @@ public final class ServerRun implements AutoCloseable {
     }
 
     /** Returns a future that completes when this member first knows a leader. Until then, client requests wait. */
-    public CompletableFuture<Long> led() {
+    public CompletableFuture<Long> firstLeader() {
         return endpoints.firstLeader();
     }
 
@@ -141,7 +141,7 @@ public final class ServerRun implements AutoCloseable {
             reports.needsRestart();
         });
         var unusedMismatch = storeServices.storeMismatch().thenAccept(mismatch -> {
-            hasDiverged = !consensus.store().isDamaged();
+            hasDiverged = !consensus.store().isCorrupt();
             reports.differs(mismatch);
         });
         var unused = consensus.group().stopped().whenComplete((none, failure) -> {
@@ -163,7 +163,7 @@ public final class ServerRun implements AutoCloseable {
     }
 
     /** Returns the current metrics of {@code /metrics}, for applications that use another metrics library. */
-    public List<Figure> figures() {
+    public List<Figure> metrics() {
         return Figure.of(registry);
     }
 

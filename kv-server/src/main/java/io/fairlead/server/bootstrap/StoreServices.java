@@ -136,14 +136,14 @@ public record StoreServices(
                 new VoterHealth(
                         consensus.group(),
                         consensus.peerStats(),
-                        consensus.raft().leaderPatience(),
+                        consensus.raft().leaderWaitTimeout(),
                         rules.reconfigHealthInterval()),
                 addresses::refresh);
         consensus
                 .group()
-                .answerAsLeader(request -> request.get(request.position()) == Members.FORMAT
+                .setLeaderQueryHandler(request -> request.get(request.position()) == Members.FORMAT
                         ? coordinator.handle(request)
-                        : leases.answer(request));
+                        : leases.handleQuery(request));
     }
 
     private static Audit openAuditLog(AuditRules rules) {

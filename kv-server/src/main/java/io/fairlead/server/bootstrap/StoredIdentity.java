@@ -3,7 +3,7 @@ package io.fairlead.server.bootstrap;
 import io.fairlead.kv.maintenance.DurableFiles;
 import io.fairlead.raft.DisasterRecovery;
 import io.fairlead.raft.Survivor;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.storage.MemberFile;
 import io.fairlead.raft.storage.NioDisk;
 import io.fairlead.server.bootstrap.entry.DiskState;
@@ -31,7 +31,7 @@ final class StoredIdentity {
         DiskState.Log log;
         if (!Files.exists(data.resolve("raft").resolve(Long.toString(DataDirectory.KV_GROUP)))) {
             log = DiskState.Log.MISSING;
-        } else if (ids.isEmpty() || isAlone || hasPeerNames || !hasEmptyLog(Survivor.in(data))) {
+        } else if (ids.isEmpty() || isAlone || hasPeerNames || !hasEmptyLog(Survivor.read(data))) {
             log = DiskState.Log.USED;
         } else {
             log = DiskState.Log.UNUSED;
@@ -50,8 +50,8 @@ final class StoredIdentity {
     private static boolean hasEmptyLog(Survivor member) {
         return member.groups().stream()
                 .allMatch(group -> group.last().index() == 0
-                        && group.standing() == Standing.UNPROVEN
-                        && group.damage().isEmpty());
+                        && group.repairState() == RepairState.UNVERIFIED
+                        && group.corruption().isEmpty());
     }
 
     /** Deletes unused IDs and their empty log. After a crash, this can be repeated. */

@@ -20,8 +20,14 @@ public final class KvLock implements AutoCloseable {
      * without noticing, for example during a long pause. The protected resource should therefore reject writes whose
      * token is smaller than one that it has already seen.
      */
-    public long fence() {
+    public long fencingToken() {
         return claim.token();
+    }
+
+    /** @deprecated Use {@link #fencingToken()}. */
+    @Deprecated
+    public long fence() {
+        return fencingToken();
     }
 
     /** Returns whether the lock is certainly still held. This reads the clock, so it is correct after a pause. */

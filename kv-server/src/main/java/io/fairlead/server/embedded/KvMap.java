@@ -22,7 +22,7 @@ import java.util.function.Function;
  * is acknowledged when a majority of the members has it on disk.
  *
  * <p><b>Failure:</b> while there is no leader, the returned stages fail with a {@link
- * io.fairlead.server.replica.ReplicaException}. Its {@code isSafeToRepeat()} reports whether a retry is safe or could
+ * io.fairlead.server.replica.ReplicaException}. Its {@code isSafeToRetry()} reports whether a retry is safe or could
  * apply a write twice.
  *
  * <p><b>Threads:</b> thread-safe. No method blocks. Stages complete, and values are decoded, on callback threads.

@@ -127,8 +127,8 @@ public final class LearnerPromoter implements RaftListener, AutoCloseable {
     }
 
     private boolean isReady(FollowerStatus candidate) {
-        return candidate.whole()
-                && candidate.silentNanos() < contactTimeoutNanos
+        return candidate.isIntact()
+                && candidate.sinceContactNanos() < contactTimeoutNanos
                 && candidate.matchIndex() + MAX_LAG_ENTRIES > group.status().lastIndex();
     }
 

@@ -106,7 +106,7 @@ public final class Members {
     }
 
     List<Member> list(Configuration configuration) {
-        List<Member> named = store.namedMembers();
+        List<Member> named = store.publishedMembers();
         Listing known = listing;
         if (known == null || !known.configuration.equals(configuration) || !known.named.equals(named)) {
             known = new Listing(configuration, named, merge(configuration, named));
@@ -158,7 +158,7 @@ public final class Members {
      */
     private void sendToLeader(
             MemberChange change, boolean maybeApplied, long deadlineNanos, CompletableFuture<Changed> done) {
-        var unused = group.askLeader(change.encode(FORMAT)).handle((response, failure) -> {
+        var unused = group.queryLeader(change.encode(FORMAT)).handle((response, failure) -> {
             if (failure == null) {
                 return complete(change, maybeApplied, response, done);
             }

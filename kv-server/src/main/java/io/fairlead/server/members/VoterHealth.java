@@ -33,7 +33,7 @@ public record VoterHealth(
             Set<Long> healthy = new HashSet<>(running);
             Map<Long, PeerStats> connections = peers.get();
             for (var follower : followers) {
-                if (current.isVoter(follower.member()) && follower.silentNanos() < contactTimeout.toNanos()) {
+                if (current.isVoter(follower.member()) && follower.sinceContactNanos() < contactTimeout.toNanos()) {
                     running.add(follower.member());
                     PeerStats connection = connections.get(follower.member());
                     if ((connection == null ? 0 : connection.connectedNanos()) >= minConnected.toNanos()) {

@@ -106,8 +106,8 @@ final class AuditRecorder {
             }
 
             @Override
-            public Place place(KeyRange range) {
-                Place place = rights.place(range);
+            public Place reserveSlot(KeyRange range) {
+                Place place = rights.reserveSlot(range);
                 if (!place.refusal().isEmpty()) {
                     record(caller, RequestSummary.of(range), place.refusal());
                 }

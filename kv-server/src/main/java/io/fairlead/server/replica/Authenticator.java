@@ -115,7 +115,7 @@ public final class Authenticator {
         Caller named = withoutAnonymousRole(caller);
         Long failedAt = saslFailureNanos;
         CompletionStage<?> delay = failedAt != null && replica.nanoTime() - failedAt < SASL_THROTTLE_NANOS
-                ? passwords.verify(hostOf(caller), caller::hasGivenUp, "", ByteString.EMPTY)
+                ? passwords.verify(hostOf(caller), caller::isCancelled, "", ByteString.EMPTY)
                 : CompletableFuture.completedFuture(true);
         CompletionStage<Login> login =
                 delay.thenCompose(any -> readAccounts(named, accounts -> checkSasl(accounts, name, isProved)));
@@ -145,7 +145,7 @@ public final class Authenticator {
                         ? CompletableFuture.completedFuture(
                                 new Login(ApiTokens.userOf(found.user), password, found.user))
                         : passwords
-                                .verify(hostOf(caller), caller::hasGivenUp, password, found.user.getPassword())
+                                .verify(hostOf(caller), caller::isCancelled, password, found.user.getPassword())
                                 .thenApply(matches -> new Login(name, issueToken(found, matches), found.user)));
     }
 
@@ -163,7 +163,7 @@ public final class Authenticator {
 
     /** Hashes a new password, in the same queue as the caller's attempts to authenticate. */
     public CompletionStage<ByteString> hashPassword(Caller caller, String password) {
-        return passwords.hashPassword(hostOf(caller), caller::hasGivenUp, password);
+        return passwords.hashPassword(hostOf(caller), caller::isCancelled, password);
     }
 
     /** Looks up the user. An unknown user still gets a password check, so timing does not reveal who exists. */

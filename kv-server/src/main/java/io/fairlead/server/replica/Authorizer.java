@@ -202,7 +202,7 @@ final class Authorizer {
         if (caller == Caller.SERVER || !accounts.isEnabled()) {
             return Rights.ALL;
         }
-        Rights rights = accounts.rights(userName(caller));
+        Rights rights = accounts.permissionsOf(userName(caller));
         return rights == null ? Rights.NONE : rights;
     }
 
@@ -333,20 +333,21 @@ final class Authorizer {
         }
 
         @Override
-        public Place place(KeyRange range) {
+        public Place reserveSlot(KeyRange range) {
             byte[] to = range.to();
             long bytes = (long) WATCHER_BYTES + range.from().length + (to == null || range.isSingle() ? 0 : to.length);
-            Place counted =
-                    limiter.hasNoLimits() ? WatchRights.super.place(range) : limiter.reserveWatcher(user(), range);
+            Place counted = limiter.hasNoLimits()
+                    ? WatchRights.super.reserveSlot(range)
+                    : limiter.reserveWatcher(user(), range);
             if (!counted.refusal().isEmpty()) {
                 return counted;
             }
             if (!account.tryReserve(bytes)) {
-                counted.leave().run();
+                counted.release().run();
                 return Place.none(account.exceeded().getMessage());
             }
             return new Place("", subscribers.add(range, () -> {
-                counted.leave().run();
+                counted.release().run();
                 account.release(bytes);
             }));
         }

@@ -31,7 +31,7 @@ record BackupCheck(RaftGroup<?> group, KvStore store, BooleanSupplier hasReplaye
     }
 
     private Optional<String> corruption() {
-        if (isFenced.getAsBoolean() || store.isDamaged()) {
+        if (isFenced.getAsBoolean() || store.isCorrupt()) {
             return Optional.of("this member's store is corrupt; use another member");
         }
         return store.alarms().stream()
@@ -43,10 +43,10 @@ record BackupCheck(RaftGroup<?> group, KvStore store, BooleanSupplier hasReplaye
 
     private Optional<String> missingData() {
         RaftStatus status = group.status();
-        if (status.standing().hasLost()) {
+        if (status.repairState().mayHaveLostEntries()) {
             return Optional.of("this member has lost data and is in repair; use another member");
         }
-        if (!status.standing().counts() || status.lastIndex() == 0) {
+        if (!status.repairState().countsTowardQuorum() || status.lastIndex() == 0) {
             return Optional.of(
                     "this member started with an empty disk and has not joined its cluster yet; use another member");
         }

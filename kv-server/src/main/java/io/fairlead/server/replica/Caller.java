@@ -22,12 +22,12 @@ public interface Caller {
         }
 
         @Override
-        public boolean hasGivenUp() {
+        public boolean isCancelled() {
             return false;
         }
 
         @Override
-        public void whenGivenUp(Runnable action) {
+        public void whenCancelled(Runnable action) {
             // The server never cancels.
         }
     };
@@ -91,6 +91,12 @@ public interface Caller {
      * @param barriers starts the barrier; for a shared barrier, that of any caller may be used
      * @param then receives the failure, or null on success; called on any thread, must neither block nor throw
      */
+    default void afterReadBarrier(Barriers barriers, Consumer<@Nullable Throwable> then) {
+        behind(barriers, then);
+    }
+
+    /** @deprecated Use {@link #afterReadBarrier(Barriers, Consumer)}. */
+    @Deprecated
     default void behind(Barriers barriers, Consumer<@Nullable Throwable> then) {
         barriers.begin().whenComplete((any, failure) -> then.accept(failure));
     }
@@ -135,18 +141,32 @@ public interface Caller {
     }
 
     /** {@return whether the request was cancelled or has timed out} Work that has not started can then be skipped. */
-    boolean hasGivenUp();
+    default boolean isCancelled() {
+        return hasGivenUp();
+    }
+
+    /** @deprecated Use {@link #isCancelled()}. */
+    @Deprecated
+    default boolean hasGivenUp() {
+        return false;
+    }
 
     /**
      * {@return whether backpressure applies: too many responses are unread, by this caller or in total} No reads should
      * be executed for the caller until that ends.
      */
+    default boolean hasBackpressure() {
+        return isBehind();
+    }
+
+    /** @deprecated Use {@link #hasBackpressure()}. */
+    @Deprecated
     default boolean isBehind() {
         return false;
     }
 
     /**
-     * Runs an action when some responses have been consumed or discarded. The caller may still be {@linkplain #isBehind
+     * Runs an action when some responses have been consumed or discarded. The caller may still be {@linkplain #hasBackpressure
      * under backpressure}.
      *
      * @param action called on any thread, must not block
@@ -160,5 +180,11 @@ public interface Caller {
      *
      * @param action called on any thread, must not block; replaces the previous action
      */
-    void whenGivenUp(Runnable action);
+    default void whenCancelled(Runnable action) {
+        whenGivenUp(action);
+    }
+
+    /** @deprecated Use {@link #whenCancelled(Runnable)}. */
+    @Deprecated
+    default void whenGivenUp(Runnable action) {}
 }

@@ -37,7 +37,7 @@ final class DirectWriteChecks {
                     delete.getKey().toByteArray(), delete.getRangeEnd().toByteArray());
             return entries.stream()
                     .filter(entry ->
-                            range.meets(KeyRange.ofPrefix(entry.prefix.toByteArray())) && rights.mayWrite(range))
+                            range.overlaps(KeyRange.ofPrefix(entry.prefix.toByteArray())) && rights.mayWrite(range))
                     .flatMap(entry -> entry.check.deletionRefusal(rights, range).stream())
                     .findFirst();
         } else if (request instanceof TxnRequest txn) {

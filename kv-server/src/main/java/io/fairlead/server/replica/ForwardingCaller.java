@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A wrapper of {@link Caller#SERVER} does not have the server's permissions. <b>Threads:</b> any.
  */
-public abstract class ForwardingCaller implements Caller {
+public abstract class ForwardingCaller implements BuiltInCaller {
     private final Caller delegate;
 
     /** Creates a caller that forwards all methods to {@code delegate}. */
@@ -60,8 +60,8 @@ public abstract class ForwardingCaller implements Caller {
     }
 
     @Override
-    public void behind(Barriers barriers, Consumer<@Nullable Throwable> then) {
-        delegate.behind(barriers, then);
+    public void afterReadBarrier(Barriers barriers, Consumer<@Nullable Throwable> then) {
+        delegate.afterReadBarrier(barriers, then);
     }
 
     @Override
@@ -100,13 +100,13 @@ public abstract class ForwardingCaller implements Caller {
     }
 
     @Override
-    public boolean hasGivenUp() {
-        return delegate.hasGivenUp();
+    public boolean isCancelled() {
+        return delegate.isCancelled();
     }
 
     @Override
-    public boolean isBehind() {
-        return delegate.isBehind();
+    public boolean hasBackpressure() {
+        return delegate.hasBackpressure();
     }
 
     @Override
@@ -115,7 +115,7 @@ public abstract class ForwardingCaller implements Caller {
     }
 
     @Override
-    public void whenGivenUp(Runnable action) {
-        delegate.whenGivenUp(action);
+    public void whenCancelled(Runnable action) {
+        delegate.whenCancelled(action);
     }
 }

@@ -103,7 +103,7 @@ public final class LongPoll {
         Waiter<T> waiter = new Waiter<>();
         Runnable unsubscribe = source.subscribe(waiter);
         // After subscribing, because a source may set a cancellation action of its own, which this one must replace.
-        caller.whenGivenUp(waiter::cancel);
+        caller.whenCancelled(waiter::cancel);
         Runnable unregister = quorum.register(acceptsStale, cause -> {
             if (quorum.isStopping() && timeoutNanos != NO_TIMEOUT) {
                 waiter.cancel(); // Every client repeats a poll that timed out, but some give up after an error.

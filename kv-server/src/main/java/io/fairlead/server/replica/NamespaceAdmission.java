@@ -135,7 +135,7 @@ final class NamespaceAdmission {
                 + inFlight
                 + (quota == null
                         ? used.configBytes() - shares.ofNamespace()
-                        : used.of(Kind.BYTES) - quota.most(Kind.BYTES));
+                        : used.of(Kind.BYTES) - quota.max(Kind.BYTES));
     }
 
     /** Leaves it to the state machine if a quota is exceeded only together with writes in flight. */

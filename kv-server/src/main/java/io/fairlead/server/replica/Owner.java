@@ -84,12 +84,12 @@ public final class Owner implements Caller {
     }
 
     @Override
-    public boolean hasGivenUp() {
+    public boolean isCancelled() {
         return false;
     }
 
     @Override
-    public void whenGivenUp(Runnable action) {
+    public void whenCancelled(Runnable action) {
         // Never canceled.
     }
 }

@@ -32,6 +32,7 @@ import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftStatus;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.FollowerStatus;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.server.auth.ApiTokens;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.auth.Tokens;
@@ -236,8 +237,8 @@ public final class Replica implements AutoCloseable {
         }
 
         @Override
-        public boolean hasGivenUp() {
-            return caller.hasGivenUp();
+        public boolean isCancelled() {
+            return caller.isCancelled();
         }
 
         @Override
@@ -261,7 +262,7 @@ public final class Replica implements AutoCloseable {
             if (failure.effect() != RaftException.Effect.NONE) {
                 caller.noteWrite();
             }
-            boolean wasDropped = failure.effect() == RaftException.Effect.NONE && caller.hasGivenUp();
+            boolean wasDropped = failure.effect() == RaftException.Effect.NONE && caller.isCancelled();
             if (ticket != null) {
                 writeThrottle.onFailed(ticket, !wasDropped);
             }
@@ -325,7 +326,7 @@ public final class Replica implements AutoCloseable {
         if (isFenced) {
             return CompletableFuture.failedFuture(fencedError());
         }
-        if (freshness == Freshness.LOCAL && length == Length.SHORT && !caller.isBehind()) {
+        if (freshness == Freshness.LOCAL && length == Length.SHORT && !caller.hasBackpressure()) {
             try {
                 return CompletableFuture.completedFuture(read.apply(store));
             } catch (RuntimeException e) {
@@ -337,7 +338,7 @@ public final class Replica implements AutoCloseable {
             read(caller, length, read, done);
         } else {
             writeThrottle.onRead(caller.lane());
-            caller.behind(barriers, failure -> {
+            caller.afterReadBarrier(barriers, failure -> {
                 done.barrierNanos = System.nanoTime() - done.startNanos;
                 if (failure != null) {
                     recordIfSlow(caller, request, done.startNanos, done.barrierNanos);
@@ -384,9 +385,9 @@ public final class Replica implements AutoCloseable {
     private <T> void read(Caller caller, Length length, Function<KvStore, T> read, PendingRead<T> done) {
         Runnable reading = () -> {
             try {
-                if (caller.hasGivenUp()) {
+                if (caller.isCancelled()) {
                     done.completeExceptionally(cancelledError());
-                } else if (caller.isBehind()) {
+                } else if (caller.hasBackpressure()) {
                     caller.whenCaughtUp(() -> read(caller, length, read, done));
                 } else {
                     done.succeed(read.apply(store));
@@ -408,7 +409,7 @@ public final class Replica implements AutoCloseable {
 
     ReplicaException cancelledError() {
         return refusals.record(
-                new ReplicaException(ReplicaException.Reason.GIVEN_UP, true, "the caller canceled the request"));
+                new ReplicaException(ReplicaException.Reason.CANCELLED, true, "the caller canceled the request"));
     }
 
     /** Reports local corruption as a retryable failure, because other members can serve the read. */
@@ -444,7 +445,7 @@ public final class Replica implements AutoCloseable {
         if (!isWhole) {
             RaftStatus status = group.status();
             // Entries that a leader has truncated were never committed. The status does not follow every applied entry.
-            isWhole = status.standing() == io.fairlead.raft.message.Standing.WHOLE
+            isWhole = status.repairState() == RepairState.INTACT
                     && group.readBarrier(Consistency.LOCAL)
                                     .exceptionally(stopped -> -1L)
                                     .toCompletableFuture()
@@ -457,7 +458,7 @@ public final class Replica implements AutoCloseable {
     /** {@return whether this member has started with an empty or damaged disk, and has not resynchronized yet} */
     @Internal
     public boolean isInRepair() {
-        return !isWhole && group.status().standing() != io.fairlead.raft.message.Standing.WHOLE;
+        return !isWhole && group.status().repairState() != RepairState.INTACT;
     }
 
     /** Catches up if there is a quorum, then completes with the reason why a backup would be incomplete or corrupt, if any. */
@@ -503,7 +504,7 @@ public final class Replica implements AutoCloseable {
     @Internal
     public WatchStream watch(Caller caller, Function<KeyRange, Need> need, WatchListener listener) {
         return caller == Caller.SERVER
-                ? watches.openOwn(listener)
+                ? watches.openInternal(listener)
                 : watches.open(
                         listener, auditRecorder.auditedWatchRights(caller, authorizer.watchRights(caller, need)));
     }
@@ -514,7 +515,12 @@ public final class Replica implements AutoCloseable {
      * @param limit the maximum number of watchers to return
      */
     public CompletionStage<List<WatcherStatus>> watching(Caller caller, KeyRange range, int limit) {
-        return read(caller, Need.reading(range), Freshness.LOCAL, Length.SHORT, any -> watches.watching(range, limit))
+        return read(
+                        caller,
+                        Need.reading(range),
+                        Freshness.LOCAL,
+                        Length.SHORT,
+                        any -> watches.listWatchers(range, limit))
                 .thenCompose(found -> found);
     }
 
@@ -757,7 +763,7 @@ public final class Replica implements AutoCloseable {
             auditRecorder.record(caller, RequestSummary.of(range), place.refusal());
             throw refusals.record(new ReplicaException(ReplicaException.Reason.LIMITED, true, place.refusal()));
         }
-        return subscribers().add(range, place.leave());
+        return subscribers().add(range, place.release());
     }
 
     /** {@return the numbers of clients that wait for changes} */
@@ -900,7 +906,7 @@ public final class Replica implements AutoCloseable {
                         any -> standing().hasLeader())
                 .thenCompose(hasLeader -> {
                     if (!hasLeader) {
-                        store.giveRoomBack();
+                        store.startDefragmentation();
                         return CompletableFuture.completedFuture(null);
                     }
                     return quota.reclaimSpace().exceptionally(failure -> {

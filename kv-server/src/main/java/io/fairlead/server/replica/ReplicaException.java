@@ -27,12 +27,16 @@ public final class ReplicaException extends RuntimeException {
         LIMITED,
         /** The request exceeds the maximum size. */
         TOO_LARGE,
-        /** The caller cancelled the request before it started. */
+        /** @deprecated Use {@link #CANCELLED}, except as a case label, which cannot be an alias. */
+        @Deprecated
         GIVEN_UP,
         /** This member has not caught up with the cluster yet. */
         INCOMPLETE,
         /** This member is stopping, or its store is unusable. */
-        STOPPED
+        STOPPED;
+
+        /** The caller cancelled the request before it started. */
+        public static final Reason CANCELLED = GIVEN_UP;
     }
 
     ReplicaException(Reason reason, boolean safeToRepeat, String message) {
@@ -91,7 +95,13 @@ public final class ReplicaException extends RuntimeException {
     }
 
     /** Whether a retry is safe: the request has had no effect and never will. */
-    public boolean isSafeToRepeat() {
+    public boolean isSafeToRetry() {
         return safeToRepeat;
+    }
+
+    /** @deprecated Use {@link #isSafeToRetry()}. */
+    @Deprecated
+    public boolean isSafeToRepeat() {
+        return isSafeToRetry();
     }
 }

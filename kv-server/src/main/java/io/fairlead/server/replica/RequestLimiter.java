@@ -95,7 +95,7 @@ final class RequestLimiter {
         addPrefixLimits(request, applicable);
         long now = nanoTime.getAsLong();
         for (Limit limit : applicable) {
-            if (limit.isOf(Kind.REQUESTS) && !usageOf(limit).tryAcquire(limit.most(Kind.REQUESTS), now)) {
+            if (limit.isLimited(Kind.REQUESTS) && !usageOf(limit).tryAcquire(limit.max(Kind.REQUESTS), now)) {
                 return admitsHealthChange(request, now) ? "" : exceededMessage(limit, Kind.REQUESTS);
             }
         }
@@ -122,25 +122,25 @@ final class RequestLimiter {
     }
 
     private Usage usageOf(Limit limit) {
-        return usages.computeIfAbsent(limit.whose(), any -> new Usage());
+        return usages.computeIfAbsent(limit.scope(), any -> new Usage());
     }
 
     private void addPrefixLimits(@Nullable MessageLite request, Set<Limit> found) {
         if (request instanceof PutRequest put) {
-            found.addAll(limits.get().around(KeyRange.of(put.getKey().toByteArray())));
+            found.addAll(limits.get().covering(KeyRange.of(put.getKey().toByteArray())));
         } else if (request instanceof RangeRequest range) {
             found.addAll(limits.get()
-                    .around(KeyRange.of(
+                    .covering(KeyRange.of(
                             range.getKey().toByteArray(), range.getRangeEnd().toByteArray())));
         } else if (request instanceof DeleteRangeRequest delete) {
             found.addAll(limits.get()
-                    .around(KeyRange.of(
+                    .covering(KeyRange.of(
                             delete.getKey().toByteArray(), delete.getRangeEnd().toByteArray())));
         } else if (request instanceof AtomicWriteRequest write) {
             addPrefixLimits(write.getTxn(), found);
             write.getRemovalsList()
                     .forEach(removal -> found.addAll(
-                            limits.get().around(KeyRange.of(removal.getKey().toByteArray()))));
+                            limits.get().covering(KeyRange.of(removal.getKey().toByteArray()))));
         } else if (request instanceof TxnRequest txn) {
             Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
                     .forEach(operation -> addPrefixLimits(requestIn(operation), found));
@@ -159,7 +159,7 @@ final class RequestLimiter {
 
     /** Reserves a slot for a watcher. Watchers that were created before the limit are not counted. */
     Place reserveWatcher(String user, KeyRange range) {
-        List<Limit> applicable = new ArrayList<>(limits.get().around(range));
+        List<Limit> applicable = new ArrayList<>(limits.get().covering(range));
         Limit userLimit = limits.get().ofUser(user);
         if (userLimit != null) {
             applicable.add(userLimit);
@@ -169,7 +169,7 @@ final class RequestLimiter {
         for (Limit limit : applicable) {
             Usage usage = usageOf(limit);
             taken.add(usage);
-            if (usage.watchers.incrementAndGet() > limit.most(Kind.WATCHES)) {
+            if (usage.watchers.incrementAndGet() > limit.max(Kind.WATCHES)) {
                 release.run();
                 StoreLimits.USER_OR_PREFIX.count();
                 return Place.none(exceededMessage(limit, Kind.WATCHES));

@@ -127,13 +127,13 @@ public final class StaleReads {
         }
 
         @Override
-        public void behind(Barriers barriers, Consumer<@Nullable Throwable> then) {
+        public void afterReadBarrier(Barriers barriers, Consumer<@Nullable Throwable> then) {
             if (hasBarrierFailed && !hasLeader.getAsBoolean() && readsLocally()) {
                 then.accept(null);
                 return;
             }
             long start = nanoTime.getAsLong();
-            super.behind(barriers, failure -> {
+            super.afterReadBarrier(barriers, failure -> {
                 if (failure == null) {
                     confirm(start);
                     ageRead = null;

@@ -145,12 +145,12 @@ public final class StoreLimits {
                 .forEach(limit -> declared.put(limit.name(), limit));
         for (DefaultLimit limit : DefaultLimit.values()) {
             for (Kind kind : Kind.values()) {
-                if (limit.builtIn().isOf(kind)) {
-                    long max = limit.builtIn().most(kind);
+                if (limit.builtIn().isLimited(kind)) {
+                    long max = limit.builtIn().max(kind);
                     String amount = kind == Kind.ITEM || kind == Kind.BYTES
                             ? LimitGroup.formatBytes(max)
                             : String.format(Locale.ROOT, "%,d", max);
-                    String rule = amount + " by default; `" + kind.word() + "` in `" + limit.key() + "`";
+                    String rule = amount + " by default; `" + kind.fieldName() + "` in `" + limit.key() + "`";
                     declared.put(
                             limit.nameOf(kind),
                             REPLICATED.variable(limit.nameOf(kind), describe(limit, kind), rule, ""));
@@ -181,7 +181,7 @@ public final class StoreLimits {
             case BYTES -> item.isEmpty() ? "Size of all users and roles" : "Size of all " + item + "s";
             case KEYS -> "Number of " + item + "s";
             case PERMISSIONS -> "Number of permissions of all roles, plus roles of all users";
-            default -> "Number of " + kind.word();
+            default -> "Number of " + kind.fieldName();
         };
     }
 

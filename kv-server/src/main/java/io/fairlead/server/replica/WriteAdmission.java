@@ -139,7 +139,7 @@ final class WriteAdmission {
     private void runChecks(Write write, int first) {
         try {
             // Both can change during any wait.
-            if (write.caller.hasGivenUp()) {
+            if (write.caller.isCancelled()) {
                 throw replica.cancelledError();
             }
             if (replica.isFenced()) {
@@ -209,7 +209,7 @@ final class WriteAdmission {
 
     /** A client must read its responses before it can write more. */
     private @Nullable CompletionStage<?> awaitCaller(Write write) {
-        if (!write.caller.isBehind()) {
+        if (!write.caller.hasBackpressure()) {
             return null;
         }
         CompletableFuture<Boolean> caughtUp = new CompletableFuture<>();
@@ -218,7 +218,7 @@ final class WriteAdmission {
     }
 
     private static void completeWhenCaughtUp(Caller caller, CompletableFuture<Boolean> caughtUp) {
-        if (caller.isBehind() && !caller.hasGivenUp()) {
+        if (caller.hasBackpressure() && !caller.isCancelled()) {
             caller.whenCaughtUp(() -> completeWhenCaughtUp(caller, caughtUp));
         } else {
             caughtUp.complete(true);
@@ -342,7 +342,7 @@ final class WriteAdmission {
         if (user.isEmpty() || write.caller.protocol() != Protocol.ETCD) {
             return;
         }
-        Rights rights = Objects.requireNonNullElse(store.accounts().rights(user), Rights.NONE);
+        Rights rights = Objects.requireNonNullElse(store.accounts().permissionsOf(user), Rights.NONE);
         if (!rights.isRoot()) {
             directWrites
                     .refusal(rights, write.request)

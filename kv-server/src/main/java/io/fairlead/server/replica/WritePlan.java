@@ -106,7 +106,7 @@ public final class WritePlan {
         leases += write.getGrantsCount();
         if (write.getGrantsCount() > 0
                 && limits.usage(DefaultLimit.CLUSTER).keys() + leases
-                        > limits.effective(DefaultLimit.CLUSTER).most(Kind.LEASES)) {
+                        > limits.effective(DefaultLimit.CLUSTER).max(Kind.LEASES)) {
             throw refusal(limits.exceeded(DefaultLimit.CLUSTER, Kind.LEASES));
         }
         if (!write.getIgnoresQuota() && write.getTxn().getSuccessCount() > 0) {
@@ -145,7 +145,7 @@ public final class WritePlan {
         Limits limits = store.limits();
         byte[] key = put.getKey().toByteArray();
         DefaultLimit covering = DefaultLimit.covering(key);
-        List<Limit> stored = limits.around(KeyRange.of(key));
+        List<Limit> stored = limits.covering(KeyRange.of(key));
         if (covering == null && stored.isEmpty()) {
             return;
         }
@@ -154,7 +154,7 @@ public final class WritePlan {
         Usage added = new Usage(before == 0 ? 1 : 0, size - before);
         if (covering != null && !isStatus) {
             Limit limit = limits.effective(covering);
-            if (size > Math.max(before, limit.most(Kind.ITEM))) {
+            if (size > Math.max(before, limit.max(Kind.ITEM))) {
                 throw refusal(limits.exceeded(covering, Kind.ITEM));
             }
             Kind exceeded = exceededTotal(limit, limits.usage(covering), grow(limit, added));
@@ -164,11 +164,12 @@ public final class WritePlan {
         }
         for (Limit limit : stored) {
             if (covering == null || !limits.overrides(limit, covering)) {
-                if (!isStatus && size > Math.max(before, limit.most(Kind.ITEM))) {
+                if (!isStatus && size > Math.max(before, limit.max(Kind.ITEM))) {
                     throw refusal(KvResult.failed(KvError.ITEM_TOO_LARGE, limit.exceeded(Kind.ITEM)));
                 }
                 Usage sum = grow(limit, added);
-                if ((sum.keys() > 0 && limit.isOf(Kind.KEYS)) || (sum.bytes() > 0 && limit.isOf(Kind.BYTES))) {
+                if ((sum.keys() > 0 && limit.isLimited(Kind.KEYS))
+                        || (sum.bytes() > 0 && limit.isLimited(Kind.BYTES))) {
                     peaks.merge(limit, sum, (peak, now) -> new Usage(now.keys(), Math.max(peak.bytes(), now.bytes())));
                 }
             }
@@ -180,10 +181,10 @@ public final class WritePlan {
     }
 
     private static @Nullable Kind exceededTotal(Limit limit, Usage usage, Usage added) {
-        if (added.keys() > 0 && usage.keys() + added.keys() > limit.most(Kind.KEYS)) {
+        if (added.keys() > 0 && usage.keys() + added.keys() > limit.max(Kind.KEYS)) {
             return Kind.KEYS;
         }
-        return added.bytes() > 0 && usage.bytes() + added.bytes() > limit.most(Kind.BYTES) ? Kind.BYTES : null;
+        return added.bytes() > 0 && usage.bytes() + added.bytes() > limit.max(Kind.BYTES) ? Kind.BYTES : null;
     }
 
     /** Fails unless all writes together fit into the quotas of their prefixes, of their namespaces and of the store. */
@@ -199,7 +200,7 @@ public final class WritePlan {
             RangeRequest.Builder range = RangeRequest.newBuilder()
                     .setKey(ByteString.copyFrom(from.length == 0 ? new byte[1] : from))
                     .setRangeEnd(ByteString.copyFrom(to == null ? new byte[1] : to))
-                    .setKeysOnly(!limit.isOf(Kind.BYTES));
+                    .setKeysOnly(!limit.isLimited(Kind.BYTES));
             done = done.thenCompose(any -> count(range, Usage.NONE)).thenAccept(usage -> {
                 Kind exceeded = exceededTotal(limit, usage, peak.getValue());
                 if (exceeded != null) {

@@ -80,7 +80,7 @@ final class TlsConfigParser {
                 names(PEER_CERT_ALLOWED_HOSTNAME, PEER_CERT_ALLOWED_CN),
                 !values.isOn(PEER_SKIP_CLIENT_SAN_VERIFICATION),
                 values.isOn(PEER_AUTO_TLS));
-        if (peers.isAutomatic() && !peers.own().areGiven() && peers.asksForCertificates()) {
+        if (peers.isAutomatic() && !peers.inbound().areSet() && peers.requiresClientCertificates()) {
             problems.add("--peer-auto-tls cannot be combined with --peer-client-cert-auth or"
                     + " --peer-trusted-ca-file, because self-signed certificates cannot be verified: give"
                     + " each member a CA-signed certificate with --peer-cert-file and --peer-key-file");
@@ -98,10 +98,10 @@ final class TlsConfigParser {
 
     /** Warns of allow lists and CRLs that have no effect because no client certificate is requested. */
     private static void warnOfIneffectiveChecks(TlsRules rules, Setting remedy) {
-        boolean checksSome = rules.revoked().isGiven()
+        boolean checksSome = rules.revoked().isSet()
                 || !rules.allowedNames().isEmpty()
                 || !rules.allowedHosts().isEmpty();
-        if (checksSome && !rules.asksForCertificates()) {
+        if (checksSome && !rules.requiresClientCertificates()) {
             LOG.warn(
                     "certificate allow lists and revocation lists have no effect, because certificates are"
                             + " not requested: set --{}",
@@ -115,8 +115,8 @@ final class TlsConfigParser {
 
     private KeyFiles keyFiles(Setting certificate, Setting key) {
         KeyFiles files = new KeyFiles(file(certificate), file(key));
-        if (files.certificate().isGiven() != files.key().isGiven()) {
-            OptionFile missing = files.key().isGiven() ? files.certificate() : files.key();
+        if (files.certificate().isSet() != files.key().isSet()) {
+            OptionFile missing = files.key().isSet() ? files.certificate() : files.key();
             problems.add("--" + certificate.label() + " and --" + key.label() + " must be set together, but --"
                     + missing.option() + " is missing; both may name the same file");
         }

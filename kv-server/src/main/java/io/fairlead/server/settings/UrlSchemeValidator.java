@@ -52,7 +52,7 @@ final class UrlSchemeValidator {
                         + " port in --listen-metrics-urls"));
         if (secure.isEmpty() && !hasTlsOnlyPorts && isTlsConfigured(rules)) {
             LOG.warn("client TLS options have no effect: --listen-client-urls has no https:// URL");
-        } else if (!plain.isEmpty() && rules.asksForCertificates()) {
+        } else if (!plain.isEmpty() && rules.requiresClientCertificates()) {
             LOG.warn(
                     "client certificates are not checked on a URL without TLS: {} accepts clients"
                             + " without a certificate",
@@ -68,7 +68,7 @@ final class UrlSchemeValidator {
     }
 
     private static boolean isTlsConfigured(TlsRules rules) {
-        return rules.canEncrypt() || rules.asksForCertificates();
+        return rules.canEncrypt() || rules.requiresClientCertificates();
     }
 
     /** Whether the host is a loopback address. */

@@ -25,7 +25,7 @@ final class FileReloader<T> {
      * @throws StartException if they cannot be used
      */
     FileReloader(List<OptionFile> files, Supplier<T> loader) {
-        this.files = files.stream().filter(OptionFile::isGiven).toList();
+        this.files = files.stream().filter(OptionFile::isSet).toList();
         this.loader = loader;
         this.fingerprints = currentFingerprints();
         this.value = loader.get();

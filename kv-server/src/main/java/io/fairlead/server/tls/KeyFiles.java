@@ -8,7 +8,13 @@ package io.fairlead.server.tls;
  */
 public record KeyFiles(OptionFile certificate, OptionFile key) {
     /** Whether both files are configured. */
+    public boolean areSet() {
+        return certificate.isSet() && key.isSet();
+    }
+
+    /** @deprecated Use {@link #areSet()}. */
+    @Deprecated
     public boolean areGiven() {
-        return certificate.isGiven() && key.isGiven();
+        return areSet();
     }
 }

@@ -21,8 +21,14 @@ public record OptionFile(String option, String path) {
     private static final int MAX_BYTES = 64 << 20;
 
     /** Whether there is a file. */
-    public boolean isGiven() {
+    public boolean isSet() {
         return !path.isEmpty();
+    }
+
+    /** @deprecated Use {@link #isSet()}. */
+    @Deprecated
+    public boolean isGiven() {
+        return isSet();
     }
 
     /**

@@ -35,7 +35,7 @@ final class ReloadingTrustManager extends X509ExtendedTrustManager {
     ReloadingTrustManager(TlsRules rules) {
         this.rules = rules;
         this.authorities =
-                new FileReloader<>(List.of(rules.authorities()), () -> TrustStoreLoader.read(rules.authorities()));
+                new FileReloader<>(List.of(rules.trustedCas()), () -> TrustStoreLoader.read(rules.trustedCas()));
         this.revoked = new FileReloader<>(List.of(rules.revoked()), () -> RevocationLists.read(rules.revoked()));
     }
 
@@ -91,9 +91,7 @@ final class ReloadingTrustManager extends X509ExtendedTrustManager {
                 return describeProblem(
                         certificate,
                         "is not signed by a CA in "
-                                + (rules.authorities().isGiven()
-                                        ? rules.authorities()
-                                        : "the JVM's default trust store"));
+                                + (rules.trustedCas().isSet() ? rules.trustedCas() : "the JVM's default trust store"));
             }
         }
         return describeProblem(certificate, "is invalid: " + failure.getMessage());

@@ -16,7 +16,7 @@ import java.util.List;
 record RevocationLists(List<CRL> lists) {
     /** Reads the CRLs in a file, in DER (as etcd requires) or PEM; none if no file is given. */
     static RevocationLists read(OptionFile file) {
-        if (!file.isGiven()) {
+        if (!file.isSet()) {
             return new RevocationLists(List.of());
         }
         try {

@@ -84,10 +84,10 @@ public final class TlsPort {
      */
     public static TlsPort open(
             TlsRules rules, Encryption encryption, Path selfSignedDirectory, Collection<String> hosts) {
-        boolean isSelfSigned = !rules.own().areGiven();
+        boolean isSelfSigned = !rules.inbound().areSet();
         KeyFiles files = isSelfSigned
                 ? SelfSignedCertificates.loadOrCreate(selfSignedDirectory, hosts, encryption.selfSignedYears())
-                : rules.own();
+                : rules.inbound();
         return new TlsPort(rules, encryption, isSelfSigned, files);
     }
 
@@ -102,7 +102,15 @@ public final class TlsPort {
     public static TrustManager trustManagerOf(OptionFile authorities) {
         TlsRules none = TlsRules.NONE;
         return new ReloadingTrustManager(new TlsRules(
-                none.own(), none.calling(), authorities, none.revoked(), false, List.of(), List.of(), false, false));
+                none.inbound(),
+                none.outbound(),
+                authorities,
+                none.revoked(),
+                false,
+                List.of(),
+                List.of(),
+                false,
+                false));
     }
 
     private static FileReloader<CertifiedKey> identity(KeyFiles files) {
@@ -119,7 +127,7 @@ public final class TlsPort {
 
     private synchronized FileReloader<CertifiedKey> callingIdentity() {
         if (callingIdentity == null) {
-            callingIdentity = identity(rules.calling());
+            callingIdentity = identity(rules.outbound());
         }
         return callingIdentity;
     }
@@ -136,7 +144,7 @@ public final class TlsPort {
                 "client",
                 callingIdentity == null ? List.of() : callingIdentity.get().chain(),
                 "ca",
-                trustManager == null || !rules.authorities().isGiven()
+                trustManager == null || !rules.trustedCas().isSet()
                         ? List.of()
                         : List.of(trustManager.getAcceptedIssuers()));
     }
@@ -164,7 +172,7 @@ public final class TlsPort {
     /** The context for inbound connections, with ALPN protocols in order of preference. */
     private SslContext serverContext(String... protocols) {
         SslContextBuilder builder = SslContextBuilder.forServer(keyManager);
-        if (rules.asksForCertificates()) {
+        if (rules.requiresClientCertificates()) {
             builder.clientAuth(ClientAuth.REQUIRE).trustManager(trustManager());
         }
         return build(builder, protocols);
@@ -173,7 +181,7 @@ public final class TlsPort {
     /** The context for outbound connections. The remote certificate must be valid for the requested host. */
     public SslContext clientContext() {
         return build(SslContextBuilder.forClient()
-                .keyManager(rules.calling().areGiven() ? new ReloadingKeyManager(callingIdentity()) : keyManager)
+                .keyManager(rules.outbound().areSet() ? new ReloadingKeyManager(callingIdentity()) : keyManager)
                 .trustManager(
                         isSelfSigned ? InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0] : trustManager())
                 .endpointIdentificationAlgorithm(null));

@@ -5,9 +5,9 @@ import java.util.List;
 /**
  * The TLS settings for either client or peer connections.
  *
- * @param own the certificate for inbound connections
- * @param calling the certificate for outbound connections; {@code own} if not given
- * @param authorities the trusted certificate authorities (CAs); the JDK's defaults if not given
+ * @param inbound the certificate for inbound connections
+ * @param outbound the certificate for outbound connections; {@code inbound} if not given
+ * @param trustedCas the trusted certificate authorities (CAs); the JDK's defaults if not given
  * @param revoked the certificate revocation list (CRL)
  * @param needsCertificates whether inbound connections need a client certificate (mutual TLS)
  * @param allowedNames the allowed common names; empty for all
@@ -16,9 +16,9 @@ import java.util.List;
  * @param isAutomatic whether to generate a self-signed certificate if none is given
  */
 public record TlsRules(
-        KeyFiles own,
-        KeyFiles calling,
-        OptionFile authorities,
+        KeyFiles inbound,
+        KeyFiles outbound,
+        OptionFile trustedCas,
         OptionFile revoked,
         boolean needsCertificates,
         List<String> allowedNames,
@@ -40,11 +40,35 @@ public record TlsRules(
 
     /** Whether a certificate is configured or will be generated. */
     public boolean canEncrypt() {
-        return own.areGiven() || isAutomatic;
+        return inbound.areSet() || isAutomatic;
     }
 
     /** Whether client certificates are required. As in etcd, configuring a CA file is enough. */
+    public boolean requiresClientCertificates() {
+        return needsCertificates || trustedCas.isSet();
+    }
+
+    /** @deprecated Use {@link #requiresClientCertificates()}. */
+    @Deprecated
     public boolean asksForCertificates() {
-        return needsCertificates || authorities.isGiven();
+        return requiresClientCertificates();
+    }
+
+    /** @deprecated Use {@link #inbound()}. */
+    @Deprecated
+    public KeyFiles own() {
+        return inbound;
+    }
+
+    /** @deprecated Use {@link #outbound()}. */
+    @Deprecated
+    public KeyFiles calling() {
+        return outbound;
+    }
+
+    /** @deprecated Use {@link #trustedCas()}. */
+    @Deprecated
+    public OptionFile authorities() {
+        return trustedCas;
     }
 }

@@ -18,7 +18,7 @@ public final class TrustStoreLoader {
     public static X509ExtendedTrustManager read(OptionFile file) {
         try {
             KeyStore store = null;
-            if (file.isGiven()) {
+            if (file.isSet()) {
                 store = KeyStore.getInstance(KeyStore.getDefaultType());
                 store.load(null, null);
                 int count = 0;

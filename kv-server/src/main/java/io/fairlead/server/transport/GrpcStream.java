@@ -3,6 +3,7 @@ package io.fairlead.server.transport;
 import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Barriers;
+import io.fairlead.server.replica.BuiltInCaller;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.FloodGate;
 import io.fairlead.server.rpc.Code;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> the connection's event loop; {@link Caller}'s methods any.
  */
-final class GrpcStream implements Caller, RequestAdmission.Listener {
+final class GrpcStream implements BuiltInCaller, RequestAdmission.Listener {
     private static final RpcError DEADLINE_EXCEEDED = new RpcError(Code.DEADLINE_EXCEEDED, "context deadline exceeded");
 
     /** A complete message that is smaller than this is covered by what its stream is charged. */
@@ -367,7 +368,7 @@ final class GrpcStream implements Caller, RequestAdmission.Listener {
     }
 
     @Override
-    public void behind(Barriers barriers, Consumer<@Nullable Throwable> then) {
+    public void afterReadBarrier(Barriers barriers, Consumer<@Nullable Throwable> then) {
         connection.loop().barriers().afterBarrier(barriers, then);
     }
 
@@ -392,13 +393,13 @@ final class GrpcStream implements Caller, RequestAdmission.Listener {
     }
 
     @Override
-    public boolean hasGivenUp() {
+    public boolean isCancelled() {
         long until = deadline;
         return isClosed || (until != 0 && System.nanoTime() - until >= 0);
     }
 
     @Override
-    public boolean isBehind() {
+    public boolean hasBackpressure() {
         return connection.outboundBuffer().isBehind();
     }
 
@@ -408,7 +409,7 @@ final class GrpcStream implements Caller, RequestAdmission.Listener {
     }
 
     @Override
-    public void whenGivenUp(Runnable action) {
+    public void whenCancelled(Runnable action) {
         onCancelled = action;
         if (isClosed && !writer.hasEnded()) {
             notifyCancelled();

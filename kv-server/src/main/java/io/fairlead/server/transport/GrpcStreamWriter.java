@@ -250,7 +250,7 @@ final class GrpcStreamWriter implements Responses, Http2RemoteFlowController.Flo
      * INTERNAL for any trailers that arrive in the middle of a message.
      */
     private @Nullable Http2Error resetCode(RpcError error) {
-        if (error.code() == Code.DEADLINE_EXCEEDED || call.hasGivenUp()) {
+        if (error.code() == Code.DEADLINE_EXCEEDED || call.isCancelled()) {
             return Http2Error.CANCEL;
         }
         return error.code() == Code.RESOURCE_EXHAUSTED ? Http2Error.ENHANCE_YOUR_CALM : null;

@@ -3,6 +3,7 @@ package io.fairlead.server.transport;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.ScopePrefix;
 import io.fairlead.server.limits.RetainedVersions;
+import io.fairlead.server.replica.BuiltInCaller;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Protocol;
 import io.vertx.core.http.HttpServerRequest;
@@ -12,7 +13,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Caller} of one HTTP request. <b>Threads:</b> any. */
-final class HttpCaller implements Caller {
+final class HttpCaller implements BuiltInCaller {
     private static final Pattern BEARER_SCHEME = Pattern.compile("(?i)^bearer( +|$)");
 
     private final String call;
@@ -140,7 +141,7 @@ final class HttpCaller implements Caller {
     }
 
     @Override
-    public void whenGivenUp(Runnable action) {
+    public void whenCancelled(Runnable action) {
         synchronized (this) {
             if (!isCancelled) {
                 onCancelled = isDone ? null : action;
@@ -151,7 +152,7 @@ final class HttpCaller implements Caller {
     }
 
     @Override
-    public boolean isBehind() {
+    public boolean hasBackpressure() {
         return unread.isBehind();
     }
 
@@ -206,7 +207,7 @@ final class HttpCaller implements Caller {
     }
 
     @Override
-    public boolean hasGivenUp() {
+    public boolean isCancelled() {
         return isCancelled;
     }
 }

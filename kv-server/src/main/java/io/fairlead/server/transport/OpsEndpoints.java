@@ -72,7 +72,7 @@ public final class OpsEndpoints implements Handler<HttpServerRequest> {
             return;
         }
         switch (path) {
-            case "/version" -> respond(request, 200, "application/json", Version.PAGE);
+            case "/version" -> respond(request, 200, "application/json", Version.JSON);
             case "/metrics" -> handleMetrics(request);
             case "/debug/vars" -> respond(request, 200, "application/json; charset=utf-8", variables());
             default -> respond(request, 404, TEXT, "404 page not found\n");

@@ -28,7 +28,7 @@ final class ReadBarrierBatcher {
         this.loop = loop;
     }
 
-    /** Implements {@link io.fairlead.server.replica.Caller#behind}. */
+    /** Implements {@link io.fairlead.server.replica.Caller#afterReadBarrier}. */
     void afterBarrier(Barriers barriers, Consumer<@Nullable Throwable> then) {
         if (!loop.inEventLoop() || batchedReads >= MAX_BATCHED_READS) {
             barriers.begin().whenComplete((any, failure) -> then.accept(failure));

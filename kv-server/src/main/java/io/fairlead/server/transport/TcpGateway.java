@@ -112,10 +112,10 @@ public final class TcpGateway implements AutoCloseable {
 
     private static HttpClientOptions checkOptions(Config config) {
         HttpClientOptions options = new HttpClientOptions().setConnectTimeout(CONNECT_MILLIS);
-        if (config.certificate().areGiven()) {
+        if (config.certificate().areSet()) {
             options.setKeyCertOptions(KeyCertOptions.wrap(TlsPort.keyManagerOf(config.certificate())));
         }
-        return config.authorities().isGiven()
+        return config.authorities().isSet()
                 ? options.setTrustOptions(TrustOptions.wrap(TlsPort.trustManagerOf(config.authorities())))
                 : options.setTrustAll(true).setVerifyHost(false);
     }

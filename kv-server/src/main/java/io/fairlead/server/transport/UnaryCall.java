@@ -49,7 +49,7 @@ final class UnaryCall implements Rpc.Call, Reply {
 
     @Override
     public void send(LongMessage response) {
-        caller.whenGivenUp(response::close);
+        caller.whenCancelled(response::close);
         if (writer.hasEnded()) {
             response.close(); // The call ended before the callback was registered.
             return;

@@ -142,7 +142,7 @@ class EmptyMemberTest {
                 .isGreaterThanOrEqualTo(500);
         assertThat(startMember(0, all).replica().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED);
         startMember(1, all);
-        assertThat(early.led()).succeedsWithin(TIMEOUT);
+        assertThat(early.firstLeader()).succeedsWithin(TIMEOUT);
         awaitReady(2);
 
         String token = sendExpectingOk(0, "POST", "/v3/auth/authenticate", ROOT)
@@ -227,7 +227,7 @@ class EmptyMemberTest {
         Server unguarded = startMember(1, initialClusterOption(0, 1));
 
         assertThat(failure).succeedsWithin(TIMEOUT).isInstanceOf(RefusedStartException.class);
-        assertThat(unguarded.led()).isNotDone();
+        assertThat(unguarded.firstLeader()).isNotDone();
     }
 
     @Test

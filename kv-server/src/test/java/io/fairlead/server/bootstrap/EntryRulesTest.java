@@ -2,7 +2,7 @@ package io.fairlead.server.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.server.ClusterMember;
 import io.fairlead.server.bootstrap.entry.DiskState;
 import io.fairlead.server.bootstrap.entry.DiskState.Log;
@@ -191,12 +191,12 @@ class EntryRulesTest {
         Entry entry = EntryRules.decide(options, built, PeerSurvey.NONE);
 
         assertThat(entry.rollCall()).isEqualTo(RollCallRole.ABSTAINS);
-        assertThat(EntryRules.describe(entry, 1, 1, Standing.UNPROVEN)).isEqualTo("f");
-        assertThat(EntryRules.describe(entry, 1, 1, Standing.WHOLE)).isEqualTo("f");
-        assertThat(EntryRules.describe(entry, 1, 1, Standing.IN_DOUBT)).isEmpty();
-        assertThat(EntryRules.describe(entry, 0, 0, Standing.UNPROVEN)).isEmpty();
-        assertThat(EntryRules.describe(entry, 1, 2, Standing.WHOLE)).isEqualTo(InitialStoreQuery.STARTED);
-        assertThat(EntryRules.describe(entry, 2, 1, Standing.WHOLE)).isEqualTo(InitialStoreQuery.STARTED);
+        assertThat(EntryRules.describe(entry, 1, 1, RepairState.UNVERIFIED)).isEqualTo("f");
+        assertThat(EntryRules.describe(entry, 1, 1, RepairState.INTACT)).isEqualTo("f");
+        assertThat(EntryRules.describe(entry, 1, 1, RepairState.IN_DOUBT)).isEmpty();
+        assertThat(EntryRules.describe(entry, 0, 0, RepairState.UNVERIFIED)).isEmpty();
+        assertThat(EntryRules.describe(entry, 1, 2, RepairState.INTACT)).isEqualTo(InitialStoreQuery.STARTED);
+        assertThat(EntryRules.describe(entry, 2, 1, RepairState.INTACT)).isEqualTo(InitialStoreQuery.STARTED);
     }
 
     @Test

@@ -53,7 +53,7 @@ class ExchangedAddressesTest {
                     "--listen-peer-urls=" + peerUrl(i + shift),
                     "--initial-cluster=" + cluster)));
         }
-        running.forEach(server -> server.led().join());
+        running.forEach(server -> server.firstLeader().join());
     }
 
     private Map<Long, List<String>> recordedUrls() throws IOException {

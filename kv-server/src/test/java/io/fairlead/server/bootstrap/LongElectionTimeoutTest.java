@@ -24,7 +24,7 @@ class LongElectionTimeoutTest {
                 "--election-timeout=6000"))) {
             assertThat(new HttpTester(port).send("PUT", "/v1/kv/a", "1").status())
                     .isEqualTo(200);
-            assertThat(server.led()).isDone();
+            assertThat(server.firstLeader()).isDone();
         }
     }
 }

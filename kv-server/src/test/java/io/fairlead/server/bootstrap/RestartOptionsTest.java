@@ -61,8 +61,8 @@ class RestartOptionsTest {
         JoinInfo first;
         try (Server a = startMember("a", cluster, "--initial-cluster-token=first");
                 Server b = startMember("b", cluster, "--initial-cluster-token=first")) {
-            a.led().join();
-            b.led().join();
+            a.firstLeader().join();
+            b.firstLeader().join();
             first = fetchJoinInfo();
             assertThat(first.peerUrls().values())
                     .containsExactlyInAnyOrder(
@@ -75,14 +75,14 @@ class RestartOptionsTest {
         }
         try (Server a =
                 startMember("a", "--initial-cluster=other", "--initial-cluster-state=old", "--discovery-srv=x")) {
-            assertThat(a.led()).isNotDone();
+            assertThat(a.firstLeader()).isNotDone();
             assertThat(fetchJoinInfo()).isEqualTo(first);
         }
 
         ForcedRecovery.removeOtherMembers(directory.resolve("a"));
         JoinInfo forced;
         try (Server a = startMember("a", cluster)) {
-            a.led().join();
+            a.firstLeader().join();
             forced = fetchJoinInfo();
         }
         assertThat(forced.clusterId()).isNotEqualTo(first.clusterId());
@@ -90,7 +90,7 @@ class RestartOptionsTest {
                 .containsOnlyKeys(first.memberAt(List.of(unixSocketUrl("a1"))).orElseThrow());
 
         ForcedRecovery.removeOtherMembers(directory.resolve("a"));
-        assertThat(Survivor.in(directory.resolve("a")).clusterId()).isEqualTo(forced.clusterId());
+        assertThat(Survivor.read(directory.resolve("a")).clusterId()).isEqualTo(forced.clusterId());
     }
 
     @Test

@@ -15,7 +15,7 @@ final class ClusterExample {
                 "--listen-peer-urls=http://10.0.0.1:2380",
                 "--initial-cluster=a=http://10.0.0.1:2380,b=http://10.0.0.2:2380,c=http://10.0.0.3:2380");
         try (Server server = Server.start(config)) {
-            server.led().join();
+            server.firstLeader().join();
             KvMap<String> greetings = LocalKv.of(server).map("greetings/", ValueCodec.TEXT);
             greetings.put("en", "hello").toCompletableFuture().join();
         }

@@ -112,7 +112,7 @@ class EmbeddedRepairTest {
             KvWatch watch = map.watch(listener);
             assertThat(map.put("c", "right")).succeedsWithin(TIMEOUT);
             await().atMost(TIMEOUT).until(() -> watched.contains("c"));
-            assertThat(server.figures())
+            assertThat(server.metrics())
                     .anyMatch(figure -> figure.name().equals("etcd_debugging_mvcc_keys_total") && figure.value() >= 3);
             watch.close();
         }
@@ -137,7 +137,7 @@ class EmbeddedRepairTest {
                     .failsWithin(TIMEOUT)
                     .withThrowableThat()
                     .withMessageContaining("removed");
-            assertThat(member.server().figures())
+            assertThat(member.server().metrics())
                     .anyMatch(figure -> figure.name().equals("etcd_server_has_leader"));
         }
     }

@@ -131,7 +131,7 @@ class LocalKvTest {
         http.send("POST", "/v3/lock/unlock", "{\"key\":" + held.path("key") + "}");
 
         try (KvLock lock = awaitResult(waiter)) {
-            assertThat(lock.fence())
+            assertThat(lock.fencingToken())
                     .isGreaterThan(held.path("header").path("revision").asLong());
         }
     }
@@ -162,7 +162,7 @@ class LocalKvTest {
         first.close();
 
         try (KvLock next = awaitResult(second)) {
-            assertThat(next.fence()).isGreaterThan(first.fence());
+            assertThat(next.fencingToken()).isGreaterThan(first.fencingToken());
         }
     }
 }

@@ -20,7 +20,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class ForwardingCallerTest {
     static Stream<Method> methods() {
-        return Stream.of(Caller.class.getMethods()).filter(method -> !Modifier.isStatic(method.getModifiers()));
+        return Stream.of(Caller.class.getMethods())
+                .filter(method -> !Modifier.isStatic(method.getModifiers()))
+                .filter(method -> !method.isAnnotationPresent(Deprecated.class));
     }
 
     @ParameterizedTest

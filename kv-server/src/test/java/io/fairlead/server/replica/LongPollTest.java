@@ -112,7 +112,7 @@ class LongPollTest {
     @Test
     void cancellation_ends_the_wait_even_if_the_source_registers_a_cancel_callback() {
         var result = LongPoll.withoutTimeout(quorum, caller).<String>awaitChange(waiter -> {
-            caller.whenGivenUp(() -> {});
+            caller.whenCancelled(() -> {});
             return subscribe(waiter);
         });
         caller.cancel();
@@ -217,12 +217,12 @@ class LongPollTest {
         }
 
         @Override
-        public boolean hasGivenUp() {
+        public boolean isCancelled() {
             return isCancelled;
         }
 
         @Override
-        public void whenGivenUp(Runnable action) {
+        public void whenCancelled(Runnable action) {
             onCancelled = action;
             if (isCancelled) {
                 action.run();

@@ -67,7 +67,7 @@ class NewClusterGateTest {
                 assertThat(SaslSecrets.of(
                                 requireNonNull(first.replica().accounts().user("root"))))
                         .isPresent();
-                assertThat(second.led()).succeedsWithin(Duration.ofSeconds(60));
+                assertThat(second.firstLeader()).succeedsWithin(Duration.ofSeconds(60));
             }
         }
     }
@@ -116,7 +116,7 @@ class NewClusterGateTest {
                 assertThat(written.toCompletableFuture().join().isError()).isFalse();
                 assertThat(levelAtWrite.toCompletableFuture().join()).isEqualTo(FeatureLevel.SUPPORTED);
                 assertThat(levelAtRead.toCompletableFuture().join()).isEqualTo(FeatureLevel.SUPPORTED);
-                assertThat(second.led()).succeedsWithin(Duration.ofSeconds(60));
+                assertThat(second.firstLeader()).succeedsWithin(Duration.ofSeconds(60));
             }
         }
     }

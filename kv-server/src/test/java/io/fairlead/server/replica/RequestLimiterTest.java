@@ -118,7 +118,7 @@ class RequestLimiterTest {
         assertThat(limiter.reserveWatcher("ann", KeyRange.all()).refusal())
                 .isEqualTo("etcdserver: limit exceeded: 2 watches of user ann");
 
-        first.leave().run();
+        first.release().run();
         assertThat(limiter.reserveWatcher("ann", inside).refusal()).isEmpty();
     }
 

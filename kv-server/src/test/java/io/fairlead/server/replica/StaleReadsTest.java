@@ -20,7 +20,7 @@ class StaleReadsTest {
 
     private CompletableFuture<Boolean> startRead() {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
-        reader.behind(
+        reader.afterReadBarrier(
                 new Barriers() {
                     @Override
                     public CompletionStage<?> begin() {

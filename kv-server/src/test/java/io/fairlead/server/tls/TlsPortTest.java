@@ -103,7 +103,7 @@ class TlsPortTest {
                                 certificates.certificateFile("server").toString()),
                         new OptionFile(
                                 "key-file", certificates.keyFile("server").toString())),
-                TlsRules.NONE.calling(),
+                TlsRules.NONE.outbound(),
                 new OptionFile(
                         "trusted-ca-file",
                         needsCertificates
@@ -412,9 +412,9 @@ class TlsPortTest {
     @Test
     void auto_tls_generates_a_certificate_and_reuses_it() throws Exception {
         TlsRules automatic = new TlsRules(
-                TlsRules.NONE.own(),
-                TlsRules.NONE.calling(),
-                TlsRules.NONE.authorities(),
+                TlsRules.NONE.inbound(),
+                TlsRules.NONE.outbound(),
+                TlsRules.NONE.trustedCas(),
                 TlsRules.NONE.revoked(),
                 false,
                 List.of(),

@@ -255,7 +255,7 @@ class StreamingCallsTest {
         assertThat(call.response.getTrailer("grpc-message")).isEqualTo("compacted");
         assertThat(call.size).isEqualTo(15);
         await().until(() -> serverSide.closed.get() == 1);
-        assertThat(serverSide.caller.hasGivenUp()).isTrue();
+        assertThat(serverSide.caller.isCancelled()).isTrue();
     }
 
     @Test

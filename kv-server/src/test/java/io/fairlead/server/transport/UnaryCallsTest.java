@@ -72,7 +72,7 @@ class UnaryCallsTest {
         addUnaryMethod(rpcs, "test/Echo", (caller, request, reply) -> reply.send(request.toByteArray()));
         addUnaryMethod(rpcs, "test/Later", (caller, request, reply) -> {
             AtomicInteger cancellations = new AtomicInteger();
-            caller.whenGivenUp(cancellations::incrementAndGet);
+            caller.whenCancelled(cancellations::incrementAndGet);
             pending.put(request.getKey().toStringUtf8(), new PendingCall(caller, reply, cancellations));
         });
         addUnaryMethod(rpcs, "test/Unfinished", (caller, request, reply) -> reply.send(unfinished));
@@ -314,7 +314,7 @@ class UnaryCallsTest {
                 awaitResult(request.response()); // The headers have arrived, but flow control blocks the body.
             }
             awaitResult(request.reset());
-            await().until(() -> call.caller().hasGivenUp());
+            await().until(() -> call.caller().isCancelled());
             if (key.equals("before")) {
                 call.reply().send(new byte[1000]);
             }
@@ -336,7 +336,7 @@ class UnaryCallsTest {
             assertThat(response).isEqualTo(new GrpcResponse(Buffer.buffer(), "4", "context deadline exceeded"));
         }
         PendingCall call = awaitPendingCall("slow");
-        assertThat(call.caller().hasGivenUp()).isTrue();
+        assertThat(call.caller().isCancelled()).isTrue();
         await().until(() -> call.cancellations().get() == 1);
         call.reply().send(new byte[1]);
 

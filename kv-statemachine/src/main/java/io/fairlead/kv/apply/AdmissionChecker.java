@@ -71,7 +71,7 @@ public final class AdmissionChecker {
             return Limits.isLimit(put.getKey());
         }
         if (request instanceof DeleteRangeRequest delete) {
-            return limits.areIn(KeyRange.of(
+            return limits.canBeChangedBy(KeyRange.of(
                     delete.getKey().toByteArray(), delete.getRangeEnd().toByteArray()));
         }
         if (request instanceof AtomicWriteRequest write) {

@@ -121,7 +121,9 @@ public final class AtomicWriteExecutor {
                 leases.remove(lease);
             }
         });
-        return result.isError() ? KvResult.unanswered(keys.revision()) : KvResult.of(keys.revision(), result.body());
+        return result.isError()
+                ? KvResult.responseTooLarge(keys.revision())
+                : KvResult.of(keys.revision(), result.body());
     }
 
     /**

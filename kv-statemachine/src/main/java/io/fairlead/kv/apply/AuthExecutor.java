@@ -267,7 +267,7 @@ public final class AuthExecutor {
 
     private void checkLimit(Kind kind, long before, long after) {
         Limits limits = store.limits().limits();
-        if (after > Math.max(before, limits.effective(DefaultLimit.AUTH).most(kind))) {
+        if (after > Math.max(before, limits.effective(DefaultLimit.AUTH).max(kind))) {
             throw new RejectedChangeException(limits.exceeded(DefaultLimit.AUTH, kind));
         }
     }

@@ -159,7 +159,7 @@ public final class KeyExecutor {
 
     private KvResult buildResultFromOutput(long revision) {
         if (out.hasOverflowed()) {
-            return KvResult.unanswered(revision);
+            return KvResult.responseTooLarge(revision);
         }
         if (out.size() == 0) {
             return KvResult.of(revision);

@@ -113,7 +113,7 @@ public final class LeaseExecutor {
             return KvResult.failed(KvError.LEASE_EXISTS);
         }
         Limit limit = exemption == Exemption.HEALTH ? null : limits.limits().ofUser(user);
-        if (limit != null && limit.isOf(Kind.LEASES) && leases.countOwnedBy(user) >= limit.most(Kind.LEASES)) {
+        if (limit != null && limit.isLimited(Kind.LEASES) && leases.countOwnedBy(user) >= limit.max(Kind.LEASES)) {
             return KvResult.failed(KvError.LIMIT_EXCEEDED, limit.exceeded(Kind.LEASES));
         }
         Optional<KvResult> rejection = limits.limits().leaseRefusal().or(() -> shareRefusal(user, isForInstance));
@@ -172,7 +172,7 @@ public final class LeaseExecutor {
         Optional<KvResult> ofUser = user.isEmpty() || leases.countOwnedBy(user) == 0
                 ? Optional.empty()
                 : all.leaseShareRefusal(
-                        user, all.effective(DefaultLimit.CLUSTER).most(Kind.LEASES));
+                        user, all.effective(DefaultLimit.CLUSTER).max(Kind.LEASES));
         return isForInstance ? ofUser : ofUser.or(all::leaseReserveRefusal);
     }
 

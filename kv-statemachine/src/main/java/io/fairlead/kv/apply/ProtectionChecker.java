@@ -133,9 +133,9 @@ public final class ProtectionChecker {
         }
         byte[] to = range.to();
         Map.Entry<byte[], String> last = to == null ? namespaces.lastEntry() : namespaces.lowerEntry(to);
-        if (last != null && range.meets(KeyRange.ofPrefix(last.getKey()))) {
+        if (last != null && range.overlaps(KeyRange.ofPrefix(last.getKey()))) {
             return "the namespace '" + last.getValue() + "' is protected and requires an approved change request";
         }
-        return range.meets(RECORDS_RANGE) ? RECORDS_REFUSAL : null;
+        return range.overlaps(RECORDS_RANGE) ? RECORDS_REFUSAL : null;
     }
 }

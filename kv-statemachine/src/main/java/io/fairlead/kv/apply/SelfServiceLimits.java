@@ -107,7 +107,7 @@ public record SelfServiceLimits(StoreWriter store) {
     }
 
     private void checkReserve(Kind kind, long used) {
-        long limit = store.limits().limits().effective(DefaultLimit.AUTH).most(kind);
+        long limit = store.limits().limits().effective(DefaultLimit.AUTH).max(kind);
         check(
                 used + 1,
                 limit - limit / 4,

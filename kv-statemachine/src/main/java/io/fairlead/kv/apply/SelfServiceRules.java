@@ -79,7 +79,7 @@ public final class SelfServiceRules {
     }
 
     private KvResult execute(String user, Function<Rights, KvResult> change) {
-        Rights caller = user.isEmpty() ? Rights.ALL : Objects.requireNonNull(accounts.rights(user));
+        Rights caller = user.isEmpty() ? Rights.ALL : Objects.requireNonNull(accounts.permissionsOf(user));
         try {
             require(caller.isRoot() || store.featureLevel().supports(Feature.SELF_SERVICE));
             return change.apply(caller);

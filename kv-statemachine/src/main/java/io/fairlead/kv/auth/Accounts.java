@@ -196,7 +196,7 @@ public final class Accounts {
         if (user.isEmpty()) {
             return Optional.of(KvError.USER_EMPTY);
         }
-        Rights held = rights(user);
+        Rights held = permissionsOf(user);
         if (held == null) {
             return Optional.of(KvError.PERMISSION_DENIED);
         }
@@ -204,7 +204,7 @@ public final class Accounts {
     }
 
     /** Returns the effective permissions of a user, or null if there is no such user. */
-    public @Nullable Rights rights(String name) {
+    public @Nullable Rights permissionsOf(String name) {
         long revision = state.getRevision();
         Rights known = rights.get(name);
         if (known != null && known.revision() == revision) {
@@ -230,6 +230,12 @@ public final class Accounts {
         }
         rights.put(name, found);
         return found;
+    }
+
+    /** @deprecated Use {@link #permissionsOf(String)}. */
+    @Deprecated
+    public @Nullable Rights rights(String name) {
+        return permissionsOf(name);
     }
 
     /** Adds a user, or replaces the user with the same name. */

@@ -100,8 +100,8 @@ final class KeyRanges {
     boolean overlaps(KeyRange range) {
         int next = countRangesStartingAtOrBefore(range.from());
         return !range.isEmpty()
-                && ((next > 0 && ranges.get(next - 1).meets(range))
-                        || (next < ranges.size() && ranges.get(next).meets(range)));
+                && ((next > 0 && ranges.get(next - 1).overlaps(range))
+                        || (next < ranges.size() && ranges.get(next).overlaps(range)));
     }
 
     /** Returns the range that contains {@code key}, or null if there is none. */

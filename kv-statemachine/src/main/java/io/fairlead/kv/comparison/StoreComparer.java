@@ -106,7 +106,7 @@ public final class StoreComparer implements AutoCloseable {
         if (group.isStopped()) {
             return; // Stopping the group has closed the store.
         }
-        if (!store.isDamaged()) {
+        if (!store.isCorrupt()) {
             verifySnapshot();
             worker.schedule(PAUSE_NANOS, this::requestComparisonIfCorrupt);
             return;
@@ -193,7 +193,7 @@ public final class StoreComparer implements AutoCloseable {
             if (hash.isEmpty()) {
                 return;
             }
-            report.setHash(hash.getAsLong()).setUnreadable(store.isDamaged());
+            report.setHash(hash.getAsLong()).setUnreadable(store.isCorrupt());
         } catch (StorageException e) {
             if (!e.isCorruption()) {
                 throw e;
@@ -236,7 +236,7 @@ public final class StoreComparer implements AutoCloseable {
     /** Receives comparison events from the store, on the applier thread. */
     private final class Listener implements ComparisonListener {
         @Override
-        public void asked(FrozenStore frozen) {
+        public void onHashRequested(FrozenStore frozen) {
             comparedNanos = clock.nanoTime();
             comparedCompaction = store.compactedRevision();
             comparedIndex = frozen.index();
@@ -248,7 +248,7 @@ public final class StoreComparer implements AutoCloseable {
         }
 
         @Override
-        public void found(StoreHashRequest mismatch) {
+        public void onMismatch(StoreHashRequest mismatch) {
             if (mismatch.equals(reportedHash)) {
                 onMismatch.run();
             } else if (mismatch.getMember() != group.memberId()) {

@@ -1,43 +1,33 @@
 package io.fairlead.kv.lease;
 
-/**
- * The self-preservation hook, which can suspend the expiry of leases. When many clients miss their heartbeats at the
- * same time, a network failure is more likely than the failure of all those clients.
- */
+/** @deprecated Use {@link LeaseExpiryPolicy}. */
+@Deprecated
 @FunctionalInterface
-public interface LeaseBrake {
+public interface LeaseBrake extends LeaseExpiryPolicy {
     /** Never suspends expiry. */
     LeaseBrake NONE = lease -> false;
 
-    /** How long expiry is suspended before {@link #holds} is called again, in milliseconds. */
-    long HOLD_MILLIS = 250;
+    /** The same as {@link LeaseExpiryPolicy#HOLD_MILLIS}. */
+    long HOLD_MILLIS = LeaseExpiryPolicy.HOLD_MILLIS;
 
-    /** The result of {@link #leftMillis} for an unknown lease. */
-    long UNKNOWN = Long.MAX_VALUE;
+    /** The same as {@link LeaseExpiryPolicy#UNKNOWN}. */
+    long UNKNOWN = LeaseExpiryPolicy.UNKNOWN;
 
-    /**
-     * Returns whether to suspend the expiry of a lease whose time to live has elapsed. A suspended lease can still be
-     * renewed. This method is called repeatedly while it returns true. It is called only on the leader, on the worker
-     * thread of the {@link LeaseKeeper}.
-     */
+    /** Implements {@link #suspendsExpiry}. */
     boolean holds(long lease);
 
-    /**
-     * Shows the timers of all leases. The leader calls it about every {@value #HOLD_MILLIS} ms while it has a quorum,
-     * before {@link #holds} and on the same thread.
-     */
-    default void onTick(LeaseTimers timers) {}
-
-    /** Called on the worker thread of the {@link LeaseKeeper} when this member is no longer the leader. */
-    default void onLeadershipLost() {}
-
-    /**
-     * Returns an upper bound of the remaining time of a lease in milliseconds, or {@link #UNKNOWN} to give it its full
-     * time again. It is called once, on the worker thread of the {@link LeaseKeeper}, when this member becomes the
-     * leader. A time that was sampled from the previous leader is not a valid bound, because that leader may have
-     * acknowledged a renewal after the sample.
-     */
+    /** Implements {@link #remainingMillis}. */
     default long leftMillis(long lease) {
         return UNKNOWN;
+    }
+
+    @Override
+    default boolean suspendsExpiry(long lease) {
+        return holds(lease);
+    }
+
+    @Override
+    default long remainingMillis(long lease) {
+        return leftMillis(lease);
     }
 }

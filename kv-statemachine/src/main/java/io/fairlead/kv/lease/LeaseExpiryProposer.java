@@ -54,7 +54,7 @@ final class LeaseExpiryProposer implements LeaseDeadlines.Visitor {
     private final QuorumClock leaseClock;
     private final LeaseDeadlines deadlines;
     private final long term;
-    private final LeaseBrake brake;
+    private final LeaseExpiryPolicy expiryPolicy;
     private ExpireLeasesRequest.Builder expired = ExpireLeasesRequest.newBuilder();
     private CheckpointLeasesRequest.Builder checkpoints = CheckpointLeasesRequest.newBuilder();
     /** The applied index to expect if no client has written since the last batch. */
@@ -71,7 +71,7 @@ final class LeaseExpiryProposer implements LeaseDeadlines.Visitor {
             QuorumClock leaseClock,
             LeaseDeadlines deadlines,
             long term,
-            LeaseBrake brake) {
+            LeaseExpiryPolicy expiryPolicy) {
         this.group = group;
         this.store = store;
         this.worker = worker;
@@ -79,7 +79,7 @@ final class LeaseExpiryProposer implements LeaseDeadlines.Visitor {
         this.leaseClock = leaseClock;
         this.deadlines = deadlines;
         this.term = term;
-        this.brake = brake;
+        this.expiryPolicy = expiryPolicy;
     }
 
     /** Proposes the expiries and checkpoints that are due, unless a batch is in flight. */
@@ -155,8 +155,8 @@ final class LeaseExpiryProposer implements LeaseDeadlines.Visitor {
 
     @Override
     public void onExpired(long id) {
-        if (brake.holds(id)) {
-            deadlines.suspendExpiry(id, leaseClock.confirmedMillis() + LeaseBrake.HOLD_MILLIS - JITTER_MILLIS);
+        if (expiryPolicy.suspendsExpiry(id)) {
+            deadlines.suspendExpiry(id, leaseClock.confirmedMillis() + LeaseExpiryPolicy.HOLD_MILLIS - JITTER_MILLIS);
         } else {
             expired.addIDs(id);
         }

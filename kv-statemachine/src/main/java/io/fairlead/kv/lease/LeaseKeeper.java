@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>A lease that is not renewed expires</b>, even if the leader changes, because its remaining time is periodically
  * checkpointed in the log. A leader failure extends the lease by an election timeout plus the time since the last
- * checkpoint, or by less if {@link LeaseBrake#leftMillis} provides a tighter bound.
+ * checkpoint, or by less if {@link LeaseExpiryPolicy#remainingMillis} provides a tighter bound.
  *
  * <p><b>Threads:</b> any thread may call {@link #renew}, {@link #timeToLive} and {@link #close}. The returned stages
  * complete on this object's worker thread, which must not be blocked.
@@ -69,7 +69,7 @@ public final class LeaseKeeper implements AutoCloseable {
     private final LeaseCallBatcher calls;
     private final StoreCounters counters;
     private final long electionMillis;
-    private final LeaseBrake brake;
+    private final LeaseExpiryPolicy expiryPolicy;
     private final QuorumClock leaseClock;
     private @Nullable LeaseLeader leader;
 
@@ -82,10 +82,11 @@ public final class LeaseKeeper implements AutoCloseable {
      * @param config the configuration of the group
      */
     public LeaseKeeper(RaftGroup<KvResult> group, KvStore store, Workers workers, Clock clock, RaftConfig config) {
-        this(group, store, workers, clock, config, LeaseBrake.NONE);
+        this(group, store, workers, clock, config, LeaseExpiryPolicy.NONE);
     }
 
-    /** Creates a keeper and starts it immediately. {@code brake} can suspend the expiry of leases. */
+    /** Works like the constructor with a {@link LeaseExpiryPolicy}, for programs that use that type's former name. */
+    @SuppressWarnings("deprecation") // Not deprecated itself, because a lambda selects this constructor.
     public LeaseKeeper(
             RaftGroup<KvResult> group,
             KvStore store,
@@ -93,7 +94,18 @@ public final class LeaseKeeper implements AutoCloseable {
             Clock clock,
             RaftConfig config,
             LeaseBrake brake) {
-        this.brake = brake;
+        this(group, store, workers, clock, config, (LeaseExpiryPolicy) brake);
+    }
+
+    /** Creates a keeper and starts it immediately. {@code expiryPolicy} can suspend the expiry of leases. */
+    public LeaseKeeper(
+            RaftGroup<KvResult> group,
+            KvStore store,
+            Workers workers,
+            Clock clock,
+            RaftConfig config,
+            LeaseExpiryPolicy expiryPolicy) {
+        this.expiryPolicy = expiryPolicy;
         this.group = group;
         counters = store.counters();
         this.store = store;
@@ -109,7 +121,7 @@ public final class LeaseKeeper implements AutoCloseable {
                 leader.onLeaseChanges(changes);
             }
         }));
-        group.answerAsLeader(this::answer);
+        group.setLeaderQueryHandler(this::handleQuery);
         group.addListener(new LeadershipListener());
     }
 
@@ -185,10 +197,10 @@ public final class LeaseKeeper implements AutoCloseable {
 
     /**
      * Handles a lease request from another member, and fails if this member is not the leader. The constructor
-     * registers this method with the group. If another {@linkplain RaftGroup#answerAsLeader handler} replaces it, that
+     * registers this method with the group. If another {@linkplain RaftGroup#setLeaderQueryHandler handler} replaces it, that
      * handler must pass on every request whose first byte is 1.
      */
-    public CompletionStage<ByteBuffer> answer(ByteBuffer bytes) {
+    public CompletionStage<ByteBuffer> handleQuery(ByteBuffer bytes) {
         LeaseBatchRequest request = LeaseBatchRequest.decode(bytes);
         CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
         worker.execute(() -> {
@@ -204,10 +216,16 @@ public final class LeaseKeeper implements AutoCloseable {
         return response;
     }
 
+    /** @deprecated Use {@link #handleQuery(ByteBuffer)}. */
+    @Deprecated
+    public CompletionStage<ByteBuffer> answer(ByteBuffer bytes) {
+        return handleQuery(bytes);
+    }
+
     private void startLeading(long term) {
         stopLeading();
         leaseClock.resume();
-        leader = new LeaseLeader(group, store, worker, clock, leaseClock, term, electionMillis, brake);
+        leader = new LeaseLeader(group, store, worker, clock, leaseClock, term, electionMillis, expiryPolicy);
     }
 
     private void stopLeading() {
@@ -221,7 +239,7 @@ public final class LeaseKeeper implements AutoCloseable {
     private final class GroupLeaderChannel implements LeaseCallBatcher.LeaderChannel {
         @Override
         public CompletionStage<ByteBuffer> send(ByteBuffer request) {
-            return leader == null ? group.askLeader(request) : answer(request);
+            return leader == null ? group.queryLeader(request) : handleQuery(request);
         }
 
         @Override

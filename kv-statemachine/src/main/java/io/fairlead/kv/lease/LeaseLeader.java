@@ -39,7 +39,7 @@ final class LeaseLeader implements LeaseTimers {
     private final LeadershipConfirmation confirmation;
     private final long term;
     private final long graceMillis;
-    private final LeaseBrake brake;
+    private final LeaseExpiryPolicy expiryPolicy;
 
     /** The leases with an idle-timeout write in flight. Their renewals wait until that write completes. */
     private final Set<Long> fenced = new HashSet<>();
@@ -58,7 +58,7 @@ final class LeaseLeader implements LeaseTimers {
             QuorumClock leaseClock,
             long term,
             long electionMillis,
-            LeaseBrake brake) {
+            LeaseExpiryPolicy expiryPolicy) {
         this.store = store;
         this.worker = worker;
         this.clock = leaseClock;
@@ -66,9 +66,10 @@ final class LeaseLeader implements LeaseTimers {
         long recentMillis = electionMillis / RECENT_DIVISOR;
         confirmation = new LeadershipConfirmation(group, worker, clock, leaseClock, term, recentMillis * 1_000_000);
         graceMillis = electionMillis + recentMillis;
-        this.brake = brake;
+        this.expiryPolicy = expiryPolicy;
         this.term = term;
-        expiryProposer = new LeaseExpiryProposer(group, store, worker, clock, this.clock, deadlines, term, brake);
+        expiryProposer =
+                new LeaseExpiryProposer(group, store, worker, clock, this.clock, deadlines, term, expiryPolicy);
         loadLeases(Long.MIN_VALUE);
         confirmLeadershipAndExpire();
     }
@@ -82,7 +83,7 @@ final class LeaseLeader implements LeaseTimers {
             worker.schedule(LeaseExpiryProposer.TICK_NANOS, this::confirmLeadershipAndExpire);
             confirmation.confirmLeadership(failure -> {
                 if (failure == null && !isStopped && store.isOpen()) {
-                    brake.onTick(this);
+                    expiryPolicy.onTick(this);
                     expiryProposer.proposeDueExpiries();
                 }
             });
@@ -94,7 +95,7 @@ final class LeaseLeader implements LeaseTimers {
         isStopped = true;
         confirmation.stop();
         expiryProposer.stop();
-        brake.onLeadershipLost();
+        expiryPolicy.onLeadershipLost();
     }
 
     @Override
@@ -142,7 +143,7 @@ final class LeaseLeader implements LeaseTimers {
      */
     private int startTimer(Lease lease) {
         long maxMillis = lease.isExpired() ? 0 : lease.remainingSeconds() * 1000 + graceMillis;
-        long remaining = Math.min(maxMillis, brake.leftMillis(lease.id()));
+        long remaining = Math.min(maxMillis, expiryPolicy.remainingMillis(lease.id()));
         long checkpointSeconds = Math.max(0, lease.checkpointSeconds());
         return deadlines.put(lease.id(), lease.grantedSeconds(), checkpointSeconds, clock.millis() + remaining);
     }

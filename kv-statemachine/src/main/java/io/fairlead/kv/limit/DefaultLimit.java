@@ -90,6 +90,6 @@ public enum DefaultLimit {
 
     /** Returns the name of one field in error messages and metrics, such as {@code instances_keys}. */
     public String nameOf(Kind kind) {
-        return name().toLowerCase(Locale.ROOT) + "_" + kind.word();
+        return name().toLowerCase(Locale.ROOT) + "_" + kind.fieldName();
     }
 }

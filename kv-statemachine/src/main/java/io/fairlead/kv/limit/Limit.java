@@ -45,8 +45,14 @@ public final class Limit {
         }
 
         /** Returns the name of this field in the text form of a limit. */
-        public String word() {
+        public String fieldName() {
             return name().toLowerCase(Locale.ROOT);
+        }
+
+        /** @deprecated Use {@link #fieldName()}. */
+        @Deprecated
+        public String word() {
+            return fieldName();
         }
     }
 
@@ -118,7 +124,7 @@ public final class Limit {
 
     /** Returns whether releases without {@linkplain DefaultLimit default limits} reject this limit as malformed. */
     public boolean needsDefaultLimits() {
-        return isOf(Kind.ITEM) || subject.equals(AUTH) || subject.equals(CLUSTER);
+        return isLimited(Kind.ITEM) || subject.equals(AUTH) || subject.equals(CLUSTER);
     }
 
     private static Map<Kind, Long> parse(String text, List<Kind> allowed) {
@@ -139,7 +145,7 @@ public final class Limit {
 
     private static Kind parseKind(String word, List<Kind> allowed) {
         for (Kind kind : allowed) {
-            if (kind.word().equalsIgnoreCase(word)) {
+            if (kind.fieldName().equalsIgnoreCase(word)) {
                 return kind;
             }
         }
@@ -149,24 +155,42 @@ public final class Limit {
     }
 
     private static String joinFieldNames(List<Kind> kinds, String separator) {
-        return String.join(separator, kinds.stream().map(Kind::word).toList());
+        return String.join(separator, kinds.stream().map(Kind::fieldName).toList());
     }
 
     /** Returns the maximum for a resource, or {@link Long#MAX_VALUE} if the resource is not limited. */
-    public long most(Kind kind) {
+    public long max(Kind kind) {
         return maximums.getOrDefault(kind, Long.MAX_VALUE);
     }
 
+    /** @deprecated Use {@link #max(Kind)}. */
+    @Deprecated
+    public long most(Kind kind) {
+        return max(kind);
+    }
+
     /** Returns whether the resource is limited. */
-    public boolean isOf(Kind kind) {
+    public boolean isLimited(Kind kind) {
         return maximums.containsKey(kind);
+    }
+
+    /** @deprecated Use {@link #isLimited(Kind)}. */
+    @Deprecated
+    public boolean isOf(Kind kind) {
+        return isLimited(kind);
     }
 
     /**
      * Returns a description of the user or prefix that this limit applies to. It is unique among the current limits.
      */
-    public String whose() {
+    public String scope() {
         return subject;
+    }
+
+    /** @deprecated Use {@link #scope()}. */
+    @Deprecated
+    public String whose() {
+        return scope();
     }
 
     /** Returns the keys that this limit applies to. The range is empty for the limit of a user. */
@@ -179,6 +203,6 @@ public final class Limit {
         String shown = subject.length() <= MAX_DESCRIPTION_CHARS
                 ? subject
                 : subject.substring(0, MAX_DESCRIPTION_CHARS) + "...";
-        return most(kind) + " " + kind.title + " " + shown;
+        return max(kind) + " " + kind.title + " " + shown;
     }
 }

@@ -153,7 +153,7 @@ public final class Limits {
     }
 
     private static boolean isEnforcedPerMember(@Nullable Limit limit) {
-        return limit != null && (limit.isOf(Kind.REQUESTS) || limit.isOf(Kind.WATCHES));
+        return limit != null && (limit.isLimited(Kind.REQUESTS) || limit.isLimited(Kind.WATCHES));
     }
 
     /** Returns whether requests or watches are limited anywhere. Each member enforces these limits by itself. */
@@ -168,7 +168,7 @@ public final class Limits {
 
     /** Returns whether a stored limit is the one that overrides a default limit. */
     public boolean overrides(Limit stored, DefaultLimit limit) {
-        return stored.whose().equals(limit.builtIn().whose());
+        return stored.scope().equals(limit.builtIn().scope());
     }
 
     /**
@@ -188,7 +188,7 @@ public final class Limits {
     /** Returns the error for granting another lease if the cluster has reached its lease limit, or else empty. */
     public Optional<KvResult> leaseRefusal() {
         return usage(DefaultLimit.CLUSTER).keys()
-                        >= effective(DefaultLimit.CLUSTER).most(Kind.LEASES)
+                        >= effective(DefaultLimit.CLUSTER).max(Kind.LEASES)
                 ? Optional.of(exceeded(DefaultLimit.CLUSTER, Kind.LEASES))
                 : Optional.empty();
     }
@@ -201,7 +201,7 @@ public final class Limits {
     /** Returns the quota of a namespace if it limits the bytes, and otherwise null. */
     public @Nullable Limit quotaOfBytes(String namespace) {
         Limit quota = quotas.get(namespace);
-        return quota != null && quota.isOf(Kind.BYTES) ? quota : null;
+        return quota != null && quota.isLimited(Kind.BYTES) ? quota : null;
     }
 
     /** Returns the number of a user's leases; 0 until a grant to any user has made this member count them. */
@@ -218,7 +218,7 @@ public final class Limits {
     public Optional<KvResult> leaseShareRefusal(String user, long maxLeases) {
         long share = maxLeases - maxLeases / 4;
         Limit own = ofUser(user);
-        return user.isEmpty() || leasesOf(user) < share || (own != null && own.isOf(Kind.LEASES))
+        return user.isEmpty() || leasesOf(user) < share || (own != null && own.isLimited(Kind.LEASES))
                 ? Optional.empty()
                 : Optional.of(capacityExceeded(
                         "user_lease_share",
@@ -229,7 +229,7 @@ public final class Limits {
 
     /** Returns the error for a lease that serves no registration, if only 10% of the cluster's leases are left. */
     public Optional<KvResult> leaseReserveRefusal() {
-        long max = effective(DefaultLimit.CLUSTER).most(Kind.LEASES);
+        long max = effective(DefaultLimit.CLUSTER).max(Kind.LEASES);
         return usage(DefaultLimit.CLUSTER).keys() < max - max / 10
                 ? Optional.empty()
                 : Optional.of(capacityExceeded(
@@ -252,7 +252,7 @@ public final class Limits {
     /** Returns the error for a request that exceeds a default limit. It names the limit and says how to raise it. */
     public KvResult exceeded(DefaultLimit limit, Kind kind) {
         String details = effective(limit).exceeded(kind) + " (" + limit.nameOf(kind) + "); to raise the limit, set '"
-                + kind.word() + "=NUMBER' in the key " + limit.key();
+                + kind.fieldName() + "=NUMBER' in the key " + limit.key();
         return failure(
                 kind == Kind.ITEM ? KvError.ITEM_TOO_LARGE : KvError.CAPACITY_EXCEEDED, limit.nameOf(kind), details);
     }
@@ -271,7 +271,7 @@ public final class Limits {
      * Returns the limits of all prefixes that contain the whole range. The keys that store limits are exempt, so that a
      * limit can always be raised.
      */
-    public List<Limit> around(KeyRange range) {
+    public List<Limit> covering(KeyRange range) {
         int[] possible = lengths;
         if (possible.length == 0 || isLimit(range.from())) {
             return List.of();
@@ -288,6 +288,12 @@ public final class Limits {
         return found;
     }
 
+    /** @deprecated Use {@link #covering(KeyRange)}. */
+    @Deprecated
+    public List<Limit> around(KeyRange range) {
+        return covering(range);
+    }
+
     private static boolean containsRange(KeyRange prefix, KeyRange range) {
         return prefix.to() == null || (range.to() != null && Arrays.compareUnsigned(range.to(), prefix.to()) <= 0);
     }
@@ -299,8 +305,14 @@ public final class Limits {
     }
 
     /** Returns whether a write to the range can change a limit. */
-    public boolean areIn(KeyRange range) {
+    public boolean canBeChangedBy(KeyRange range) {
         byte[] next = limits.ceilingKey(range.from());
         return isLimit(range.from()) || (next != null && range.contains(next));
+    }
+
+    /** @deprecated Use {@link #canBeChangedBy(KeyRange)}. */
+    @Deprecated
+    public boolean areIn(KeyRange range) {
+        return canBeChangedBy(range);
     }
 }

@@ -74,13 +74,13 @@ public record NamespaceUsage(long instances, long documents, long registryBytes,
             case INSTANCES -> instances;
             case DOCUMENTS -> documents;
             case BYTES -> registryBytes + configBytes;
-            default -> throw new IllegalArgumentException("a namespace has no quota of " + kind.word());
+            default -> throw new IllegalArgumentException("a namespace has no quota of " + kind.fieldName());
         };
     }
 
     /** Returns the error if {@code added} does not fit into a field of the quota. What adds nothing always fits. */
     public Optional<KvResult> refusal(Limit quota, Kind kind, NamespaceUsage added) {
-        return added.of(kind) <= 0 || of(kind) + added.of(kind) <= quota.most(kind)
+        return added.of(kind) <= 0 || of(kind) + added.of(kind) <= quota.max(kind)
                 ? Optional.empty()
                 : Optional.of(Limits.capacityExceeded(
                         "namespace_quota",

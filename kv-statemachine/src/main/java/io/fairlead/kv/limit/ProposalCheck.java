@@ -61,7 +61,7 @@ public final class ProposalCheck {
             return Optional.empty();
         }
         long size = (long) key.size() + put.getValue().size();
-        Optional<KvResult> ifNew = size > limits.effective(covering).most(Kind.ITEM)
+        Optional<KvResult> ifNew = size > limits.effective(covering).max(Kind.ITEM)
                 ? Optional.of(limits.exceeded(covering, Kind.ITEM))
                 : checkCapacityForNewKey(covering, size);
         return ifNew.filter(any -> {
@@ -73,10 +73,10 @@ public final class ProposalCheck {
     private Optional<KvResult> checkCapacityForNewKey(DefaultLimit covering, long size) {
         Limit limit = limits.effective(covering);
         Usage usage = limits.usage(covering);
-        if (usage.keys() >= limit.most(Kind.KEYS)) {
+        if (usage.keys() >= limit.max(Kind.KEYS)) {
             return Optional.of(limits.exceeded(covering, Kind.KEYS));
         }
-        return usage.bytes() + size > limit.most(Kind.BYTES)
+        return usage.bytes() + size > limit.max(Kind.BYTES)
                 ? Optional.of(limits.exceeded(covering, Kind.BYTES))
                 : Optional.empty();
     }

@@ -114,7 +114,7 @@ public record KeyMap(LocalMember member, ByteString prefix, int maxKeyBytes, boo
                 .thenApply(result -> {
                     RangeResponse page = parse(result);
                     KeyRange rest = page.getMore()
-                            ? range.behind(
+                            ? range.after(
                                     page.getKvs(page.getKvsCount() - 1).getKey().toByteArray())
                             : null;
                     return new Scan(page.getKvsList(), revision == 0 ? result.revision() : revision, rest);

@@ -200,12 +200,12 @@ final class LockQueueView implements LocalMember.Listener {
         }
 
         @Override
-        public void tooMany(String limit, long atRevision) {
+        public void limitExceeded(String limit, long atRevision) {
             reloadLater();
         }
 
         @Override
-        public void abandoned() {
+        public void aborted() {
             reloadLater();
         }
 

@@ -256,7 +256,7 @@ public final class RangeWatch implements AutoCloseable {
                     receiver.onEvent(event);
                 }
             }
-            if (!batch.isCut() && deliveredOfNext > 0) {
+            if (!batch.isFragment() && deliveredOfNext > 0) {
                 position++;
                 deliveredOfNext = 0;
             }
@@ -306,12 +306,12 @@ public final class RangeWatch implements AutoCloseable {
         }
 
         @Override
-        public void tooMany(String limit, long revision) {
+        public void limitExceeded(String limit, long revision) {
             end(member.toException(KvResult.failed(KvError.LIMIT_EXCEEDED, limit)));
         }
 
         @Override
-        public void abandoned() {
+        public void aborted() {
             end(new IllegalStateException("the store could not deliver the changes of a watch; see the log"));
         }
 

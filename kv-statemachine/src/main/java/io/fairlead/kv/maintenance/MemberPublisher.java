@@ -68,7 +68,7 @@ final class MemberPublisher {
         poll = new FeatureLevelPoll(runId);
         store.onMemberPublished(request -> worker.execute(() -> onPublished(request)));
         worker.execute(() -> {
-            store.namedMembers().forEach(member -> nameListener.accept(member.getID(), member.getName()));
+            store.publishedMembers().forEach(member -> nameListener.accept(member.getID(), member.getName()));
             publishIfNeeded();
         });
     }
@@ -105,7 +105,7 @@ final class MemberPublisher {
                 () -> {
                     boolean requestsRepublish = store.featureLevel() < FeatureLevel.SUPPORTED
                             || memberIds().stream().anyMatch(id -> id != self.getID() && !isNamed(id));
-                    if (requestsRepublish || !store.namedMembers().contains(self)) {
+                    if (requestsRepublish || !store.publishedMembers().contains(self)) {
                         publish(requestsRepublish);
                     } else {
                         LOG.info("member name and client URLs are already published: name={}", self.getName());
@@ -135,7 +135,7 @@ final class MemberPublisher {
     }
 
     private boolean isNamed(long id) {
-        return store.namedMembers().stream().anyMatch(member -> member.getID() == id);
+        return store.publishedMembers().stream().anyMatch(member -> member.getID() == id);
     }
 
     private void publish(boolean requestsRepublish) {

@@ -4,7 +4,7 @@ import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.comparison.ComparisonSchedule;
 import io.fairlead.kv.comparison.StoreComparer;
-import io.fairlead.kv.lease.LeaseBrake;
+import io.fairlead.kv.lease.LeaseExpiryPolicy;
 import io.fairlead.kv.lease.LeaseKeeper;
 import io.fairlead.kv.proto.Member;
 import io.fairlead.kv.space.AutoCompaction;
@@ -44,7 +44,7 @@ public final class StoreMaintenance implements AutoCloseable {
             Retention retention,
             ComparisonSchedule comparisons,
             Duration watchProgressInterval,
-            LeaseBrake leaseBrake,
+            LeaseExpiryPolicy expiryPolicy,
             UnaryOperator<Worker> clientWorkers) {
         /** Returns options that compact at the quota and compare the stores every six hours. */
         public static Options of(long quotaBytes, Retention retention) {
@@ -54,7 +54,7 @@ public final class StoreMaintenance implements AutoCloseable {
                     retention,
                     new ComparisonSchedule(Duration.ofHours(6), false, Duration.ZERO),
                     Watches.PROGRESS_INTERVAL,
-                    LeaseBrake.NONE,
+                    LeaseExpiryPolicy.NONE,
                     UnaryOperator.identity());
         }
     }
@@ -91,7 +91,7 @@ public final class StoreMaintenance implements AutoCloseable {
             stopActions.add(
                     new StoreComparer(group, store, workers, node.clock(), options.comparisons(), onMismatch)::close);
             new PeriodicFlush(store, startWorker("periodic-flush")).start();
-            leases = new LeaseKeeper(group, store, clientWorkers, node.clock(), raft, options.leaseBrake());
+            leases = new LeaseKeeper(group, store, clientWorkers, node.clock(), raft, options.expiryPolicy());
         } catch (RuntimeException e) {
             stopBackgroundTasks();
             throw e;

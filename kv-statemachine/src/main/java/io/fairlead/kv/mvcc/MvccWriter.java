@@ -210,7 +210,7 @@ public final class MvccWriter implements KeySpace {
         while (!keys.isEmpty()) {
             deleteExistingKeys(keys);
             deleted += keys.size();
-            remaining = remaining.behind(keys.get(keys.size() - 1));
+            remaining = remaining.after(keys.get(keys.size() - 1));
             keys = keys.size() < DELETE_BATCH_SIZE ? List.of() : nextKeysToDelete(remaining);
         }
         return deleted;

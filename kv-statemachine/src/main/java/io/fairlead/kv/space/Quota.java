@@ -251,7 +251,7 @@ public final class Quota implements AutoCloseable {
             if (compaction != null) {
                 freeSpaceAndAdmitWaiters(compaction, usedBytes, missing);
             } else if (usedBytes >= limit * RECLAIM_THRESHOLD || alarm.isRaised()) {
-                store.giveRoomBack();
+                store.startDefragmentation();
                 if (alarm.isRaised()) {
                     store.abortSlowReads();
                 }

@@ -219,7 +219,7 @@ public final class LimitTable implements KeyUsageTracker {
                 return malformed;
             }
         }
-        List<Limit> stored = limits.around(KeyRange.of(key));
+        List<Limit> stored = limits.covering(KeyRange.of(key));
         if (exemption == Exemption.HEALTH || (covering == null && stored.isEmpty())) {
             return null;
         }
@@ -246,7 +246,7 @@ public final class LimitTable implements KeyUsageTracker {
         Limit limit = limits.effective(covering);
         return switch (exemption) {
             case NONE ->
-                size > Math.max(before, limit.most(Kind.ITEM))
+                size > Math.max(before, limit.max(Kind.ITEM))
                         ? Kind.ITEM
                         : addAndCheckTotals(limit, limits.usage(covering), before, size);
             case STATUS -> exceedsStatusAllowance(limit, before, size) ? Kind.ITEM : null;
@@ -257,15 +257,15 @@ public final class LimitTable implements KeyUsageTracker {
     /** Once changes of health have their own exemption, an item gets the allowance once instead of with every write. */
     private boolean exceedsStatusAllowance(Limit limit, long before, long size) {
         return featureLevel.supports(Feature.HEALTH_EXEMPTION)
-                ? size > before && size - Limits.STATUS_BYTES > limit.most(Kind.ITEM)
-                : size - Limits.STATUS_BYTES > Math.max(before, limit.most(Kind.ITEM));
+                ? size > before && size - Limits.STATUS_BYTES > limit.max(Kind.ITEM)
+                : size - Limits.STATUS_BYTES > Math.max(before, limit.max(Kind.ITEM));
     }
 
     private @Nullable Kind reserveUnderStoredLimit(KeySpace keys, Limit limit, long before, long size) {
-        if (enforcesDefaultLimits() && exemption == Exemption.NONE && size > Math.max(before, limit.most(Kind.ITEM))) {
+        if (enforcesDefaultLimits() && exemption == Exemption.NONE && size > Math.max(before, limit.max(Kind.ITEM))) {
             return Kind.ITEM;
         }
-        return limit.isOf(Kind.KEYS) || limit.isOf(Kind.BYTES)
+        return limit.isLimited(Kind.KEYS) || limit.isLimited(Kind.BYTES)
                 ? addAndCheckTotals(
                         limit, storedUsage.computeIfAbsent(limit, any -> countUsage(keys, limit, false)), before, size)
                 : null;
@@ -278,10 +278,10 @@ public final class LimitTable implements KeyUsageTracker {
     private @Nullable Kind addAndCheckTotals(Limit limit, Usage usage, long before, long size) {
         Usage added = growth.getOrDefault(limit, Usage.NONE).plus(before == 0 ? 1 : 0, size - before);
         growth.put(limit, added);
-        if (before == 0 && usage.keys() + added.keys() > limit.most(Kind.KEYS)) {
+        if (before == 0 && usage.keys() + added.keys() > limit.max(Kind.KEYS)) {
             return Kind.KEYS;
         }
-        return size > before && usage.bytes() + added.bytes() > limit.most(Kind.BYTES) ? Kind.BYTES : null;
+        return size > before && usage.bytes() + added.bytes() > limit.max(Kind.BYTES) ? Kind.BYTES : null;
     }
 
     private @Nullable KvResult validateLimit(byte[] key, ByteString value) {
@@ -303,7 +303,7 @@ public final class LimitTable implements KeyUsageTracker {
      */
     private static Usage countUsage(KeySpace keys, Limit limit, boolean isDefault) {
         long[] sums = new long[2];
-        keys.scan(limit.range(), 0, isDefault || limit.isOf(Kind.BYTES), version -> {
+        keys.scan(limit.range(), 0, isDefault || limit.isLimited(Kind.BYTES), version -> {
             byte[] key = version.key();
             if (isDefault || !Limits.isLimit(key)) {
                 sums[0]++;
@@ -322,7 +322,7 @@ public final class LimitTable implements KeyUsageTracker {
     @Override
     public boolean isTracked(byte[] key) {
         return DefaultLimit.covering(key) != null
-                || (!storedUsage.isEmpty() && !limits.around(KeyRange.of(key)).isEmpty());
+                || (!storedUsage.isEmpty() && !limits.covering(KeyRange.of(key)).isEmpty());
     }
 
     @Override
@@ -352,7 +352,7 @@ public final class LimitTable implements KeyUsageTracker {
             namespaceUsage.add(key, keys, bytes);
         }
         if (!storedUsage.isEmpty()) {
-            for (Limit limit : limits.around(KeyRange.of(key))) {
+            for (Limit limit : limits.covering(KeyRange.of(key))) {
                 storedUsage.computeIfPresent(limit, (any, usage) -> usage.plus(keys, bytes));
             }
         }

@@ -161,10 +161,10 @@ final class DefaultWatchStream implements WatchStream {
                     target.denied(denial.get(), loop.latestStoreState().revision()));
             return;
         }
-        WatchRights.Place slot = rights.place(spec.range());
+        WatchRights.Place slot = rights.reserveSlot(spec.range());
         if (!slot.refusal().isEmpty()) {
             notifyListener(target ->
-                    target.tooMany(slot.refusal(), loop.latestStoreState().revision()));
+                    target.limitExceeded(slot.refusal(), loop.latestStoreState().revision()));
             return;
         }
         long id = requestedId != 0 ? requestedId : allocateId();
@@ -340,7 +340,7 @@ final class DefaultWatchStream implements WatchStream {
                 watchers.remove(watcher.id);
                 watcher.setState(Watcher.State.ENDED);
                 loop.worker().execute(() -> loop.removeWatcher(watcher));
-                notifyListener(target -> target.endedByRights(
+                notifyListener(target -> target.permissionRevoked(
                         watcher.id, rejection.get(), loop.latestStoreState().revision()));
             }
         }
@@ -376,7 +376,7 @@ final class DefaultWatchStream implements WatchStream {
         close();
         requests.clear();
         try {
-            listener.abandoned();
+            listener.aborted();
         } catch (RuntimeException e) {
             LOG.warn("watch listener threw an exception in abandoned()", e);
         }

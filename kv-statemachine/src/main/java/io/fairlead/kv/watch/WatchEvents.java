@@ -15,7 +15,15 @@ public interface WatchEvents {
     long revision();
 
     /** {@return whether this batch is a fragment: more events of its last revision follow in the next batch} */
-    boolean isCut();
+    default boolean isFragment() {
+        return isCut();
+    }
+
+    /** @deprecated Use {@link #isFragment()}. */
+    @Deprecated
+    default boolean isCut() {
+        return false;
+    }
 
     /**
      * {@return the events serialized as field 11 of a {@code WatchResponse}; the array is shared and must not be

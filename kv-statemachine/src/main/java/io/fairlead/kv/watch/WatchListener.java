@@ -30,9 +30,21 @@ public interface WatchListener {
     default void denied(KvError reason, long revision) {}
 
     /** Called when a watcher was not created because a limit on the number or memory of watchers has been reached. */
+    default void limitExceeded(String limit, long revision) {
+        tooMany(limit, revision);
+    }
+
+    /** @deprecated Use {@link #limitExceeded(String, long)}. */
+    @Deprecated
     default void tooMany(String limit, long revision) {}
 
     /** Called when a watcher has ended because the client no longer has permission to watch the range. */
+    default void permissionRevoked(long watchId, KvError reason, long revision) {
+        endedByRights(watchId, reason, revision);
+    }
+
+    /** @deprecated Use {@link #permissionRevoked(long, KvError, long)}. */
+    @Deprecated
     default void endedByRights(long watchId, KvError reason, long revision) {}
 
     /** Called with the next events of a watcher. */
@@ -54,6 +66,12 @@ public interface WatchListener {
      * Called when the stream has been aborted, either because more than 10,000 requests are waiting while the listener
      * is not ready, or because the listener threw an exception. No further calls follow.
      */
+    default void aborted() {
+        abandoned();
+    }
+
+    /** @deprecated Use {@link #aborted()}. */
+    @Deprecated
     default void abandoned() {}
 
     /**

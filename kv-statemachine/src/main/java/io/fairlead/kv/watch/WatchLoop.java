@@ -227,7 +227,7 @@ final class WatchLoop {
     List<WatcherStatus> listWatchers(KeyRange range, int maxCount) {
         List<WatcherStatus> found = new ArrayList<>();
         watchedRanges().forEachGroup(group -> {
-            if (found.size() < maxCount && group.range().meets(range)) {
+            if (found.size() < maxCount && group.range().overlaps(range)) {
                 group.forEach(watcher -> {
                     WatchRights rights = watcher.stream.rights();
                     if (found.size() < maxCount && !rights.address().isEmpty() && rights.mayReadAny(range)) {
@@ -254,7 +254,7 @@ final class WatchLoop {
     void removeWatcher(Watcher watcher) {
         watcher.setState(Watcher.State.ENDED);
         watcher.stream.counters().addWatchers(-1);
-        watcher.slot.leave().run();
+        watcher.slot.release().run();
         WatcherGroup group = watcher.group;
         group.remove(watcher);
         if (group.isEmpty()) {

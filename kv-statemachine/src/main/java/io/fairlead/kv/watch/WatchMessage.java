@@ -51,8 +51,15 @@ final class WatchMessage implements WatchEvents {
     }
 
     @Override
-    public boolean isCut() {
+    public boolean isFragment() {
         return isFragment;
+    }
+
+    /** @deprecated Use {@link #isFragment}. */
+    @Deprecated
+    @Override
+    public boolean isCut() {
+        return isFragment();
     }
 
     @Override

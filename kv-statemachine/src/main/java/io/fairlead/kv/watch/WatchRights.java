@@ -54,6 +54,12 @@ public interface WatchRights {
     }
 
     /** Reserves a slot for one more watcher under the watcher limits. Called for a range that the client may watch. */
+    default Place reserveSlot(KeyRange range) {
+        return place(range);
+    }
+
+    /** @deprecated Use {@link #reserveSlot(KeyRange)}. */
+    @Deprecated
     default Place place(KeyRange range) {
         return Place.FREE;
     }
@@ -62,14 +68,20 @@ public interface WatchRights {
      * The result of reserving a slot under the watcher limits.
      *
      * @param refusal the reason why no slot is available; empty if one was reserved
-     * @param leave releases the slot; must be run once when the watcher has ended
+     * @param release releases the slot; must be run once when the watcher has ended
      */
-    record Place(String refusal, Runnable leave) {
+    record Place(String refusal, Runnable release) {
         static final Place FREE = new Place("", () -> {});
 
         /** Returns a failed reservation with the given reason. */
         public static Place none(String reason) {
             return new Place(reason, () -> {});
+        }
+
+        /** @deprecated Use {@link #release()}. */
+        @Deprecated
+        public Runnable leave() {
+            return release;
         }
     }
 }

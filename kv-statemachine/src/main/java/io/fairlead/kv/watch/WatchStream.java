@@ -8,7 +8,7 @@ package io.fairlead.kv.watch;
  * <p><b>Threads:</b> any. The requests of one thread take effect in the order of its calls.
  */
 public interface WatchStream extends AutoCloseable {
-    /** The number of requests that may wait for the listener. One more {@linkplain WatchListener#abandoned aborts} the stream. */
+    /** The number of requests that may wait for the listener. One more {@linkplain WatchListener#aborted aborts} the stream. */
     int MAX_QUEUED_REQUESTS = 10_000;
 
     /** Requests a watcher with the next free ID. IDs start at 0. */

@@ -69,8 +69,14 @@ public final class Watches implements AutoCloseable {
     }
 
     /** Opens a stream for the server's own use. It may watch all keys and is not included in the statistics. */
-    public WatchStream openOwn(WatchListener listener) {
+    public WatchStream openInternal(WatchListener listener) {
         return open(listener, WatchRights.ALL, new WatchCounters());
+    }
+
+    /** @deprecated Use {@link #openInternal(WatchListener)}. */
+    @Deprecated
+    public WatchStream openOwn(WatchListener listener) {
+        return openInternal(listener);
     }
 
     private WatchStream open(WatchListener listener, WatchRights rights, WatchCounters counters) {
@@ -93,7 +99,7 @@ public final class Watches implements AutoCloseable {
      *
      * @param maxCount the maximum number of watchers to return
      */
-    public CompletionStage<List<WatcherStatus>> watching(KeyRange range, int maxCount) {
+    public CompletionStage<List<WatcherStatus>> listWatchers(KeyRange range, int maxCount) {
         RunningState current = running;
         if (current == null) {
             return CompletableFuture.completedFuture(List.of());
@@ -101,6 +107,12 @@ public final class Watches implements AutoCloseable {
         CompletableFuture<List<WatcherStatus>> found = new CompletableFuture<>();
         current.worker.execute(() -> found.complete(current.loop.listWatchers(range, maxCount)));
         return found;
+    }
+
+    /** @deprecated Use {@link #listWatchers(KeyRange, int)}. */
+    @Deprecated
+    public CompletionStage<List<WatcherStatus>> watching(KeyRange range, int maxCount) {
+        return listWatchers(range, maxCount);
     }
 
     /**

@@ -157,7 +157,7 @@ final class VirtualMembers implements AutoCloseable {
 
         @Override
         public WatchStream watch(WatchListener listener) {
-            WatchStream stream = machine.watches().openOwn(listener);
+            WatchStream stream = machine.watches().openInternal(listener);
             streams.add(stream);
             return stream;
         }

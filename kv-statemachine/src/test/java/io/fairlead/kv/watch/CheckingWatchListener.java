@@ -155,7 +155,7 @@ final class CheckingWatchListener implements WatchListener {
         long revision = last.getKv().getModRevision();
         assertThat(batch.revision()).isBetween(revision, history.revision());
         newest = Math.max(newest, batch.revision());
-        if (!batch.isCut()) {
+        if (!batch.isFragment()) {
             watcher.assertReceivedUpTo(batch.revision());
         }
     }

@@ -63,7 +63,7 @@ final class RecordingWatchListener implements WatchListener {
     }
 
     @Override
-    public void tooMany(String limit, long revision) {
+    public void limitExceeded(String limit, long revision) {
         recordMessage("too many: " + limit);
     }
 
@@ -77,7 +77,7 @@ final class RecordingWatchListener implements WatchListener {
     }
 
     @Override
-    public void endedByRights(long watchId, KvError error, long revision) {
+    public void permissionRevoked(long watchId, KvError error, long revision) {
         recordMessage("ended " + watchId + " " + error + " at " + revision);
     }
 
@@ -91,7 +91,7 @@ final class RecordingWatchListener implements WatchListener {
                         .toByteArray());
         StringBuilder line = new StringBuilder(watchId + ":");
         events.events().forEach(event -> line.append(' ').append(describeEvent(event)));
-        recordMessage(line + (events.isCut() ? " ..." : "") + " at " + events.revision());
+        recordMessage(line + (events.isFragment() ? " ..." : "") + " at " + events.revision());
     }
 
     static String describeEvent(Event event) {
@@ -115,7 +115,7 @@ final class RecordingWatchListener implements WatchListener {
     }
 
     @Override
-    public void abandoned() {
+    public void aborted() {
         received.add("abandoned");
     }
 

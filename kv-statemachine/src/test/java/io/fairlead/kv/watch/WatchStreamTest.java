@@ -286,7 +286,7 @@ class WatchStreamTest {
         }
 
         @Override
-        public Place place(KeyRange range) {
+        public Place reserveSlot(KeyRange range) {
             if (watchers > 0) {
                 return Place.none("one watcher");
             }

@@ -48,7 +48,7 @@ final class WatchedStore implements AutoCloseable {
     }
 
     CompletionStage<List<WatcherStatus>> listWatchers(KeyRange range, int limit) {
-        return machine.watches().watching(range, limit);
+        return machine.watches().listWatchers(range, limit);
     }
 
     WatchCounts watchCounts() {

@@ -127,7 +127,7 @@ final class MemberLifecycle implements MemberSupervisor.Lifecycle<Replica> {
         Set<String> peers = new TreeSet<>(settings.peers());
         Optional<Configuration> stored = failed != null
                 ? Optional.of(failed.group.configuration())
-                : Survivor.in(directory.data()).group(StoreSettings.GROUP).map(Survivor.GroupState::configuration);
+                : Survivor.read(directory.data()).group(StoreSettings.GROUP).map(Survivor.GroupState::configuration);
         stored.stream()
                 .flatMap(members -> members.members().stream())
                 .filter(member -> member.id() != id)

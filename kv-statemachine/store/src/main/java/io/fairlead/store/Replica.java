@@ -22,7 +22,7 @@ import io.fairlead.raft.RaftNode;
 import io.fairlead.raft.RaftStatus;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Refusal;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.runtime.Group;
 import io.fairlead.raft.runtime.ThreadWorkers;
 import io.fairlead.raft.spi.Metrics;
@@ -102,7 +102,7 @@ final class Replica implements AutoCloseable {
                         Reason.FAILED,
                         settings.directory() + " belongs to a store with other members: set address() and peers()");
             }
-            startedWithData = group.status().standing() == Standing.WHOLE && !store.awaitsRevisionSkip();
+            startedWithData = group.status().repairState() == RepairState.INTACT && !store.awaitsRevisionSkip();
             maintenance = new StoreMaintenance(
                     node,
                     group,
@@ -178,7 +178,7 @@ final class Replica implements AutoCloseable {
 
     private void onMismatch() {
         isFenced = true;
-        hasDiverged = !store.isDamaged();
+        hasDiverged = !store.isCorrupt();
         reports.differs(new StoreException(
                 Reason.FAILED, "the data of this member is corrupt, or differs from that of the others"));
     }
@@ -226,7 +226,7 @@ final class Replica implements AutoCloseable {
                 .thenCompose(raised -> promoteIfLearner())
                 .whenCompleteAsync(
                         (result, failure) -> {
-                            if (failure == null && group.status().standing() == Standing.WHOLE) {
+                            if (failure == null && group.status().repairState() == RepairState.INTACT) {
                                 hasCaughtUp = true;
                                 var unusedPublication = maintenance.publish(
                                         Member.newBuilder()

@@ -100,7 +100,7 @@ final class StoreDirectory implements AutoCloseable {
         KvStateMachine machine = KvStateMachine.open(source, StoreSettings.kvOptions());
         try (StateMachine.Snapshot snapshot = machine.snapshot()) {
             new ClusterSeed(settings.clusterId(), settings.clusterId(), members, StoreSettings.GROUP)
-                    .plant(staging, id, random.nextLong(), snapshot);
+                    .initialize(staging, id, random.nextLong(), snapshot);
         } finally {
             machine.closeWithoutFlush();
         }

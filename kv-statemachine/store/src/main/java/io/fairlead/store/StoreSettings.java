@@ -61,7 +61,7 @@ record StoreSettings(
                 .heartbeatInterval(electionTimeout.dividedBy(5))
                 .requestTimeout(Collections.max(List.of(requestTimeout, electionTimeout.multipliedBy(4))))
                 // Requests wait for a leader in PendingRequests, where they are known to have no effect.
-                .leaderPatience(electionTimeout)
+                .leaderWaitTimeout(electionTimeout)
                 .maxEntryBytes(2 * MAX_REQUEST_BYTES)
                 // PendingRequests admits less than this, which leaves room for the member's own commands.
                 .maxPendingProposals(1 << 18)

@@ -53,7 +53,7 @@ final class WriteRequest extends PendingRequests.Request<KvResult> implements Ra
     }
 
     @Override
-    public boolean hasGivenUp() {
+    public boolean isCancelled() {
         return isDone();
     }
 

@@ -248,7 +248,7 @@ final class AppendEntriesHandler {
                 readRound,
                 sentAtNanos,
                 server.oldestUnsyncedWriteNanos(),
-                server.repairState());
+                server.repairState().toWire());
     }
 
     void onHeartbeat(Heartbeat heartbeat, long now) {
@@ -275,7 +275,7 @@ final class AppendEntriesHandler {
                     heartbeat.readRound(),
                     heartbeat.sentAtNanos(),
                     server.oldestUnsyncedWriteNanos(),
-                    server.repairState(),
+                    server.repairState().toWire(),
                     quiesced));
         }
     }

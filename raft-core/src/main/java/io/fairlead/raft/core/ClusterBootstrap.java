@@ -1,9 +1,9 @@
 package io.fairlead.raft.core;
 
 import io.fairlead.raft.message.Configuration;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.RollCall;
 import io.fairlead.raft.message.RollCallReply;
-import io.fairlead.raft.message.Standing;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -57,12 +57,14 @@ final class ClusterBootstrap {
 
     private boolean isLogEmpty() {
         // A history ID is evidence that the group exists, even before its first entry has arrived.
-        return server.log.lastIndex() == 0 && !server.repairState().hasLost() && server.history.historyId() == 0;
+        return server.log.lastIndex() == 0
+                && !server.repairState().mayHaveLostEntries()
+                && server.history.historyId() == 0;
     }
 
     /** Returns whether this member is a voter with an empty disk, and so may take part in bootstrapping. */
     boolean mayBootstrap() {
-        return server.repairState() == Standing.UNPROVEN
+        return server.repairState() == RepairState.UNVERIFIED
                 && isLogEmpty()
                 && server.configuration().isVoter(self);
     }
@@ -139,7 +141,7 @@ final class ClusterBootstrap {
             return;
         }
         latestTerm = Math.max(latestTerm, reply.term());
-        emptyVoters.put(reply.from(), reply.life());
+        emptyVoters.put(reply.from(), reply.runId());
         if (votersNotConfirmedEmpty().isEmpty()) {
             allLogsEmpty = emptyVoters.equals(previousEmptyVoters);
             previousEmptyVoters = emptyVoters;
@@ -171,9 +173,9 @@ final class ClusterBootstrap {
                             ? "with leader leases, but this member without them"
                             : "without leader leases, but this member with them");
         }
-        return remote.sessions().agreesWith(local.sessions())
+        return remote.sessions().isCompatibleWith(local.sessions())
                 ? null
-                : "was opened " + remote.sessions().inWords() + ", but this member "
-                        + local.sessions().inWords();
+                : "was opened " + remote.sessions().describe() + ", but this member "
+                        + local.sessions().describe();
     }
 }

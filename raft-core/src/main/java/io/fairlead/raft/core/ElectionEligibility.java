@@ -2,7 +2,7 @@ package io.fairlead.raft.core;
 
 import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.Configuration;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 
 /**
  * Decides whether this member may campaign, whether it was removed, and whether leader stickiness forbids it to vote.
@@ -78,7 +78,7 @@ final class ElectionEligibility {
      * That is to be expected of a member that started without data, so its log does not count until it has caught up.
      */
     boolean isRemovedAccordingToLog() {
-        return isRemoved(self) && computeAndCacheWasVoter() && server.repairState() != Standing.UNPROVEN;
+        return isRemoved(self) && computeAndCacheWasVoter() && server.repairState() != RepairState.UNVERIFIED;
     }
 
     /** Returns whether this member is or was a voter in a committed configuration, and caches a positive result. */

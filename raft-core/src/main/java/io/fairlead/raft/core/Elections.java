@@ -118,7 +118,7 @@ final class Elections {
         }
         if (server.disk.isStalled()) {
             // This member could not sync its vote, so the candidate would increment its term without getting it.
-            return Refusal.SICK_DISK;
+            return Refusal.DISK_STALLED;
         }
         if (server.eligibility.isLeaderSticky(now) && request.from() != server.leader()) {
             return stickyLeaderRejectionReason(request.from(), request.last());
@@ -140,7 +140,7 @@ final class Elections {
         if (server.leadership() != null && server.eligibility.isRemoved(candidate) && !mayHaveForgotten) {
             return Refusal.REMOVED;
         }
-        return server.leader() == 0 ? Refusal.RESTART_SILENCE : Refusal.LEADER_ALIVE;
+        return server.leader() == 0 ? Refusal.RECENTLY_RESTARTED : Refusal.LEADER_ALIVE;
     }
 
     /**

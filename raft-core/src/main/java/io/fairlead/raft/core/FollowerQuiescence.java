@@ -58,10 +58,12 @@ final class FollowerQuiescence {
                 && server.log.commitIndex() == heartbeat.commitIndex()
                 && !server.snapshotHandler.isInProgress()
                 && !server.repair.isActive();
-        if (heartbeat.quietLife() == 0 || heartbeat.quietLife() != processRunIdOf(heartbeat.from()) || !caughtUp) {
+        if (heartbeat.quiesceRunId() == 0
+                || heartbeat.quiesceRunId() != processRunIdOf(heartbeat.from())
+                || !caughtUp) {
             return false;
         }
-        leaderProcessRun = heartbeat.quietLife();
+        leaderProcessRun = heartbeat.quiesceRunId();
         server.timer.suspend(now);
         return true;
     }
@@ -86,7 +88,7 @@ final class FollowerQuiescence {
                 0,
                 0,
                 server.oldestUnsyncedWriteNanos(),
-                server.repairState(),
+                server.repairState().toWire(),
                 true));
     }
 }

@@ -102,9 +102,9 @@ final class LeaderQuiescence {
             return;
         }
         if (reply.sentAtNanos() != 0 && reply.sentAtNanos() >= quiesceRequestedNanos) {
-            progress.quiesced = reply.quiet();
+            progress.quiesced = reply.quiesced();
         }
-        if (quiesced && !reply.quiet()) {
+        if (quiesced && !reply.quiesced()) {
             unquiesce(now);
         } else if (quiesced && reply.sentAtNanos() == 0) {
             leadership.sendHeartbeat(progress, now);

@@ -353,7 +353,8 @@ final class Leadership {
         if (quiescence.isQuiesced()) {
             quiescence.unquiesce(now); // The follower received a delayed message, and may expect heartbeats again.
         }
-        progress.recordResponse(reply.sentAtNanos(), reply.readRound(), reply.unsyncedNanos(), reply.standing(), now);
+        progress.recordResponse(
+                reply.sentAtNanos(), reply.readRound(), reply.unsyncedNanos(), reply.repairState(), now);
         if (!reply.success()) {
             if (!progress.hasIntactData() && reply.index() <= progress.matchIndex()) {
                 progress.onEntriesLost(reply.index());
@@ -380,7 +381,8 @@ final class Leadership {
         if (progress == null) {
             return;
         }
-        progress.recordResponse(reply.sentAtNanos(), reply.readRound(), reply.unsyncedNanos(), reply.standing(), now);
+        progress.recordResponse(
+                reply.sentAtNanos(), reply.readRound(), reply.unsyncedNanos(), reply.repairState(), now);
         if (reply.sentAtNanos() != 0 && reply.sentAtNanos() == lastQuorumContact()) {
             latency.recordRoundTrip(now - reply.sentAtNanos(), now);
         }

@@ -1,6 +1,6 @@
 package io.fairlead.raft.core;
 
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 
 /**
  * The leader's view of one peer's replication progress (figure 2, volatile state on leaders). Each term starts with new
@@ -31,7 +31,7 @@ final class Progress {
     private State state = State.PROBE;
     private long matchIndex;
     private long acknowledgedIndex;
-    private Standing standing = Standing.UNPROVEN;
+    private RepairState repairState = RepairState.UNVERIFIED;
     private long nextIndex;
     private long pendingSnapshot;
     private long pendingSnapshotSince;
@@ -106,17 +106,17 @@ final class Progress {
 
     /** Returns whether the peer has reported intact data, so that it can vote and become the leader. */
     boolean hasIntactData() {
-        return standing == Standing.WHOLE;
+        return repairState == RepairState.INTACT;
     }
 
     /** Returns whether the peer has not reported its repair state yet, or has started with an empty disk. */
     boolean isDataUnverified() {
-        return standing == Standing.UNPROVEN;
+        return repairState == RepairState.UNVERIFIED;
     }
 
     /** Returns whether the peer's responses count toward a quorum. False until it has reported its repair state. */
     boolean countsTowardQuorum() {
-        return standing.counts();
+        return repairState.countsTowardQuorum();
     }
 
     long nextIndex() {
@@ -150,9 +150,9 @@ final class Progress {
     }
 
     /** Records the peer's response to a message that was sent at {@code sentAtNanos}. */
-    void recordResponse(long sentAtNanos, long round, long unsynced, Standing reportedStanding, long now) {
+    void recordResponse(long sentAtNanos, long round, long unsynced, RepairState reportedState, long now) {
         unsyncedNanos = unsynced;
-        standing = reportedStanding;
+        repairState = reportedState;
         boolean countsTowardQuorum = countsTowardQuorum();
         if (sentAtNanos != 0) { // A send time of 0 means that the response belongs to no particular request.
             contactNanos = Math.max(contactNanos, sentAtNanos);

@@ -47,7 +47,7 @@ final class ProposalForwarder {
     ProposalForwarder(RaftServer server, long processRun, RestoredState restored) {
         this.server = server;
         this.processRun = processRun;
-        boolean isTermReliable = restored.standing().counts();
+        boolean isTermReliable = restored.repairState().countsTowardQuorum();
         this.knownFromTerm = isTermReliable ? restored.hardState().term() + 1 : Long.MAX_VALUE;
     }
 
@@ -79,7 +79,7 @@ final class ProposalForwarder {
     }
 
     void onForwardProposals(ForwardProposals message, long now) {
-        AcceptedMessage newest = lastAccepted.get(message.life());
+        AcceptedMessage newest = lastAccepted.get(message.runId());
         if (newest != null && message.number() <= newest.number()) {
             return;
         }
@@ -89,7 +89,7 @@ final class ProposalForwarder {
         Leadership leadership = message.leaderTerm() == server.term() ? server.leadership() : null;
         if (leadership != null) {
             knownFromTerm = Math.min(knownFromTerm, server.term());
-            lastAccepted.put(message.life(), new AcceptedMessage(message.number(), server.term()));
+            lastAccepted.put(message.runId(), new AcceptedMessage(message.number(), server.term()));
             leadership.recordCommitWaiter(
                     message.from(), server.log.lastIndex() + message.proposals().size());
         } else if (message.leaderTerm() < knownFromTerm) {

@@ -8,8 +8,8 @@ import io.fairlead.raft.message.FollowerStatus;
 import io.fairlead.raft.message.ForwardProposals;
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.message.Refusal;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.SnapshotMeta;
-import io.fairlead.raft.message.Standing;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -580,8 +580,8 @@ public final class RaftServer {
         return disk.oldestUnsyncedWriteNanos();
     }
 
-    /** Returns whether and how this member may have lost data. Any value other than WHOLE means repair mode. */
-    public Standing repairState() {
+    /** Returns whether and how this member may have lost data. Any value other than INTACT means repair mode. */
+    public RepairState repairState() {
         return repair.repairState();
     }
 

@@ -3,7 +3,7 @@ package io.fairlead.raft.core;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.EntryKind;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +27,7 @@ final class RepairMode {
     private final ClusterBootstrap bootstrap;
     private final SeedRollCall seedRollCall;
 
-    private Standing standing;
+    private RepairState repairState;
     private final @Nullable EntryId lostUpTo;
     private long sequence;
     private long markerIndex;
@@ -39,19 +39,19 @@ final class RepairMode {
     RepairMode(RaftServer server, RestoredState restored, long processRun, long now) {
         this.server = server;
         this.log = server.log;
-        this.standing = restored.standing();
+        this.repairState = restored.repairState();
         this.lostUpTo = restored.lostUpTo();
         this.processRun = processRun;
         this.bootstrap = new ClusterBootstrap(server, processRun, now);
         this.seedRollCall = new SeedRollCall(server, processRun, now);
     }
 
-    Standing repairState() {
-        return standing;
+    RepairState repairState() {
+        return repairState;
     }
 
     boolean isActive() {
-        return standing != Standing.WHOLE;
+        return repairState != RepairState.INTACT;
     }
 
     /**
@@ -60,8 +60,8 @@ final class RepairMode {
      * member that may have lost a vote, or does not know how many entries it lost, cannot vote at all.
      */
     boolean mayVoteFor(EntryId last) {
-        return standing == Standing.WHOLE
-                || (standing == Standing.REFILLING && lostUpTo != null && last.isAtLeastAsUpToDateAs(lostUpTo));
+        return repairState == RepairState.INTACT
+                || (repairState == RepairState.RESYNCING && lostUpTo != null && last.isAtLeastAsUpToDateAs(lostUpTo));
     }
 
     ClusterBootstrap clusterBootstrap() {
@@ -78,7 +78,7 @@ final class RepairMode {
      */
     void onAcknowledgmentLost(long index) {
         if (!isActive()) {
-            standing = Standing.IN_DOUBT;
+            repairState = RepairState.IN_DOUBT;
             markerIndex = 0;
             server.outbox.recordDataLoss("it has acknowledged entry " + index + " in term " + server.term()
                     + ", which its disk does not show: the disk was rolled back, or a log file is missing");
@@ -154,7 +154,7 @@ final class RepairMode {
     void onPersisted(long batch) {
         if (finalBatch != 0 && batch >= finalBatch) {
             finalBatch = 0;
-            standing = Standing.WHOLE;
+            repairState = RepairState.INTACT;
             server.outbox.onRepairFinished(endReason);
             if (server.leader() != 0) {
                 server.appendHandler.repeatAcknowledgment();

@@ -58,7 +58,7 @@ final class ReplicatedLog {
         }
         this.durableIndex = lastIndex();
         this.appliedIndex = Math.max(beforeFirst.index(), restored.appliedIndex());
-        if (restored.standing().hasLost()) {
+        if (restored.repairState().mayHaveLostEntries()) {
             // The surviving log may be an outdated version, so only a leader can tell which entries are committed. The
             // state machine may be ahead of the log; entries that it has already applied are skipped.
             this.appliedBeforeLoss = appliedIndex;

@@ -4,7 +4,7 @@ import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.HardState;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param configurations the configuration that was active at {@code beforeFirst}, and all later ones, in order
  * @param tail the newest entries, ending with {@code last}
  * @param appliedIndex the last index that the state machine has applied
- * @param standing the repair state; if the member {@linkplain Standing#hasLost() has lost} entries, the log may be
+ * @param repairState the repair state; if the member {@linkplain RepairState#mayHaveLostEntries() has lost} entries, the log may be
  *     outdated and end before {@code appliedIndex}
  * @param fresh whether this member has never taken part in the group
  * @param lostUpTo an upper bound for the lost entries, in the up-to-date order of §5.4.1; null if nothing was lost or
@@ -33,7 +33,7 @@ public record RestoredState(
         List<ConfigurationAt> configurations,
         List<Entry> tail,
         long appliedIndex,
-        Standing standing,
+        RepairState repairState,
         boolean fresh,
         @Nullable EntryId lostUpTo,
         History history) {
@@ -57,7 +57,7 @@ public record RestoredState(
             List<ConfigurationAt> configurations,
             List<Entry> tail,
             long appliedIndex,
-            Standing standing,
+            RepairState repairState,
             boolean fresh,
             @Nullable EntryId lostUpTo) {
         this(
@@ -68,7 +68,7 @@ public record RestoredState(
                 configurations,
                 tail,
                 appliedIndex,
-                standing,
+                repairState,
                 fresh,
                 lostUpTo,
                 new History(0, false, 0, TermLeader.UNKNOWN));
@@ -83,9 +83,9 @@ public record RestoredState(
             List<ConfigurationAt> configurations,
             List<Entry> tail,
             long appliedIndex,
-            Standing standing,
+            RepairState repairState,
             boolean fresh) {
-        this(hardState, beforeFirst, last, terms, configurations, tail, appliedIndex, standing, fresh, null);
+        this(hardState, beforeFirst, last, terms, configurations, tail, appliedIndex, repairState, fresh, null);
     }
 
     /** A configuration and the ID of its log entry, which is {@link EntryId#ZERO} for the initial configuration. */

@@ -1,9 +1,9 @@
 package io.fairlead.raft.core;
 
 import io.fairlead.raft.message.Configuration;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.RollCall;
 import io.fairlead.raft.message.RollCallReply;
-import io.fairlead.raft.message.Standing;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -38,7 +38,7 @@ final class SeedRollCall {
     /** Returns whether this member was planted, and has not yet found out whether its group has run. */
     boolean isOpen() {
         // Initial voters that start empty elect their first leader in term 2, and members that join are added later.
-        return server.repairState() == Standing.UNPROVEN
+        return server.repairState() == RepairState.UNVERIFIED
                 && server.term() == SEED_TERM
                 && server.configurationEntryId().index() == 1
                 && server.configuration().isVoter(self)

@@ -18,7 +18,7 @@
  *       {@link Quorum}.
  *   <li>Log replication (§5.3, §5.4): {@link Leadership}, {@link LogReplicator} and {@link Progress} on the leader,
  *       {@link AppendEntriesHandler} on a follower, and {@link ReplicatedLog} and {@link LogEditor} on both. This
- *       completes basic Raft. So far, assume that every {@code Standing} is {@code WHOLE}, which means that the member
+ *       completes basic Raft. So far, assume that every {@code RepairState} is {@code INTACT}, which means that the member
  *       has lost no data.
  *   <li>Membership changes (§6): {@link ConfigurationSteps} and {@link MembershipChange}.
  *   <li>Snapshots (§7): {@link SnapshotOffers} and {@link InstallSnapshotHandler}.

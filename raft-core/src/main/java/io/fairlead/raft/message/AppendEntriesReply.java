@@ -51,6 +51,11 @@ public record AppendEntriesReply(
             long readRound,
             long sentAtNanos,
             long unsyncedNanos) {
-        this(from, to, term, success, index, hint, readRound, sentAtNanos, unsyncedNanos, Standing.WHOLE);
+        this(from, to, term, success, index, hint, readRound, sentAtNanos, unsyncedNanos, RepairState.INTACT.toWire());
+    }
+
+    /** {@return the sender's repair state} */
+    public RepairState repairState() {
+        return standing.toRepairState();
     }
 }

@@ -55,17 +55,36 @@ public record Configuration(
          *
          * @param other the value from another member, or from another run of this member
          */
-        public boolean agreesWith(Sessions other) {
+        public boolean isCompatibleWith(Sessions other) {
             return this == other || this == UNKNOWN || other == UNKNOWN;
         }
 
+        /**
+         * @param other as for the new name
+         * @return the same as the new name
+         * @deprecated Use {@link #isCompatibleWith(Sessions)}.
+         */
+        @Deprecated
+        public boolean agreesWith(Sessions other) {
+            return isCompatibleWith(other);
+        }
+
         /** {@return a human-readable description for messages} */
-        public String inWords() {
+        public String describe() {
             return switch (this) {
                 case UNKNOWN -> "with or without sessions";
                 case NONE -> "without sessions";
                 case KEPT -> "with sessions";
             };
+        }
+
+        /**
+         * @return the same as the new name
+         * @deprecated Use {@link #describe()}.
+         */
+        @Deprecated
+        public String inWords() {
+            return describe();
         }
     }
 

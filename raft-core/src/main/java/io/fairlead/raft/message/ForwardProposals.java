@@ -11,9 +11,18 @@ import java.util.List;
  * @param leaderTerm the term in which the sender believes the receiver to be the leader. The leader of any other term
  *     rejects the proposals. Once the proposer applies an entry of a later term, it therefore knows that its remaining
  *     proposals will never be applied
- * @param life the random ID of the sender's current run
+ * @param runId the random ID of the sender's current run
  * @param number increases with each message of one run, so that duplicates are detected
  * @param proposals entries that have no term and index yet
  */
-public record ForwardProposals(long from, long to, long leaderTerm, long life, long number, List<Entry> proposals)
-        implements RaftMessage {}
+public record ForwardProposals(long from, long to, long leaderTerm, long runId, long number, List<Entry> proposals)
+        implements RaftMessage {
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #runId()}.
+     */
+    @Deprecated
+    public long life() {
+        return runId;
+    }
+}

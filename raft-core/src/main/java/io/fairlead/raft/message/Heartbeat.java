@@ -11,11 +11,11 @@ package io.fairlead.raft.message;
  * @param readRound the newest round of linearizable reads that needs confirmation, or 0 if there is none
  * @param sentAtNanos the leader's clock at the time of sending, as in {@link AppendEntries}, which the reply echoes; 0
  *     if no reply is wanted, in which case the message is not evidence of liveness
- * @param quietLife if not 0, the group quiesces, and the leader is considered alive as long as its node sends
+ * @param quiesceRunId if not 0, the group quiesces, and the leader is considered alive as long as its node sends
  *     heartbeats with this run ID
  */
 public record Heartbeat(
-        long from, long to, long term, long commitIndex, long readRound, long sentAtNanos, long quietLife)
+        long from, long to, long term, long commitIndex, long readRound, long sentAtNanos, long quiesceRunId)
         implements RaftMessage {
     /**
      * Creates a heartbeat for a group that is not quiesced.
@@ -29,5 +29,14 @@ public record Heartbeat(
      */
     public Heartbeat(long from, long to, long term, long commitIndex, long readRound, long sentAtNanos) {
         this(from, to, term, commitIndex, readRound, sentAtNanos, 0);
+    }
+
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #quiesceRunId()}.
+     */
+    @Deprecated
+    public long quietLife() {
+        return quiesceRunId;
     }
 }

@@ -8,16 +8,16 @@ import java.util.List;
  *
  * @param from the sender
  * @param to the receiver
- * @param life the ID of the sender's current process run, or 0 if the bundle is not a node heartbeat
- * @param beat increases with each node heartbeat of this run, so that late and duplicate ones are detected
+ * @param runId the ID of the sender's current process run, or 0 if the bundle is not a node heartbeat
+ * @param sequence increases with each node heartbeat of this run, so that late and duplicate ones are detected
  * @param parts the messages, at most {@value #MAX_PARTS}
  */
-public record HeartbeatBundle(long from, long to, long life, long beat, List<Part> parts) implements RaftMessage {
+public record HeartbeatBundle(long from, long to, long runId, long sequence, List<Part> parts) implements RaftMessage {
     /** The maximum number of messages in a bundle. Larger bundles are split. */
     public static final int MAX_PARTS = 4096;
 
     /**
-     * The message of one group. {@link #takes} must return true for it.
+     * The message of one group. {@link #canCarry} must return true for it.
      *
      * @param groupId the group ID
      * @param message a message with the same sender and receiver as the bundle
@@ -40,8 +40,8 @@ public record HeartbeatBundle(long from, long to, long life, long beat, List<Par
      *
      * @param from the sender
      * @param to the receiver
-     * @param life the ID of the sender's current process run, or 0 if the bundle is not a node heartbeat
-     * @param beat increases with each node heartbeat of this run; 0 if the bundle is not a node heartbeat
+     * @param runId the ID of the sender's current process run, or 0 if the bundle is not a node heartbeat
+     * @param sequence increases with each node heartbeat of this run; 0 if the bundle is not a node heartbeat
      * @param parts the messages; more than {@value #MAX_PARTS} cause an {@link IllegalArgumentException}
      */
     public HeartbeatBundle {
@@ -57,10 +57,38 @@ public record HeartbeatBundle(long from, long to, long life, long beat, List<Par
      *
      * @param message any message
      */
-    public static boolean takes(RaftMessage message) {
+    public static boolean canCarry(RaftMessage message) {
         if (message instanceof Heartbeat heartbeat) {
             return heartbeat.readRound() == 0 && heartbeat.sentAtNanos() != 0;
         }
         return message instanceof HeartbeatReply reply && reply.readRound() == 0;
+    }
+
+    /**
+     * @param message as for the new name
+     * @return the same as the new name
+     * @deprecated Use {@link #canCarry(RaftMessage)}.
+     */
+    @Deprecated
+    public static boolean takes(RaftMessage message) {
+        return canCarry(message);
+    }
+
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #runId()}.
+     */
+    @Deprecated
+    public long life() {
+        return runId;
+    }
+
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #sequence()}.
+     */
+    @Deprecated
+    public long beat() {
+        return sequence;
     }
 }

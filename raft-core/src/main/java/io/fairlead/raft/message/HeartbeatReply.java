@@ -11,7 +11,7 @@ package io.fairlead.raft.message;
  *     still has a leader
  * @param unsyncedNanos how long the follower's oldest unsynced write has been waiting
  * @param standing whether this reply counts toward a quorum
- * @param quiet whether the follower is quiesced, and so expects no group heartbeats while it receives the heartbeats of
+ * @param quiesced whether the follower is quiesced, and so expects no group heartbeats while it receives the heartbeats of
  *     the leader's node
  */
 public record HeartbeatReply(
@@ -22,7 +22,7 @@ public record HeartbeatReply(
         long sentAtNanos,
         long unsyncedNanos,
         Standing standing,
-        boolean quiet)
+        boolean quiesced)
         implements RaftMessage {
     /**
      * Creates the reply of a member that is not quiesced.
@@ -51,6 +51,20 @@ public record HeartbeatReply(
      * @param unsyncedNanos how long the follower's oldest unsynced write has been waiting
      */
     public HeartbeatReply(long from, long to, long term, long readRound, long sentAtNanos, long unsyncedNanos) {
-        this(from, to, term, readRound, sentAtNanos, unsyncedNanos, Standing.WHOLE, false);
+        this(from, to, term, readRound, sentAtNanos, unsyncedNanos, RepairState.INTACT.toWire(), false);
+    }
+
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #quiesced()}.
+     */
+    @Deprecated
+    public boolean quiet() {
+        return quiesced;
+    }
+
+    /** {@return the sender's repair state} */
+    public RepairState repairState() {
+        return standing.toRepairState();
     }
 }

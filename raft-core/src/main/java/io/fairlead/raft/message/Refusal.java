@@ -15,11 +15,13 @@ public enum Refusal {
     ALREADY_VOTED,
     /** The voter is in contact with a live leader (Raft dissertation, §4.2.3). */
     LEADER_ALIVE,
-    /** The voter restarted less than an election timeout ago, and may have granted a lease before the restart. */
+    /** @deprecated Use {@link #RECENTLY_RESTARTED}, except as a case label, which cannot be an alias. */
+    @Deprecated
     RESTART_SILENCE,
     /** The voter may have lost acknowledged entries and is in repair mode. */
     IN_REPAIR,
-    /** The member's disk is stalled or failing. */
+    /** @deprecated Use {@link #DISK_STALLED}, except as a case label, which cannot be an alias. */
+    @Deprecated
     SICK_DISK,
     /**
      * The candidate or proposer is not a member of the group, or the target of a leadership transfer is not a voter.
@@ -41,5 +43,11 @@ public enum Refusal {
     /** A voter with a higher election priority campaigns first, or the target of a leadership transfer may not lead. */
     LOWER_PRIORITY,
     /** The command exceeds the group's size limit. A retry fails in the same way. */
-    TOO_LARGE
+    TOO_LARGE;
+
+    /** The voter restarted less than an election timeout ago, and may have granted a lease before the restart. */
+    public static final Refusal RECENTLY_RESTARTED = RESTART_SILENCE;
+
+    /** The member's disk is stalled or failing. */
+    public static final Refusal DISK_STALLED = SICK_DISK;
 }

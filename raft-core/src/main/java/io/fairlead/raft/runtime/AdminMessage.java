@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * message, and earlier releases drop it as a late answer. A joining process uses {@link Transport#call} instead.
  */
 sealed interface AdminMessage {
-    /** The reserved request ID. The IDs of {@code askLeader} requests count up from a random 64-bit number. */
+    /** The reserved request ID. The IDs of {@code queryLeader} requests count up from a random 64-bit number. */
     long ENVELOPE_ID = 0x464c_4144_4d49_4e31L;
 
     int MAX_REASON_CHARS = 2_000;

@@ -11,7 +11,7 @@ import io.fairlead.raft.message.LeaderQuestion;
 import io.fairlead.raft.message.Member;
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.message.Refusal;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.runtime.AdminMessage.Kind;
 import io.fairlead.raft.runtime.AdminMessage.Reply;
 import io.fairlead.raft.runtime.AdminMessage.Request;
@@ -107,7 +107,7 @@ final class AdminRequests {
     private boolean hasBootstrappedOtherGroup(List<String> addresses) {
         List<Member> members = server.configuration().members();
         return context.version() <= 1
-                && server.repairState() == Standing.WHOLE
+                && server.repairState() == RepairState.INTACT
                 && members.size() == 1
                 && !addresses.contains(members.get(0).address());
     }

@@ -3,7 +3,7 @@ package io.fairlead.raft.runtime;
 import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.raft.RaftException.Effect;
 import io.fairlead.raft.message.Configuration;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.spi.Damage;
 import java.io.IOException;
 import java.util.Optional;
@@ -21,7 +21,7 @@ final class DataLossDetector {
     private final GroupContext<?> context;
     private final long memberId;
     private final Configuration configuration;
-    private Standing standing = Standing.WHOLE;
+    private RepairState repairState = RepairState.INTACT;
 
     /**
      * Creates a data loss detector for a member that is starting.
@@ -35,21 +35,21 @@ final class DataLossDetector {
     }
 
     /** Returns the member's repair state, based on the data losses found so far. */
-    Standing repairState() {
-        return standing;
+    RepairState repairState() {
+        return repairState;
     }
 
     /** Records that the member started with an empty disk. It is either new, or its disk was replaced. */
     void recordEmptyDisk() throws IOException {
-        standing = isSoleVoter() ? Standing.WHOLE : Standing.UNPROVEN;
-        context.repairStateFile().write(standing, "began with an empty disk");
+        repairState = isSoleVoter() ? RepairState.INTACT : RepairState.UNVERIFIED;
+        context.repairStateFile().write(repairState, "began with an empty disk");
     }
 
     /** Records that the directory was planted. It is either new, or replaces a disk that the member has used. */
     void recordSeed() throws IOException {
         if (!isSoleVoter()) {
-            standing = Standing.UNPROVEN;
-            context.repairStateFile().write(standing, "began with a seed");
+            repairState = RepairState.UNVERIFIED;
+            context.repairStateFile().write(repairState, "began with a seed");
         }
     }
 
@@ -60,18 +60,20 @@ final class DataLossDetector {
      * @throws GroupStoppedException if data was lost and there is no other voter to restore it from
      */
     void startRepairIfLogLost(boolean empty) throws IOException {
-        Optional<Standing> stored = context.repairStateFile().read();
-        standing = stored.orElse(Standing.WHOLE);
-        if (stored.isPresent() && standing != Standing.WHOLE) {
+        Optional<RepairState> stored = context.repairStateFile().read();
+        repairState = stored.orElse(RepairState.INTACT);
+        if (stored.isPresent() && repairState != RepairState.INTACT) {
             log.warn(
-                    "member is still in repair mode: group={} member={} standing={}",
+                    "member is still in repair mode: group={} member={} repairState={}",
                     context.groupId(),
                     memberId,
-                    standing);
+                    repairState);
         }
-        Damage corruption = context.log().recovered().damage();
+        Damage corruption = context.log().recovered().corruption();
         if (corruption != null) {
-            enterRepairMode(corruption.hardStateInDoubt() ? Standing.IN_DOUBT : Standing.REFILLING, corruption.what());
+            enterRepairMode(
+                    corruption.hardStateInDoubt() ? RepairState.IN_DOUBT : RepairState.RESYNCING,
+                    corruption.description());
             context.log().beginRepair();
         } else if (empty && stored.isEmpty()) {
             recordDataLoss("its log is missing: no entry, term or vote is present");
@@ -80,9 +82,9 @@ final class DataLossDetector {
 
     /** Records a data loss that the log's own checks cannot detect, such as a missing log or snapshot. */
     void recordDataLoss(String description) throws IOException {
-        if (!standing.hasLost()) {
-            enterRepairMode(Standing.IN_DOUBT, description);
-            context.repairStateFile().write(standing, description);
+        if (!repairState.mayHaveLostEntries()) {
+            enterRepairMode(RepairState.IN_DOUBT, description);
+            context.repairStateFile().write(repairState, description);
         }
     }
 
@@ -90,7 +92,7 @@ final class DataLossDetector {
         return configuration.voters().size() == 1 && configuration.isVoter(memberId) && !configuration.isJoint();
     }
 
-    private void enterRepairMode(Standing loss, String description) {
+    private void enterRepairMode(RepairState loss, String description) {
         if (isSoleVoter()) {
             throw new GroupStoppedException(
                     "member " + Long.toHexString(memberId) + " is the only voter of group "
@@ -100,17 +102,19 @@ final class DataLossDetector {
                             + " whole data directory from a backup, or move it aside and start again with an empty one",
                     Effect.NONE);
         }
-        standing = standing == Standing.UNPROVEN || standing == Standing.IN_DOUBT ? Standing.IN_DOUBT : loss;
-        logRepairMode(context.groupId(), memberId, standing, description);
+        repairState = repairState == RepairState.UNVERIFIED || repairState == RepairState.IN_DOUBT
+                ? RepairState.IN_DOUBT
+                : loss;
+        logRepairMode(context.groupId(), memberId, repairState, description);
     }
 
-    static void logRepairMode(long groupId, long memberId, Standing standing, String description) {
+    static void logRepairMode(long groupId, long memberId, RepairState repairState, String description) {
         log.error(
-                "member enters repair mode: group={} member={} standing={} cause={}. It does not vote until it has"
+                "member enters repair mode: group={} member={} repairState={} cause={}. It does not vote until it has"
                         + " recovered the lost data from its peers",
                 groupId,
                 memberId,
-                standing,
+                repairState,
                 description);
     }
 }

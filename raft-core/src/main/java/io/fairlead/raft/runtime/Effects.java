@@ -17,8 +17,8 @@ import io.fairlead.raft.message.HeartbeatBundle;
 import io.fairlead.raft.message.Member;
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.message.Refusal;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.SnapshotMeta;
-import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.spi.StateMachine;
 import java.io.IOException;
 import java.util.List;
@@ -124,7 +124,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
                 host.clock(),
                 events,
                 new MetadataFiles(),
-                recovery.restored().standing() == Standing.WHOLE);
+                recovery.restored().repairState() == RepairState.INTACT);
         this.snapshots = new SnapshotCoordinator(
                 context, recovery, inbox, events, published, proposals, applier::queueTask, this::server);
         this.cacheBudget = host.logMemory().newGroupBudget();
@@ -216,7 +216,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
     public void send(RaftMessage message) {
         long historyTag = server.historyTag();
         published.publishHistoryTag(historyTag);
-        if (HeartbeatBundle.takes(message)) {
+        if (HeartbeatBundle.canCarry(message)) {
             host.bundler().sendOrQueueHeartbeat(groupId, historyTag, message);
         } else {
             host.transport().send(groupId, message);
@@ -230,7 +230,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
         if (!server.isLeader()) {
             logWriter.countReceivedEntries(batch.entries());
         }
-        logWriter.queueBatch(batch, host.config().loopWaitsForDisk() || isSoleVoter());
+        logWriter.queueBatch(batch, host.config().inlineLogSync() || isSoleVoter());
     }
 
     @Override
@@ -267,8 +267,8 @@ final class Effects<R> implements Outbox, Applier.Listener {
 
     @Override
     public void recordDataLoss(String evidence) {
-        DataLossDetector.logRepairMode(groupId, host.memberId(), Standing.IN_DOUBT, evidence);
-        logWriter.queueRepairMarker(() -> context.repairStateFile().write(Standing.IN_DOUBT, evidence));
+        DataLossDetector.logRepairMode(groupId, host.memberId(), RepairState.IN_DOUBT, evidence);
+        logWriter.queueRepairMarker(() -> context.repairStateFile().write(RepairState.IN_DOUBT, evidence));
     }
 
     @Override
@@ -311,7 +311,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
         @Override
         public void clearRepairMarkers() throws IOException {
             context.repairStateFile().delete();
-            if (context.log().recovered().damage() != null) {
+            if (context.log().recovered().corruption() != null) {
                 context.log().endRepair();
             }
         }
@@ -413,11 +413,11 @@ final class Effects<R> implements Outbox, Applier.Listener {
      * every command, so this member would misinterpret the commands.
      */
     private void requireMatchingSessionMode(Configuration configuration) {
-        if (!configuration.sessions().agreesWith(context.sessions())) {
+        if (!configuration.sessions().isCompatibleWith(context.sessions())) {
             throw new GroupStoppedException(
-                    "group " + groupId + " runs " + configuration.sessions().inWords()
+                    "group " + groupId + " runs " + configuration.sessions().describe()
                             + " on the other members, but was opened "
-                            + context.sessions().inWords() + " on member "
+                            + context.sessions().describe() + " on member "
                             + host.memberId()
                             + ": open it in the same way as on the other members, with an empty data directory",
                     Effect.NONE);

@@ -59,7 +59,7 @@ public final class Group<R> implements RaftGroup<R> {
     private final Effects<R> effects;
     private final GroupLoop<R> loop;
     private final RaftServer server;
-    private final boolean readableByAll;
+    private final boolean allowsConcurrentReads;
     private final Runnable onEnding;
     private final Runnable onClosed;
     private final ThreadGuard loopGuard;
@@ -77,7 +77,7 @@ public final class Group<R> implements RaftGroup<R> {
     Group(GroupContext<R> context, Recovery recovery, Runnable onEnding, Runnable onClosed) {
         this.context = context;
         this.host = context.host();
-        this.readableByAll = context.stateMachine().readableByAll();
+        this.allowsConcurrentReads = context.stateMachine().allowsConcurrentReads();
         this.onEnding = onEnding;
         this.onClosed = onClosed;
         GroupWorkers workers = context.workers();
@@ -88,7 +88,7 @@ public final class Group<R> implements RaftGroup<R> {
         this.published = new PublishedState(
                 recovery.appliedConfiguration().configuration(),
                 recovery.applied().index(),
-                recovery.restored().standing(),
+                recovery.restored().repairState(),
                 callbackFailures);
         this.pending = new PendingProposals<>(
                 host.config().maxPendingProposals(), host.config().maxPendingBytes());
@@ -334,11 +334,11 @@ public final class Group<R> implements RaftGroup<R> {
             return CompletableFuture.failedFuture(blockedException("apply"));
         }
         CompletionStage<Long> barrier = readBarrier(consistency);
-        CompletableFuture<T> result = readableByAll
+        CompletableFuture<T> result = allowsConcurrentReads
                 ? barrier.thenApply(index -> callReadFunction(read)).toCompletableFuture()
                 : readOnApplier(barrier, read);
         watchdog.watch(result, () -> {
-            if (!readableByAll) {
+            if (!allowsConcurrentReads) {
                 expiredReads.add(1);
             }
             return readTimeoutException();
@@ -411,20 +411,20 @@ public final class Group<R> implements RaftGroup<R> {
     }
 
     @Override
-    public CompletionStage<ByteBuffer> askLeader(ByteBuffer request) {
+    public CompletionStage<ByteBuffer> queryLeader(ByteBuffer request) {
         int length = request.remaining();
-        if (length > MAX_QUESTION_BYTES) {
+        if (length > MAX_QUERY_BYTES) {
             return CompletableFuture.failedFuture(new NotAcceptedException(
                     Refusal.TOO_LARGE,
                     published.status().leader(),
-                    "the askLeader request has " + length + " bytes; the limit is " + MAX_QUESTION_BYTES));
+                    "the queryLeader request has " + length + " bytes; the limit is " + MAX_QUERY_BYTES));
         }
         if (closing || loop.isHalted()) {
             return CompletableFuture.failedFuture(stoppedException());
         }
         if (!effects.leaderRequests().tryReserveBytes(length)) {
             return CompletableFuture.failedFuture(
-                    overloadedException("askLeader requests of " + LeaderRequests.MAX_OUTGOING_BYTES + " bytes"));
+                    overloadedException("queryLeader requests of " + LeaderRequests.MAX_OUTGOING_BYTES + " bytes"));
         }
         ByteBuffer copy = LeaderRequests.copyWithinSizeLimit(request);
         CompletableFuture<ByteBuffer> result = new GuardedFuture<>(loopGuard);
@@ -436,9 +436,23 @@ public final class Group<R> implements RaftGroup<R> {
         return result;
     }
 
+    /** @deprecated Use {@link #queryLeader}. */
+    @Deprecated
+    @Override
+    public CompletionStage<ByteBuffer> askLeader(ByteBuffer request) {
+        return queryLeader(request);
+    }
+
+    @Override
+    public void setLeaderQueryHandler(Function<ByteBuffer, CompletionStage<ByteBuffer>> handler) {
+        effects.leaderRequests().setHandler(handler);
+    }
+
+    /** @deprecated Use {@link #setLeaderQueryHandler}. */
+    @Deprecated
     @Override
     public void answerAsLeader(Function<ByteBuffer, CompletionStage<ByteBuffer>> handler) {
-        effects.leaderRequests().setHandler(handler);
+        setLeaderQueryHandler(handler);
     }
 
     @Override
@@ -634,7 +648,7 @@ public final class Group<R> implements RaftGroup<R> {
 
     @Override
     public void close() {
-        close(host.config().shutdownPatience());
+        close(host.config().shutdownTransferTimeout());
     }
 
     @Override

@@ -61,7 +61,7 @@ final class HeartbeatBundler {
         this.stage = new Stage<>(worker, this::bundleAndSend);
     }
 
-    /** Sends a heartbeat or heartbeat response, in a bundle if possible. It must pass {@link HeartbeatBundle#takes}. */
+    /** Sends a heartbeat or heartbeat response, in a bundle if possible. It must pass {@link HeartbeatBundle#canCarry}. */
     void sendOrQueueHeartbeat(long groupId, long historyTag, RaftMessage message) {
         if (hasSeveralGroups.getAsBoolean()) {
             stage.offer(new Message(groupId, historyTag, message));

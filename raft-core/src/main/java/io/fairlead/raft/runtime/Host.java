@@ -157,7 +157,7 @@ public final class Host implements Transport.Receiver {
                 new CatchUpReads(config, () -> background.getOrStartWorker(0)),
                 new AtomicBoolean(),
                 new AtomicBoolean());
-        this.nodeHeartbeat = config.idleGroupsGoQuiet() ? newNodeHeartbeat() : null;
+        this.nodeHeartbeat = config.quiesceIdleGroups() ? newNodeHeartbeat() : null;
         if (nodeHeartbeat != null) {
             nodeHeartbeat.start();
         }
@@ -276,7 +276,7 @@ public final class Host implements Transport.Receiver {
                     new GroupWorkers(
                             loop,
                             logWriters.getOrStartWorker(number),
-                            stateMachine.neverWaits() ? loop : appliers.getOrStartWorker(number),
+                            stateMachine.isNonBlocking() ? loop : appliers.getOrStartWorker(number),
                             new FailStopWorker(background.getOrStartWorker(0), failures),
                             new FailStopWorker(snapshots.getOrStartWorker(0), failures),
                             notifiers.getOrStartWorker(0)),
@@ -338,8 +338,8 @@ public final class Host implements Transport.Receiver {
     @Override
     public void onMessage(long groupId, long historyTag, RaftMessage message) {
         if (message instanceof HeartbeatBundle bundle) {
-            if (bundle.life() != 0 && nodeHeartbeat != null) {
-                nodeHeartbeat.onHeartbeat(bundle.from(), bundle.life(), bundle.beat());
+            if (bundle.runId() != 0 && nodeHeartbeat != null) {
+                nodeHeartbeat.onHeartbeat(bundle.from(), bundle.runId(), bundle.sequence());
             }
             bundle.parts().forEach(part -> onMessage(part.groupId(), part.historyTag(), part.message()));
             return;

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * The components that all groups of a process share.
  *
  * @param incarnation the number that identifies this member's data directory
- * @param handlerWorker returns the worker for {@code answerAsLeader} handlers, and starts it on first use
+ * @param handlerWorker returns the worker for {@code setLeaderQueryHandler} handlers, and starts it on first use
  * @param timeoutWarningLogged whether the warning about a too short election timeout has been logged
  * @param inlineSyncActive whether any group is currently syncing its log on a loop thread
  */

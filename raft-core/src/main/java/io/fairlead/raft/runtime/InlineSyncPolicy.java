@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * the two wake-ups cost as much as the sync.
  *
  * <p>The loop is blocked meanwhile, so this is done only where it is
- * {@linkplain io.fairlead.raft.RaftConfig#loopWaitsForDisk() enabled} or harmless. Even then it is limited to one group
+ * {@linkplain io.fairlead.raft.RaftConfig#inlineLogSync() enabled} or harmless. Even then it is limited to one group
  * per process at a time, to small writes (large ones should overlap with the next messages), and to disks that were
  * recently fast.
  *

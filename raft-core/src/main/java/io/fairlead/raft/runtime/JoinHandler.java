@@ -125,8 +125,8 @@ final class JoinHandler {
             return "the leader, member " + context.self
                     + ", does not allow joining; set allowsJoining(true) in the RaftConfig of all members";
         }
-        if (!request.configuration().sessions().agreesWith(context.group.sessions())) {
-            return "the group runs " + context.group.sessions().inWords()
+        if (!request.configuration().sessions().isCompatibleWith(context.group.sessions())) {
+            return "the group runs " + context.group.sessions().describe()
                     + "; open it in the same way, with an empty data directory";
         }
         for (Member member : server.configuration().members()) {
@@ -151,7 +151,8 @@ final class JoinHandler {
         long timeoutNanos = context.config.electionTimeout().toNanos();
         return server.isQuiesced()
                 || server.followerStatuses(now).stream()
-                        .anyMatch(follower -> follower.member() == member && follower.silentNanos() < timeoutNanos);
+                        .anyMatch(
+                                follower -> follower.member() == member && follower.sinceContactNanos() < timeoutNanos);
     }
 
     private static boolean isSameDisk(Member known, Member joiner) {

@@ -7,7 +7,7 @@ import io.fairlead.raft.core.RestoredState.ConfigurationAt;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Member;
 import io.fairlead.raft.message.Refusal;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.runtime.AdminMessage.Kind;
 import io.fairlead.raft.runtime.AdminMessage.Reply;
 import io.fairlead.raft.runtime.AdminMessage.Request;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * change, so a long snapshot transfer blocks no other change.
  *
  * <p>Each step follows from the member's durable state, so a join continues after a crash. A new member is
- * {@link Standing#UNPROVEN} until it has the log up to an entry that was committed after its addition. Before that, its
+ * {@link RepairState#UNVERIFIED} until it has the log up to an entry that was committed after its addition. Before that, its
  * configuration may be an old one that mentions its ID. After that, it is never added again.
  */
 final class JoinTask implements AdminTask {
@@ -74,8 +74,8 @@ final class JoinTask implements AdminTask {
         }
         long contactNanos = context.lastLeaderContact(now);
         lastContactNanos = Math.max(lastContactNanos, contactNanos);
-        boolean isMember =
-                server.repairState() == Standing.WHOLE && server.configuration().contains(context.self);
+        boolean isMember = server.repairState() == RepairState.INTACT
+                && server.configuration().contains(context.self);
         if (isMember && joined == null) {
             advanceAsMember(now);
         }
@@ -156,7 +156,7 @@ final class JoinTask implements AdminTask {
     }
 
     private Request newRequest() {
-        boolean wasAdded = admittedVersion != 0 || server.repairState() != Standing.UNPROVEN;
+        boolean wasAdded = admittedVersion != 0 || server.repairState() != RepairState.UNVERIFIED;
         Member self = new Member(context.self, ownAddress, host.incarnation(), Member.DEFAULT_PRIORITY);
         return context.newRequest(
                 wasAdded ? Kind.RESUME : Kind.JOIN,

@@ -180,7 +180,8 @@ final class LeaderRequests {
         if (!isLeader) {
             rejectRequest(request, Refusal.NOT_LEADER, "it is not the leader", now);
         } else if (currentHandler == null) {
-            rejectRequest(request, Refusal.NOT_LEADER, "it has not registered a handler with answerAsLeader yet", now);
+            rejectRequest(
+                    request, Refusal.NOT_LEADER, "it has not registered a handler with setLeaderQueryHandler yet", now);
         } else if (incomingBytes + bytes > MAX_INCOMING_BYTES) {
             rejectRequest(request, Refusal.OVERLOADED, RefusalMessages.describe(Refusal.OVERLOADED), now);
         } else {
@@ -263,7 +264,7 @@ final class LeaderRequests {
             }
             iterator.remove();
             incomingBytes -= request.bytes();
-            callbackFailures.count(new TimeoutException("the answerAsLeader handler did not respond in time"));
+            callbackFailures.count(new TimeoutException("the setLeaderQueryHandler handler did not respond in time"));
         }
     }
 
@@ -290,10 +291,10 @@ final class LeaderRequests {
 
     /** Returns a read-only copy of the buffer's remaining bytes, after checking the size limit. */
     static ByteBuffer copyWithinSizeLimit(ByteBuffer bytes) {
-        if (bytes.remaining() > RaftGroup.MAX_QUESTION_BYTES) {
-            throw new IllegalArgumentException("the askLeader response has " + bytes.remaining() + " bytes; the"
+        if (bytes.remaining() > RaftGroup.MAX_QUERY_BYTES) {
+            throw new IllegalArgumentException("the queryLeader response has " + bytes.remaining() + " bytes; the"
                     + " limit is "
-                    + RaftGroup.MAX_QUESTION_BYTES);
+                    + RaftGroup.MAX_QUERY_BYTES);
         }
         return ByteBuffer.allocate(bytes.remaining())
                 .put(bytes.duplicate())

@@ -4,7 +4,7 @@ import io.fairlead.raft.RaftException;
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Refusal;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.runtime.AdminMessage.Kind;
 import io.fairlead.raft.runtime.AdminMessage.Reply;
 import io.fairlead.raft.runtime.AdminMessage.Request;
@@ -86,7 +86,7 @@ final class LeaveTask implements AdminTask {
 
     /** Returns whether the log shows this member's removal, and no leader suggests that it was added again. */
     private boolean isRemovalInLog(long now) {
-        return server.repairState() == Standing.WHOLE
+        return server.repairState() == RepairState.INTACT
                 && context.isConfigurationCommitted()
                 && !server.configuration().contains(context.self)
                 && context.lastLeaderContact(now) < now - context.replyTimeout().toNanos();

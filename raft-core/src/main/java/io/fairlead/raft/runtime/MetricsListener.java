@@ -5,7 +5,7 @@ import io.fairlead.raft.ProposalTimes;
 import io.fairlead.raft.RaftListener;
 import io.fairlead.raft.RaftStatus;
 import io.fairlead.raft.RaftStatus.Role;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.spi.Metrics;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -43,7 +43,7 @@ final class MetricsListener implements RaftListener {
             case TERM -> status.term();
             case LEADER -> status.leader();
             case IS_LEADER -> status.role() == Role.LEADER ? 1 : 0;
-            case IN_REPAIR -> status.standing() == Standing.WHOLE ? 0 : 1;
+            case IN_REPAIR -> status.repairState() == RepairState.INTACT ? 0 : 1;
             case FIRST_INDEX -> status.firstIndex();
             case LAST_INDEX -> status.lastIndex();
             case DURABLE_INDEX -> status.durableIndex();
@@ -98,11 +98,11 @@ final class MetricsListener implements RaftListener {
 
     @Override
     public void onProposalTimed(ProposalTimes times) {
-        recorder.record(Metric.PROPOSAL_GATHER_TIME, times.gatherNanos());
+        recorder.record(Metric.PROPOSAL_GATHER_TIME, times.batchNanos());
         recorder.record(Metric.PROPOSAL_QUORUM_TIME, times.quorumNanos());
         recorder.record(Metric.PROPOSAL_WAIT_TIME, times.waitNanos());
         recorder.record(Metric.PROPOSAL_APPLY_TIME, times.applyNanos());
-        recorder.record(Metric.PROPOSAL_ANSWER_TIME, times.answerNanos());
+        recorder.record(Metric.PROPOSAL_ANSWER_TIME, times.responseNanos());
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.message.Member;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.SnapshotMeta;
 import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.spi.Damage;
@@ -68,7 +69,7 @@ public final class OfflineGroups {
                 long term,
                 long commitIndex,
                 Configuration configuration,
-                Standing standing,
+                Standing repairState,
                 String corruption);
     }
 
@@ -90,11 +91,11 @@ public final class OfflineGroups {
         Recovered found = new LogInspector(disk, directory + "/log").readRecoveredState();
         try (SnapshotStore snapshots = new FileStores().openSnapshots(disk, directory + "/snapshot")) {
             StoredState stored = StoredState.load(disk, directory, found, snapshots);
-            Optional<Standing> storedStanding = new RepairStateFile(disk, directory).read();
-            Damage corruption = found.damage();
+            Optional<RepairState> storedState = new RepairStateFile(disk, directory).read();
+            Damage corruption = found.corruption();
             String problem = corruption != null
-                    ? corruption.what()
-                    : stored.isLogMissing() && storedStanding.isEmpty()
+                    ? corruption.description()
+                    : stored.isLogMissing() && storedState.isEmpty()
                             ? "the log in " + directory + "/log is missing"
                             : "";
             return factory.createGroupState(
@@ -103,7 +104,7 @@ public final class OfflineGroups {
                     Math.max(stored.hardState.term(), stored.last.term()),
                     Math.min(stored.hardState.commitIndex(), stored.last.index()),
                     stored.configuration,
-                    storedStanding.orElse(Standing.WHOLE),
+                    storedState.orElse(RepairState.INTACT).toWire(),
                     problem);
         }
     }
@@ -176,9 +177,10 @@ public final class OfflineGroups {
         try (LogStore entries = stores.openLog(disk, directory + "/log", settings);
                 SnapshotStore snapshots = stores.openSnapshots(disk, directory + "/snapshot")) {
             Recovered found = entries.recovered();
-            Damage corruption = found.damage();
+            Damage corruption = found.corruption();
             if (corruption != null) {
-                throw new IOException("the recovery of group " + groupId + " cannot be finished: " + corruption.what());
+                throw new IOException(
+                        "the recovery of group " + groupId + " cannot be finished: " + corruption.description());
             }
             if (!endsWithForcedConfiguration(found, member.clusterId())) {
                 StoredState stored = StoredState.load(disk, directory, found, snapshots);

@@ -46,7 +46,7 @@ final class PendingRequests<R> {
         this.proposals = proposals;
         this.reads = reads;
         this.leaderRequests = leaderRequests;
-        this.noLeaderTimeoutNanos = config.leaderPatience().toNanos();
+        this.noLeaderTimeoutNanos = config.leaderWaitTimeout().toNanos();
         this.requestTimeoutNanos = config.requestTimeout().toNanos();
         this.retryNanos = Math.max(1_000_000, config.heartbeatInterval().toNanos() / 2);
         this.sweepNanos = Math.max(1_000_000, noLeaderTimeoutNanos / 16);
@@ -186,7 +186,7 @@ final class PendingRequests<R> {
         return !hasProposalsOrReads() && leaderRequests.isEmpty();
     }
 
-    /** Returns whether any proposal or read is pending. Unlike {@code askLeader} requests, these depend on the log. */
+    /** Returns whether any proposal or read is pending. Unlike {@code queryLeader} requests, these depend on the log. */
     boolean hasProposalsOrReads() {
         return !proposals.isEmpty() || !reads.isEmpty();
     }

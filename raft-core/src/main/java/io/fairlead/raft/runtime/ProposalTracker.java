@@ -8,11 +8,13 @@ import io.fairlead.raft.RaftException.Effect;
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.Refusal;
+import io.fairlead.raft.spi.GuardedFuture;
 import io.fairlead.raft.spi.Worker;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +74,7 @@ final class ProposalTracker<R> {
     }
 
     private void submit(Proposal<R> proposal, RaftServer server, long now) {
-        if (hasGivenUp(proposal)) {
+        if (isCancelled(proposal)) {
             if (pending.remove(proposal.sequence) != null) {
                 failProposal(proposal, notAcceptedException(proposal.lastRefusal, server.leader()));
             }
@@ -101,9 +103,16 @@ final class ProposalTracker<R> {
         server.propose(proposal.entry, now);
     }
 
-    private boolean hasGivenUp(Proposal<R> proposal) {
+    /**
+     * A callback that is also a future inherits an {@code isCancelled()} that does not call the deprecated method. For
+     * the group's own stages it does not count either, because canceling a stage does not withdraw its proposal.
+     */
+    @SuppressWarnings("deprecation")
+    private boolean isCancelled(Proposal<R> proposal) {
+        var callback = proposal.callback;
         try {
-            return proposal.callback.hasGivenUp();
+            return (!(callback instanceof GuardedFuture) && callback.isCancelled())
+                    || (callback instanceof Future && callback.hasGivenUp());
         } catch (Throwable e) {
             callbackFailures.report("proposal callback", e);
             return false;

@@ -4,7 +4,7 @@ import io.fairlead.raft.RaftStatus;
 import io.fairlead.raft.RaftStatus.Role;
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.Configuration;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -30,12 +30,15 @@ final class PublishedState {
     private Role role = Role.FOLLOWER;
 
     PublishedState(
-            Configuration configuration, long appliedIndex, Standing standing, CallbackFailures callbackFailures) {
+            Configuration configuration,
+            long appliedIndex,
+            RepairState repairState,
+            CallbackFailures callbackFailures) {
         this.callbackFailures = callbackFailures;
         this.configuration = new AtomicReference<>(configuration);
         this.appliedIndex = new AtomicLong(appliedIndex);
         this.status = new AtomicReference<>(
-                new RaftStatus(Role.FOLLOWER, 0, 0, 1, 0, 0, appliedIndex, appliedIndex, 0, standing));
+                new RaftStatus(Role.FOLLOWER, 0, 0, 1, 0, 0, appliedIndex, appliedIndex, 0, repairState.toWire()));
     }
 
     /** Publishes the core's status if it has changed. Called by the loop after each step. */
@@ -55,7 +58,7 @@ final class PublishedState {
                 && last.term() == server.term()
                 && last.leader() == server.leader()
                 && last.firstIndex() == server.firstIndex()
-                && last.standing() == server.repairState()
+                && last.repairState() == server.repairState()
                 && last.configurationIndex() == configurationIndex) {
             return;
         }
@@ -69,7 +72,7 @@ final class PublishedState {
                 server.commitIndex(),
                 server.appliedIndex(),
                 configurationIndex,
-                server.repairState()));
+                server.repairState().toWire()));
     }
 
     /**
@@ -112,7 +115,7 @@ final class PublishedState {
                 last.commitIndex(),
                 last.appliedIndex(),
                 last.configurationIndex(),
-                last.standing()));
+                last.repairState().toWire()));
     }
 
     /** Publishes the applied index. The applier calls this before it completes any proposal or read. */
@@ -157,7 +160,7 @@ final class PublishedState {
                 Math.max(last.commitIndex(), applied),
                 applied,
                 last.configurationIndex(),
-                last.standing(),
+                last.repairState().toWire(),
                 failedSnapshots(),
                 last.role() == Role.STOPPED ? stopCause : null,
                 failures.count(),

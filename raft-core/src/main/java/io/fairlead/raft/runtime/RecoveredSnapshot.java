@@ -53,7 +53,7 @@ record RecoveredSnapshot(@Nullable SnapshotMeta meta, boolean isRedundant) {
     /** Consults the log, because not every snapshot's ID names its last command. */
     private static boolean logShowsNoCommandAfter(
             long index, SnapshotMeta snapshot, LogStore log, LogStore.Recovered recovered) {
-        if (recovered.damage() != null
+        if (recovered.corruption() != null
                 || index < recovered.beforeFirst().index()
                 || !Recovery.logCoversEntry(recovered, snapshot.lastIncluded())) {
             return false;

@@ -12,8 +12,8 @@ import io.fairlead.raft.message.Configuration.Sessions;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.HardState;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.SnapshotMeta;
-import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.spi.Damage;
 import io.fairlead.raft.spi.LogStore;
 import io.fairlead.raft.spi.LogStore.ConfigurationEntry;
@@ -63,7 +63,7 @@ record Recovery(
         StartDecision.DiskState disk = new StartDecision.DiskState(
                 recovered.hardState(),
                 recovered.last(),
-                recovered.damage() != null,
+                recovered.corruption() != null,
                 snapshot,
                 written.isPresent(),
                 context.repairStateFile().read().orElse(null),
@@ -125,12 +125,12 @@ record Recovery(
             applied = StateRecovery.restore(context, found, durableIndex);
         }
         Recovered log = reconcileLog(context.log(), recovered, snapshot, applied, lossDetector);
-        Standing standing = lossDetector.repairState();
+        RepairState repairState = lossDetector.repairState();
         EntryId appliedId = new EntryId(termAt(applied, log), applied);
-        EntryId replayedFrom = standing.hasLost() ? log.beforeFirst() : appliedId;
+        EntryId replayedFrom = repairState.mayHaveLostEntries() ? log.beforeFirst() : appliedId;
         List<ConfigurationAt> configurations = configurationHistory(newerConfiguration(base, snapshot), log);
         ConfigurationAt appliedConfiguration = configurationAt(replayedFrom.index(), configurations);
-        if (!standing.hasLost()) {
+        if (!repairState.mayHaveLostEntries()) {
             StateRecovery.updateHistoryId(
                     context, disk, appliedConfiguration.configuration().historyId());
         }
@@ -139,7 +139,7 @@ record Recovery(
                 disk.historyId() == 0 && applied > log.last().index() ? disk.stateHistoryId() : disk.historyId();
         LOG.info(
                 "Raft log recovered: group={} member={} first={} last={} term={} applied={} snapshot={} fresh={}"
-                        + " standing={} history={}",
+                        + " repairState={} history={}",
                 context.groupId(),
                 context.host().memberId(),
                 log.beforeFirst().index() + 1,
@@ -148,7 +148,7 @@ record Recovery(
                 applied,
                 snapshot == null ? 0 : snapshot.lastIncluded().index(),
                 fresh,
-                standing,
+                repairState,
                 Long.toHexString(historyId));
         return new Recovery(
                 new RestoredState(
@@ -159,9 +159,9 @@ record Recovery(
                         configurations,
                         log.tail(),
                         applied,
-                        standing,
+                        repairState,
                         fresh,
-                        lostEntriesUpperBound(recovered.damage(), log.hardState()),
+                        lostEntriesUpperBound(recovered.corruption(), log.hardState()),
                         new RestoredState.History(
                                 historyId,
                                 disk.historyId() != 0,
@@ -175,7 +175,7 @@ record Recovery(
     }
 
     private static TermLeader readLastLeader(LogStore entries, Recovered log) throws IOException {
-        if (log.terms().isEmpty() || log.damage() != null) {
+        if (log.terms().isEmpty() || log.corruption() != null) {
             return TermLeader.UNKNOWN;
         }
         long first = log.terms().get(log.terms().size() - 1).index();
@@ -234,7 +234,7 @@ record Recovery(
                 log.configurations(),
                 log.tail(),
                 log.acknowledgedIndex(),
-                log.damage());
+                log.corruption());
     }
 
     private static void writeAndSync(LogStore entries, @Nullable EntryId reset, HardState hardState)
@@ -274,10 +274,11 @@ record Recovery(
     /** Rejects opening a group with sessions if it was created without them, and vice versa. */
     private static void requireMatchingSessionMode(GroupContext<?> context, ConfigurationAt known) {
         Sessions sessions = known.configuration().sessions();
-        if (!sessions.agreesWith(context.sessions())) {
-            throw new InvalidConfigException(List.of("group " + context.groupId() + " was created " + sessions.inWords()
-                    + " and cannot be opened " + context.sessions().inWords() + ": open it as before, "
-                    + (sessions == Sessions.KEPT ? "with a SessionConfig" : "without a SessionConfig")));
+        if (!sessions.isCompatibleWith(context.sessions())) {
+            throw new InvalidConfigException(
+                    List.of("group " + context.groupId() + " was created " + sessions.describe()
+                            + " and cannot be opened " + context.sessions().describe() + ": open it as before, "
+                            + (sessions == Sessions.KEPT ? "with a SessionConfig" : "without a SessionConfig")));
         }
     }
 

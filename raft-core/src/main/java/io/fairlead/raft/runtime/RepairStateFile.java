@@ -1,5 +1,6 @@
 package io.fairlead.raft.runtime;
 
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.spi.Disk;
 import io.fairlead.raft.storage.AtomicFile;
@@ -10,9 +11,9 @@ import java.util.Optional;
 
 /**
  * Persists a member's repair state when the log cannot record it: the member started with an empty disk, or its whole
- * log is missing. The file is deleted once the member has recovered ({@link Standing#WHOLE}) and synced its log.
+ * log is missing. The file is deleted once the member has recovered ({@link RepairState#INTACT}) and synced its log.
  *
- * <p>The body of the {@link AtomicFile} is the state's name, a space and the reason, in UTF-8.
+ * <p>The body of the {@link AtomicFile} is the name of the state's wire form, a space and the reason, in UTF-8.
  *
  * <p><b>Threads:</b> one at a time.
  */
@@ -30,26 +31,26 @@ final class RepairStateFile {
      *
      * @throws IOException if the disk fails
      */
-    Optional<Standing> read() throws IOException {
+    Optional<RepairState> read() throws IOException {
         try {
             return file.read().map(RepairStateFile::parseRepairState);
         } catch (AtomicFile.CorruptFileException e) {
-            return Optional.of(Standing.IN_DOUBT);
+            return Optional.of(RepairState.IN_DOUBT);
         }
     }
 
-    private static Standing parseRepairState(ByteBuffer text) {
+    private static RepairState parseRepairState(ByteBuffer text) {
         String[] words = StandardCharsets.UTF_8.decode(text).toString().split(" ", 2);
         try {
-            return Standing.valueOf(words[0]);
+            return Standing.valueOf(words[0]).toRepairState();
         } catch (IllegalArgumentException e) {
-            return Standing.IN_DOUBT; // A newer release wrote an unknown state; use the most cautious one.
+            return RepairState.IN_DOUBT; // A newer release wrote an unknown state; use the most cautious one.
         }
     }
 
     /** Replaces the stored repair state. The change is durable when this method returns. */
-    void write(Standing standing, String reason) throws IOException {
-        file.write(ByteBuffer.wrap((standing + " " + reason).getBytes(StandardCharsets.UTF_8)));
+    void write(RepairState repairState, String reason) throws IOException {
+        file.write(ByteBuffer.wrap((repairState.toWire() + " " + reason).getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Durably deletes the repair state. Call it only when the member has recovered and its log is not empty. */

@@ -240,7 +240,7 @@ final class Snapshotter {
         lastAttemptFailed = true;
         log.warn("could not write a snapshot; the log grows until a snapshot succeeds: group={}", groupId, cause);
         failPendingRequests(new NotAcceptedException(
-                Refusal.SICK_DISK, 0, "group " + groupId + " could not write the snapshot: " + cause));
+                Refusal.DISK_STALLED, 0, "group " + groupId + " could not write the snapshot: " + cause));
     }
 
     /** Records a snapshot that was installed from a peer as the newest one. */

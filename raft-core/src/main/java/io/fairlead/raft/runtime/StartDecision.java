@@ -2,8 +2,8 @@ package io.fairlead.raft.runtime;
 
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.HardState;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.SnapshotMeta;
-import io.fairlead.raft.message.Standing;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +30,7 @@ public enum StartDecision {
      * @param isLogCorrupt whether a part of the log is unreadable or missing
      * @param snapshot the newest snapshot, if any
      * @param hasConfiguration whether an earlier start has stored a configuration
-     * @param standing the stored repair state, if any
+     * @param repairState the stored repair state, if any
      * @param historyId the recorded history ID, or 0
      * @param stateIndex the durable index of the state machine
      * @param stateHistoryId the history ID of the state machine, or 0
@@ -41,7 +41,7 @@ public enum StartDecision {
             boolean isLogCorrupt,
             @Nullable SnapshotMeta snapshot,
             boolean hasConfiguration,
-            @Nullable Standing standing,
+            @Nullable RepairState repairState,
             long historyId,
             long stateIndex,
             long stateHistoryId) {
@@ -70,7 +70,7 @@ public enum StartDecision {
                     && last.index() <= snapshot.lastIncluded().index()
                     && hardState.term() == 1
                     && hardState.votedFor() == 0
-                    && (standing == null || standing == Standing.UNPROVEN);
+                    && (repairState == null || repairState == RepairState.UNVERIFIED);
         }
     }
 
@@ -84,7 +84,7 @@ public enum StartDecision {
             return START_FROM_SEED;
         }
         // Such a member has acknowledged nothing, so it may restart with other initial members.
-        boolean isStillEmpty = disk.isUnused() && disk.standing() == Standing.UNPROVEN;
+        boolean isStillEmpty = disk.isUnused() && disk.repairState() == RepairState.UNVERIFIED;
         if ((disk.isFresh() || isStillEmpty) && disk.stateIndex() > 0 && disk.stateHistoryId() == 0) {
             return REFUSE_STATE;
         }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> thread-safe and non-blocking. Results are delivered on the group's apply thread, and failures on
  * the session worker. Callbacks must not block.
  *
- * <p><b>Memory:</b> up to {@link SessionConfig#maxUnanswered} commands in flight, and up to {@value #MAX_WAITING}
+ * <p><b>Memory:</b> up to {@link SessionConfig#maxInflightCommands} commands in flight, and up to {@value #MAX_WAITING}
  * queued commands.
  *
  * @param <R> the result type of the state machine
@@ -42,7 +42,7 @@ public final class Session<R> {
     private final SessionGroup<R> group;
     private final long id;
     private final boolean resumed;
-    private final int maxUnanswered;
+    private final int maxInflightCommands;
     private final AtomicLong nextSequence;
     private final AtomicLong firstUnanswered;
     private final AtomicReferenceArray<@Nullable SessionCommand> commands;
@@ -63,10 +63,10 @@ public final class Session<R> {
         this.id = id;
         this.resumed = resumed;
         this.timeouts = new DeadlineTimer(group, this::expireCommands);
-        this.maxUnanswered = group.config().maxUnanswered();
+        this.maxInflightCommands = group.config().maxInflightCommands();
         this.nextSequence = new AtomicLong(firstUnanswered);
         this.firstUnanswered = new AtomicLong(firstUnanswered);
-        this.commands = new AtomicReferenceArray<>(maxUnanswered);
+        this.commands = new AtomicReferenceArray<>(maxInflightCommands);
         // The last activity of a resumed session is unknown, so its first keep-alive is due immediately.
         long timeoutNanos = resumed ? group.config().timeout().toNanos() : 0;
         this.lastResponseNanos = group.nanoTime() - timeoutNanos;
@@ -78,14 +78,14 @@ public final class Session<R> {
     }
 
     /**
-     * Proposes a command that is applied exactly once, with the default timeout ({@link SessionConfig#patience()}). See
+     * Proposes a command that is applied exactly once, with the default timeout ({@link SessionConfig#commandTimeout()}). See
      * {@link #propose(ByteBuffer, Duration)}.
      *
      * @param command the command, which is copied before this method returns
      * @return the result from the state machine
      */
     public CompletionStage<R> propose(ByteBuffer command) {
-        return propose(command, group.config().patience());
+        return propose(command, group.config().commandTimeout());
     }
 
     /**
@@ -106,18 +106,18 @@ public final class Session<R> {
      * <p><b>Source:</b> Raft dissertation, §6.3.
      *
      * @param command the command, which is copied before this method returns
-     * @param patience the timeout, including all retries
+     * @param timeout the timeout, including all retries
      * @return the result from the state machine
      */
-    public CompletionStage<R> propose(ByteBuffer command, Duration patience) {
+    public CompletionStage<R> propose(ByteBuffer command, Duration timeout) {
         if (closedOrDetached || expired) {
             return CompletableFuture.failedFuture(sessionEndedException(Effect.NONE));
         }
         long sequence = isAnyWaiting ? -1 : tryAllocateSequence();
         if (sequence >= 0) {
-            return startCommand(new SessionCommand(sequence, command, patience.toNanos()));
+            return startCommand(new SessionCommand(sequence, command, timeout.toNanos()));
         }
-        CompletionStage<R> queued = enqueueCommand(command, patience);
+        CompletionStage<R> queued = enqueueCommand(command, timeout);
         startQueuedCommands(); // The last command in flight may have completed while this one was being queued.
         return queued;
     }
@@ -147,7 +147,7 @@ public final class Session<R> {
         return new NotAcceptedException(
                 Refusal.OVERLOADED,
                 0,
-                this + " has " + maxUnanswered + " commands in flight" + detail + ": try again later");
+                this + " has " + maxInflightCommands + " commands in flight" + detail + ": try again later");
     }
 
     /** A queued command that has no sequence number yet. */
@@ -210,7 +210,7 @@ public final class Session<R> {
         advanceFirstUnanswered();
         while (true) {
             long next = nextSequence.get();
-            if (next - firstUnanswered.get() >= maxUnanswered) {
+            if (next - firstUnanswered.get() >= maxInflightCommands) {
                 return -1;
             }
             if (nextSequence.compareAndSet(next, next + 1)) {
@@ -220,16 +220,25 @@ public final class Session<R> {
     }
 
     private int slotOf(long sequence) {
-        return (int) (sequence % maxUnanswered);
+        return (int) (sequence % maxInflightCommands);
     }
 
     /**
      * {@return the lowest sequence number that has no response yet} All commands with lower numbers have completed. To
      * be able to resume the session elsewhere, store this number and, in order, all commands from this number on.
      */
-    public long firstUnanswered() {
+    public long firstPendingSequence() {
         advanceFirstUnanswered();
         return firstUnanswered.get();
+    }
+
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #firstPendingSequence()}.
+     */
+    @Deprecated
+    public long firstUnanswered() {
+        return firstPendingSequence();
     }
 
     /**
@@ -280,7 +289,7 @@ public final class Session<R> {
         closedOrDetached = true;
         group.unregisterSession(this);
         group.runOnSessionWorker(() -> {
-            for (int i = 0; i < maxUnanswered; i++) {
+            for (int i = 0; i < maxInflightCommands; i++) {
                 SessionCommand command = commands.get(i);
                 if (command != null) {
                     command.completeExceptionally(new OutcomeUnknownException(this + " was detached"));
@@ -295,7 +304,7 @@ public final class Session<R> {
         long nowNanos = group.nanoTime();
         expireQueuedCommands(nowNanos);
         long end = nextSequence.get();
-        for (long sequence = firstUnanswered(); sequence < end; sequence++) {
+        for (long sequence = firstPendingSequence(); sequence < end; sequence++) {
             SessionCommand command = commands.get(slotOf(sequence));
             if (command != null && !command.isDone() && !command.failIfTimedOut(nowNanos)) {
                 timeouts.runBy(command.deadlineNanos);
@@ -316,13 +325,13 @@ public final class Session<R> {
                 && nowNanos - lastResponseNanos >= timeoutNanos / KEEP_ALIVES_PER_TIMEOUT) {
             keepAliveInFlight = true;
             group.proposeSessionRequest(
-                    new SessionRequest.KeepAlive(id, firstUnanswered()).encode(),
+                    new SessionRequest.KeepAlive(id, firstPendingSequence()).encode(),
                     new SessionGroup.ResponseCallback<>(answer -> {
                         keepAliveInFlight = false;
                         recordResponse(answer);
                     }));
         }
-        if (closedOrDetached && firstUnanswered() == nextSequence.get()) {
+        if (closedOrDetached && firstPendingSequence() == nextSequence.get()) {
             group.unregisterSession(this);
         }
     }
@@ -359,7 +368,7 @@ public final class Session<R> {
 
         @Override
         ByteBuffer encodeRequest() {
-            SessionRequest.setFirstUnanswered(request, firstUnanswered());
+            SessionRequest.setFirstUnanswered(request, firstPendingSequence());
             return request;
         }
 
@@ -384,7 +393,7 @@ public final class Session<R> {
                 scheduleRetry(new NotAcceptedException(
                         Refusal.OVERLOADED,
                         0,
-                        Session.this + " has reached its limit of commands in flight" + " (max-unanswered)"));
+                        Session.this + " has reached its limit of commands in flight" + " (max-inflight-commands)"));
             } else if (answer instanceof Answer.Expired) {
                 completeExceptionally(sessionEndedException(effectOfEarlierAttempts()));
             } else {
@@ -398,7 +407,7 @@ public final class Session<R> {
     /** A request to close the session, which is retried until it is applied or times out. */
     private final class CloseRequest extends RetryingRequest<R, Void> {
         CloseRequest() {
-            super(group, group.config().patience().toNanos(), false);
+            super(group, group.config().commandTimeout().toNanos(), false);
         }
 
         @Override

@@ -18,15 +18,15 @@ public final class SessionConfig<R> {
     private final ResultCodec<R> codec;
     private final Duration timeout;
     private final int maxSessions;
-    private final int maxUnanswered;
-    private final Duration patience;
+    private final int maxInflightCommands;
+    private final Duration commandTimeout;
 
     private SessionConfig(Builder<R> builder) {
         this.codec = builder.codec;
         this.timeout = builder.timeout;
         this.maxSessions = builder.maxSessions;
-        this.maxUnanswered = builder.maxUnanswered;
-        this.patience = builder.patience;
+        this.maxInflightCommands = builder.maxInflightCommands;
+        this.commandTimeout = builder.commandTimeout;
     }
 
     /**
@@ -91,13 +91,31 @@ public final class SessionConfig<R> {
      * {@return the maximum number of commands in flight per session} This is also the number of results that are stored
      * for a session.
      */
+    public int maxInflightCommands() {
+        return maxInflightCommands;
+    }
+
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #maxInflightCommands()}.
+     */
+    @Deprecated
     public int maxUnanswered() {
-        return maxUnanswered;
+        return maxInflightCommands();
     }
 
     /** {@return the default timeout of a command, including all retries} */
+    public Duration commandTimeout() {
+        return commandTimeout;
+    }
+
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #commandTimeout()}.
+     */
+    @Deprecated
     public Duration patience() {
-        return patience;
+        return commandTimeout();
     }
 
     /**
@@ -109,8 +127,8 @@ public final class SessionConfig<R> {
         private final ResultCodec<R> codec;
         private Duration timeout = Duration.ofMinutes(1);
         private int maxSessions = 10_000;
-        private int maxUnanswered = 128;
-        private Duration patience = Duration.ofSeconds(30);
+        private int maxInflightCommands = 128;
+        private Duration commandTimeout = Duration.ofSeconds(30);
 
         private Builder(ResultCodec<R> codec) {
             this.codec = codec;
@@ -141,23 +159,43 @@ public final class SessionConfig<R> {
         /**
          * Sets the maximum number of commands in flight per session.
          *
-         * @param maxUnanswered at least 1; the default is 128
+         * @param maxInflightCommands at least 1; the default is 128
          * @return this builder
          */
-        public Builder<R> maxUnanswered(int maxUnanswered) {
-            this.maxUnanswered = maxUnanswered;
+        public Builder<R> maxInflightCommands(int maxInflightCommands) {
+            this.maxInflightCommands = maxInflightCommands;
             return this;
+        }
+
+        /**
+         * @param maxInflightCommands as for the new name
+         * @return the same as the new name
+         * @deprecated Use {@link #maxInflightCommands(int)}.
+         */
+        @Deprecated
+        public Builder<R> maxUnanswered(int maxInflightCommands) {
+            return maxInflightCommands(maxInflightCommands);
         }
 
         /**
          * Sets the default timeout of a command, including all retries.
          *
-         * @param patience at least 1 ms; the default is 30 s
+         * @param commandTimeout at least 1 ms; the default is 30 s
          * @return this builder
          */
-        public Builder<R> patience(Duration patience) {
-            this.patience = patience;
+        public Builder<R> commandTimeout(Duration commandTimeout) {
+            this.commandTimeout = commandTimeout;
             return this;
+        }
+
+        /**
+         * @param commandTimeout as for the new name
+         * @return the same as the new name
+         * @deprecated Use {@link #commandTimeout(Duration)}.
+         */
+        @Deprecated
+        public Builder<R> patience(Duration commandTimeout) {
+            return commandTimeout(commandTimeout);
         }
 
         /**
@@ -172,14 +210,14 @@ public final class SessionConfig<R> {
                 problems.add("session timeout is " + timeout.toMillis()
                         + "ms, must be at least 100ms, or sessions expire while their clients wait for a leader");
             }
-            if (patience.compareTo(Duration.ofMillis(1)) < 0) {
-                problems.add("session patience is " + patience.toMillis() + "ms, must be at least 1ms");
+            if (commandTimeout.compareTo(Duration.ofMillis(1)) < 0) {
+                problems.add("command-timeout is " + commandTimeout.toMillis() + "ms, must be at least 1ms");
             }
             if (maxSessions < 1) {
                 problems.add("max-sessions is " + maxSessions + ", must be at least 1");
             }
-            if (maxUnanswered < 1) {
-                problems.add("max-unanswered is " + maxUnanswered + ", must be at least 1");
+            if (maxInflightCommands < 1) {
+                problems.add("max-inflight-commands is " + maxInflightCommands + ", must be at least 1");
             }
             if (!problems.isEmpty()) {
                 throw new InvalidConfigException(problems);

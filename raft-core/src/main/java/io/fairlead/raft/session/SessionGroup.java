@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -81,7 +82,7 @@ public final class SessionGroup<R> implements RaftGroup<R> {
         long tickNanos = config.timeout().toNanos() / TICKS_PER_TIMEOUT;
         this.checkIntervalNanos = Math.max(
                 MIN_CHECK_INTERVAL_NANOS,
-                Math.min(tickNanos / CHECKS_PER_TICK, config.patience().toNanos() / CHECKS_PER_COMMAND_TIMEOUT));
+                Math.min(tickNanos / CHECKS_PER_TICK, config.commandTimeout().toNanos() / CHECKS_PER_COMMAND_TIMEOUT));
         this.leaderClock = new LeaderClock(clock.nanoTime(), tickNanos, tickNanos);
         scheduleTimer();
         this.ended = group.stopped()
@@ -136,13 +137,16 @@ public final class SessionGroup<R> implements RaftGroup<R> {
     /** A request to open a session, which is retried until it is applied or times out. */
     private final class OpenRequest extends RetryingRequest<R, Session<R>> {
         OpenRequest() {
-            super(SessionGroup.this, config.patience().toNanos(), false);
+            super(SessionGroup.this, config.commandTimeout().toNanos(), false);
         }
 
         @Override
         ByteBuffer encodeRequest() {
             return new SessionRequest.Open(
-                            newSessionId(), config.timeout().toNanos(), config.maxUnanswered(), config.maxSessions())
+                            newSessionId(),
+                            config.timeout().toNanos(),
+                            config.maxInflightCommands(),
+                            config.maxSessions())
                     .encode();
         }
 
@@ -275,8 +279,16 @@ public final class SessionGroup<R> implements RaftGroup<R> {
     public void propose(Entry proposal, ProposalCallback<? super R> callback) {
         group.propose(proposal, new ProposalCallback<Answer<R>>() {
             @Override
+            @SuppressWarnings("deprecation") // The isCancelled() of a future does not call the deprecated method.
+            public boolean isCancelled() {
+                return callback.isCancelled() || (callback instanceof Future && callback.hasGivenUp());
+            }
+
+            /** @deprecated Use {@link #isCancelled}. */
+            @Deprecated
+            @Override
             public boolean hasGivenUp() {
-                return callback.hasGivenUp();
+                return isCancelled();
             }
 
             @Override
@@ -324,13 +336,27 @@ public final class SessionGroup<R> implements RaftGroup<R> {
     }
 
     @Override
+    public CompletionStage<ByteBuffer> queryLeader(ByteBuffer question) {
+        return group.queryLeader(question);
+    }
+
+    /** @deprecated Use {@link #queryLeader}. */
+    @Deprecated
+    @Override
     public CompletionStage<ByteBuffer> askLeader(ByteBuffer question) {
-        return group.askLeader(question);
+        return queryLeader(question);
     }
 
     @Override
+    public void setLeaderQueryHandler(Function<ByteBuffer, CompletionStage<ByteBuffer>> answerer) {
+        group.setLeaderQueryHandler(answerer);
+    }
+
+    /** @deprecated Use {@link #setLeaderQueryHandler}. */
+    @Deprecated
+    @Override
     public void answerAsLeader(Function<ByteBuffer, CompletionStage<ByteBuffer>> answerer) {
-        group.answerAsLeader(answerer);
+        setLeaderQueryHandler(answerer);
     }
 
     @Override
@@ -404,8 +430,8 @@ public final class SessionGroup<R> implements RaftGroup<R> {
     }
 
     @Override
-    public void close(Duration patience) {
-        group.close(patience);
+    public void close(Duration timeout) {
+        group.close(timeout);
     }
 
     @Override

@@ -183,13 +183,27 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
     }
 
     @Override
+    public boolean isNonBlocking() {
+        return stateMachine.isNonBlocking();
+    }
+
+    /** @deprecated Use {@link #isNonBlocking}. */
+    @Deprecated
+    @Override
     public boolean neverWaits() {
-        return stateMachine.neverWaits();
+        return isNonBlocking();
     }
 
     @Override
+    public boolean allowsConcurrentReads() {
+        return stateMachine.allowsConcurrentReads();
+    }
+
+    /** @deprecated Use {@link #allowsConcurrentReads}. */
+    @Deprecated
+    @Override
     public boolean readableByAll() {
-        return stateMachine.readableByAll();
+        return allowsConcurrentReads();
     }
 
     @Override

@@ -14,7 +14,7 @@ package io.fairlead.raft.spi;
  * @param openEnded whether the unreadable bytes may have contained even later entries
  * @param hardStateInDoubt whether the unreadable bytes may have contained a later term or vote than
  *     {@link LogStore.Recovered#hardState}; if so, the member may have voted in any term whose end it has not seen
- * @param what a message for the operator that names the file, the offset and the index
+ * @param description a message for the operator that names the file, the offset and the index
  */
 public record Damage(
         String file,
@@ -23,10 +23,19 @@ public record Damage(
         long lastIndex,
         boolean openEnded,
         boolean hardStateInDoubt,
-        String what) {
+        String description) {
 
     @Override
     public String toString() {
-        return what;
+        return description;
+    }
+
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #description()}.
+     */
+    @Deprecated
+    public String what() {
+        return description;
     }
 }

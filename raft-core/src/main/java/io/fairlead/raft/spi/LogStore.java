@@ -147,7 +147,7 @@ public interface LogStore extends AutoCloseable {
      * @param tail the newest entries that fit in the cache, ending with {@code last}
      * @param acknowledgedIndex the last index that this member may have acknowledged; a value greater than
      *     {@code last.index()} means that entries were lost
-     * @param damage the corruption that was found or is being repaired, or null if the log is intact. If it is not
+     * @param corruption the corruption that was found or is being repaired, or null if the log is intact. If it is not
      *     null, {@code hardState} is the newest readable one, even if that is stored after the corruption
      */
     record Recovered(
@@ -158,7 +158,16 @@ public interface LogStore extends AutoCloseable {
             List<ConfigurationEntry> configurations,
             List<Entry> tail,
             long acknowledgedIndex,
-            @Nullable Damage damage) {}
+            @Nullable Damage corruption) {
+        /**
+         * @return the same as the new name
+         * @deprecated Use {@link #corruption()}.
+         */
+        @Deprecated
+        public @Nullable Damage damage() {
+            return corruption;
+        }
+    }
 
     /**
      * A configuration and its position in the log.

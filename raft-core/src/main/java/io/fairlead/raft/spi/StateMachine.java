@@ -14,8 +14,8 @@ import java.util.Optional;
  * or random numbers, and do not iterate over unordered collections.
  *
  * <p><b>Threads:</b> all methods except {@link Snapshot#writeTo} are called one at a time on the group's apply thread.
- * For a {@linkplain #neverWaits non-blocking} state machine, they are called on the consensus loop instead.
- * {@link io.fairlead.raft.RaftGroup#read} uses the same thread, unless the state machine {@linkplain #readableByAll
+ * For a {@linkplain #isNonBlocking non-blocking} state machine, they are called on the consensus loop instead.
+ * {@link io.fairlead.raft.RaftGroup#read} uses the same thread, unless the state machine {@linkplain #allowsConcurrentReads
  * allows concurrent reads}.
  *
  * <p><b>Failure:</b> any exception or error from a method, including those of {@link Snapshot}, stops the group on this member, because its state may now differ from
@@ -52,6 +52,15 @@ public interface StateMachine<R> extends AutoCloseable {
      * then called on the group's consensus loop, which saves two thread handoffs per commit. Anything that blocks there
      * delays the group's heartbeats. This method is called once, when the group is opened.
      */
+    default boolean isNonBlocking() {
+        return neverWaits();
+    }
+
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #isNonBlocking()}.
+     */
+    @Deprecated
     default boolean neverWaits() {
         return false;
     }
@@ -61,6 +70,15 @@ public interface StateMachine<R> extends AutoCloseable {
      * {@link io.fairlead.raft.RaftGroup#read} runs on the apply thread, between two batches. If true, reads can run on
      * any thread, several at the same time. This method is called once, when the group is opened.
      */
+    default boolean allowsConcurrentReads() {
+        return readableByAll();
+    }
+
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #allowsConcurrentReads()}.
+     */
+    @Deprecated
     default boolean readableByAll() {
         return false;
     }

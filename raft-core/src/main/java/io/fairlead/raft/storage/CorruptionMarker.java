@@ -65,7 +65,7 @@ record CorruptionMarker(Damage damage, HardState hardState) {
     /** Writes the file, and makes it durable. */
     void write(Disk disk, String directory) throws IOException {
         byte[] file = encodeText(damage.file());
-        byte[] description = encodeText(damage.what());
+        byte[] description = encodeText(damage.description());
         ByteBuffer bytes = ByteBuffer.allocate(FIXED_BYTES + 4 + file.length + description.length)
                 .putLong(MAGIC)
                 .putInt(VERSION)

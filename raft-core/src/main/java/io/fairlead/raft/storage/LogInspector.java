@@ -219,7 +219,7 @@ public final class LogInspector {
                 recovery.lastBatchNumber(),
                 recovery.wasClosedCleanly(),
                 broken,
-                found.damage());
+                found.corruption());
     }
 
     /** Returns the log's owner according to the oldest readable segment header. */

@@ -153,7 +153,7 @@ final class LogRecovery {
                 Math.max(earlier.lastIndex(), now.lastIndex()),
                 earlier.openEnded() || now.openEnded(),
                 earlier.hardStateInDoubt() || now.hardStateInDoubt(),
-                now.what());
+                now.description());
     }
 
     private static HardState newerHardState(HardState first, HardState second) {

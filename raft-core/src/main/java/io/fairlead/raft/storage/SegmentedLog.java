@@ -69,7 +69,7 @@ public final class SegmentedLog implements LogStore {
     /**
      * Opens the log in {@code directory}, creating the directory if necessary.
      *
-     * @throws IOException if the disk fails. Corruption is reported by {@link LogStore.Recovered#damage()} instead
+     * @throws IOException if the disk fails. Corruption is reported by {@link LogStore.Recovered#corruption()} instead
      */
     public static SegmentedLog open(Disk disk, String directory, LogSettings settings) throws IOException {
         disk.createDirectories(directory);
@@ -80,7 +80,7 @@ public final class SegmentedLog implements LogStore {
         SegmentedLog log = new SegmentedLog(disk, directory, settings, owner, recovery, recovered);
         boolean usable = false;
         try {
-            if (recovered.damage() == null) {
+            if (recovered.corruption() == null) {
                 log.files.deleteLeftoverFiles(true);
                 log.openForWriting();
             }
@@ -151,12 +151,12 @@ public final class SegmentedLog implements LogStore {
 
     @Override
     public void beginRepair() throws IOException {
-        if (recovered.damage() == null || current != null) {
+        if (recovered.corruption() == null || current != null) {
             throw new IllegalStateException(
                     "the log in " + directory + " is not corrupt, or is already being" + " repaired");
         }
         // Write the marker first. Otherwise a crash during the repair would leave a shortened log that looks intact.
-        new CorruptionMarker(recovered.damage(), state.hardState()).write(disk, directory);
+        new CorruptionMarker(recovered.corruption(), state.hardState()).write(disk, directory);
         files.deleteLeftoverFiles(false);
         for (String name : unusableFiles) {
             disk.rename(directory + "/" + name, directory + "/" + name + CorruptionMarker.QUARANTINE_SUFFIX);

@@ -11,11 +11,11 @@ import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.message.Member;
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.message.Refusal;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.RequestPreVote;
 import io.fairlead.raft.message.RequestVote;
 import io.fairlead.raft.message.RollCall;
 import io.fairlead.raft.message.RollCallReply;
-import io.fairlead.raft.message.Standing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -32,7 +32,7 @@ class ClusterBootstrapTest {
         cluster.node(3).crash();
         cluster.runFor(5 * SECOND);
 
-        assertThat(cluster.node(1).server.repairState()).isEqualTo(Standing.UNPROVEN);
+        assertThat(cluster.node(1).server.repairState()).isEqualTo(RepairState.UNVERIFIED);
         assertThat(cluster.node(1).server.leader()).isZero();
         assertThat(cluster.node(1).missingBootstrapVoters).containsExactly(3L);
         assertThat(cluster.node(1).server.describeDiagnostics(cluster.now))
@@ -42,12 +42,12 @@ class ClusterBootstrapTest {
         cluster.node(3).start();
         cluster.awaitLeader();
         cluster.runFor(SECOND);
-        assertThat(cluster.nodes.values()).allMatch(node -> node.standing == Standing.WHOLE);
+        assertThat(cluster.nodes.values()).allMatch(node -> node.repairState == RepairState.INTACT);
     }
 
     @Test
     void two_members_with_empty_logs_cannot_bootstrap_an_existing_cluster_again() {
-        while (cluster.node(3).standing != Standing.WHOLE) {
+        while (cluster.node(3).repairState != RepairState.INTACT) {
             cluster.runFor(CoreCluster.MILLIS / 2);
         }
         cluster.isolate(3);
@@ -71,7 +71,7 @@ class ClusterBootstrapTest {
         cluster.awaitLeader();
         cluster.runFor(SECOND);
         assertThat(cluster.nodes.values())
-                .allMatch(node -> node.standing == Standing.WHOLE && node.state.equals(List.of(42L)));
+                .allMatch(node -> node.repairState == RepairState.INTACT && node.state.equals(List.of(42L)));
     }
 
     private CoreCluster.Node addMemberWithVoterList(long id, long... voters) {
@@ -92,15 +92,15 @@ class ClusterBootstrapTest {
         other.start();
         cluster.runFor(5 * SECOND);
 
-        assertThat(other.standing).isEqualTo(Standing.UNPROVEN);
+        assertThat(other.repairState).isEqualTo(RepairState.UNVERIFIED);
         assertThat(other.server.describeDiagnostics(cluster.now))
                 .anyMatch(line -> line.startsWith("member 1 was started with the voters [1, 2, 3]"));
 
         cluster.node(3).start();
         cluster.awaitLeader();
         cluster.runFor(5 * SECOND);
-        assertThat(cluster.node(3).standing).isEqualTo(Standing.WHOLE);
-        assertThat(other.standing).isEqualTo(Standing.UNPROVEN);
+        assertThat(cluster.node(3).repairState).isEqualTo(RepairState.INTACT);
+        assertThat(other.repairState).isEqualTo(RepairState.UNVERIFIED);
     }
 
     /** Member 3 responds to the bootstrap probes, and restarts with other voters before its own bootstrap finishes. */
@@ -109,12 +109,12 @@ class ClusterBootstrapTest {
         cluster.filter = message -> message.to() != 3 || !(message instanceof RollCallReply);
         cluster.awaitLeader();
         cluster.node(3).crash();
-        assertThat(cluster.node(3).standing).isEqualTo(Standing.UNPROVEN);
+        assertThat(cluster.node(3).repairState).isEqualTo(RepairState.UNVERIFIED);
         CoreCluster.Node restarted = addMemberWithVoterList(3, 3, 4, 5);
         restarted.start();
         cluster.runFor(5 * SECOND);
 
-        assertThat(restarted.standing).isEqualTo(Standing.WHOLE);
+        assertThat(restarted.repairState).isEqualTo(RepairState.INTACT);
         assertThat(restarted.server.configuration().voters()).containsExactly(1L, 2L, 3L);
     }
 
@@ -147,7 +147,7 @@ class ClusterBootstrapTest {
                             Configuration.ofVoters(List.of(Member.of(1, "a"), Member.of(2, "b"), Member.of(3, "c"))))),
                     List.of(),
                     0,
-                    Standing.UNPROVEN,
+                    RepairState.UNVERIFIED,
                     true),
             7,
             0,
@@ -207,11 +207,11 @@ class ClusterBootstrapTest {
         respondToProbes(22, 33, 5);
 
         assertThat(written.get(0).hardState()).isEqualTo(new HardState(5, 1, 0));
-        assertThat(server.repairState()).isEqualTo(Standing.UNPROVEN);
+        assertThat(server.repairState()).isEqualTo(RepairState.UNVERIFIED);
         server.onPersisted(written.get(0).number() - 1, 0);
-        assertThat(server.repairState()).as("an earlier write").isEqualTo(Standing.UNPROVEN);
+        assertThat(server.repairState()).as("an earlier write").isEqualTo(RepairState.UNVERIFIED);
         server.onPersisted(written.get(0).number(), 0);
-        assertThat(server.repairState()).isEqualTo(Standing.WHOLE);
+        assertThat(server.repairState()).isEqualTo(RepairState.INTACT);
     }
 
     @Test
@@ -225,7 +225,7 @@ class ClusterBootstrapTest {
 
         assertThat(written).isEmpty();
         assertThat(server.describeDiagnostics(0))
-                .anyMatch(line -> line.startsWith("this member is in repair mode (UNPROVEN)"));
+                .anyMatch(line -> line.startsWith("this member is in repair mode (UNVERIFIED)"));
     }
 
     private long flushAndGetProbeId() {

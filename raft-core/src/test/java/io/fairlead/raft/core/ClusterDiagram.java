@@ -4,7 +4,7 @@ import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.message.Member;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -34,7 +34,7 @@ final class ClusterDiagram {
             Configuration configuration,
             List<Long> terms,
             HardState hardState,
-            Standing standing,
+            RepairState repairState,
             @Nullable EntryId lostUpTo) {}
 
     private ClusterDiagram() {}
@@ -83,14 +83,14 @@ final class ClusterDiagram {
                 parseLastLostEntry(words));
     }
 
-    private static Standing parseRepairState(List<String> words) {
+    private static RepairState parseRepairState(List<String> words) {
         if (words.contains("unproven")) {
-            return Standing.UNPROVEN;
+            return RepairState.UNVERIFIED;
         }
         if (words.contains("doubt")) {
-            return Standing.IN_DOUBT;
+            return RepairState.IN_DOUBT;
         }
-        return words.stream().anyMatch(word -> word.startsWith("lost")) ? Standing.REFILLING : Standing.WHOLE;
+        return words.stream().anyMatch(word -> word.startsWith("lost")) ? RepairState.RESYNCING : RepairState.INTACT;
     }
 
     private static @Nullable EntryId parseLastLostEntry(List<String> words) {

@@ -9,7 +9,7 @@ import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.Heartbeat;
 import io.fairlead.raft.message.HeartbeatReply;
 import io.fairlead.raft.message.Refusal;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -119,14 +119,14 @@ class CommitmentScenariosTest {
     void heartbeat_with_a_commit_index_beyond_the_log_starts_a_repair() {
         ScriptedCluster cluster = ScriptedCluster.of("1 term=1: 1\n2:\n3:");
         cluster.raftServer(1).onMessage(new Heartbeat(2, 1, 1, 5, 0, 1), cluster.now());
-        assertThat(cluster.raftServer(1).repairState()).isEqualTo(Standing.IN_DOUBT);
+        assertThat(cluster.raftServer(1).repairState()).isEqualTo(RepairState.IN_DOUBT);
     }
 
     @Test
     void heartbeat_that_relies_on_a_forgotten_term_starts_a_repair_and_commits_nothing() {
         ScriptedCluster cluster = ScriptedCluster.of("1 term=1: 1 1 1\n2:\n3:");
         cluster.raftServer(1).onMessage(new Heartbeat(2, 1, 2, 2, 0, 1), cluster.now());
-        assertThat(cluster.raftServer(1).repairState()).isEqualTo(Standing.IN_DOUBT);
+        assertThat(cluster.raftServer(1).repairState()).isEqualTo(RepairState.IN_DOUBT);
         assertThat(cluster.raftServer(1).commitIndex()).isZero();
     }
 
@@ -138,7 +138,7 @@ class CommitmentScenariosTest {
         assertThat(follower.commitIndex()).isZero();
 
         follower.onMessage(new AppendEntries(2, 1, 2, new EntryId(2, 3), 3, 0, 2, List.of()), cluster.now());
-        assertThat(follower.repairState()).isEqualTo(Standing.IN_DOUBT);
+        assertThat(follower.repairState()).isEqualTo(RepairState.IN_DOUBT);
     }
 
     @Test

@@ -9,8 +9,8 @@ import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.message.Member;
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.message.Refusal;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.SnapshotMeta;
-import io.fairlead.raft.message.Standing;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -214,7 +214,7 @@ final class CoreCluster {
         long appliedIndex;
 
         /** The repair state that is stored on disk. */
-        Standing standing;
+        RepairState repairState;
 
         @Nullable EntryId lostUpTo;
 
@@ -238,7 +238,7 @@ final class CoreCluster {
             this.id = id;
             this.initial = initial;
             this.base = new ConfigurationAt(EntryId.ZERO, initial);
-            this.standing = initial.voters().size() > 1 ? Standing.UNPROVEN : Standing.WHOLE;
+            this.repairState = initial.voters().size() > 1 ? RepairState.UNVERIFIED : RepairState.INTACT;
         }
 
         void start() {
@@ -281,7 +281,7 @@ final class CoreCluster {
                             configurations,
                             tail,
                             appliedIndex,
-                            standing,
+                            repairState,
                             fresh,
                             lostUpTo),
                     random.next(),
@@ -327,8 +327,9 @@ final class CoreCluster {
             } else if (hardState.term() < lastTerm()) {
                 hardState = new HardState(lastTerm(), 0, 0);
             }
-            boolean votesKnown = !votesToo && (standing == Standing.WHOLE || standing == Standing.REFILLING);
-            standing = votesKnown ? Standing.REFILLING : Standing.IN_DOUBT;
+            boolean votesKnown =
+                    !votesToo && (repairState == RepairState.INTACT || repairState == RepairState.RESYNCING);
+            repairState = votesKnown ? RepairState.RESYNCING : RepairState.IN_DOUBT;
             long lostBefore = lostUpTo == null ? 0 : lostUpTo.index();
             lostUpTo = votesKnown ? new EntryId(newest.term(), Math.max(lostIndex, lostBefore)) : null;
         }
@@ -344,7 +345,7 @@ final class CoreCluster {
             snapshotState = List.of();
             state = new ArrayList<>();
             appliedIndex = 0;
-            standing = Standing.UNPROVEN;
+            repairState = RepairState.UNVERIFIED;
             lostUpTo = null;
         }
 
@@ -445,7 +446,7 @@ final class CoreCluster {
                         PersistBatch first = pendingWrites.remove(0);
                         writeBatchToDisk(first);
                         if (first.endsRepair()) {
-                            standing = Standing.WHOLE;
+                            repairState = RepairState.INTACT;
                         }
                         first.messagesAfterSync().forEach(CoreCluster.this::send);
                         if (first.number() == batch.number()) {
@@ -604,7 +605,7 @@ final class CoreCluster {
 
         @Override
         public void onRepairFinished(String reason) {
-            if (standing != Standing.WHOLE) {
+            if (repairState != RepairState.INTACT) {
                 throw new AssertionError("the end of repair was reported before it was durable: member " + id);
             }
         }

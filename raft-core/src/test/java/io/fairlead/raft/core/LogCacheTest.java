@@ -7,7 +7,7 @@ import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.message.HardState;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ class LogCacheTest {
                         List.of(new RestoredState.ConfigurationAt(EntryId.ZERO, Configuration.empty())),
                         tail,
                         applied,
-                        Standing.WHOLE,
+                        RepairState.INTACT,
                         false),
                 CACHE_BYTES);
     }

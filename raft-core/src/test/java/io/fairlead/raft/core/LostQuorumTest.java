@@ -3,7 +3,7 @@ package io.fairlead.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.message.Refusal;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -56,7 +56,7 @@ class LostQuorumTest {
         cluster.runFor(10 * SECOND);
 
         assertThat(leader.server.isLeaderReady()).isTrue();
-        assertThat(damaged.server.repairState()).isEqualTo(Standing.WHOLE);
+        assertThat(damaged.server.repairState()).isEqualTo(RepairState.INTACT);
         assertThat(damaged.state).isEqualTo(leader.state).hasSize(20);
     }
 

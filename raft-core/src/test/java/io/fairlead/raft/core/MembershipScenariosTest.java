@@ -14,9 +14,9 @@ import io.fairlead.raft.message.Heartbeat;
 import io.fairlead.raft.message.HeartbeatReply;
 import io.fairlead.raft.message.Member;
 import io.fairlead.raft.message.Refusal;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.RequestPreVote;
 import io.fairlead.raft.message.RequestPreVoteReply;
-import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.message.TimeoutNow;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +82,7 @@ class MembershipScenariosTest {
                         0,
                         cluster.now(),
                         0,
-                        Standing.UNPROVEN))
+                        RepairState.UNVERIFIED.toWire()))
                 .runUntilIdle();
     }
 
@@ -105,7 +105,14 @@ class MembershipScenariosTest {
         for (int beat = 0; beat < 36; beat++) {
             cluster.runFor(ScriptedCluster.TIMEOUT / 3)
                     .deliver(new HeartbeatReply(
-                            4, 1, cluster.raftServer(1).term(), 0, cluster.now(), 0, Standing.UNPROVEN, false));
+                            4,
+                            1,
+                            cluster.raftServer(1).term(),
+                            0,
+                            cluster.now(),
+                            0,
+                            RepairState.UNVERIFIED.toWire(),
+                            false));
         }
         assertThat(membershipChangeResult(cluster, 1)).startsWith("NO_QUORUM").contains("is still unable to vote");
     }
@@ -928,8 +935,8 @@ class MembershipScenariosTest {
                 .changeMembership(1, 7, ClusterDiagram.parseMembers("2"))
                 .runUntilIdle();
 
-        cluster.deliver(
-                new AppendEntriesReply(2, 1, 1, true, 2, EntryId.ZERO, 0, cluster.now(), 0, Standing.REFILLING));
+        cluster.deliver(new AppendEntriesReply(
+                2, 1, 1, true, 2, EntryId.ZERO, 0, cluster.now(), 0, RepairState.RESYNCING.toWire()));
 
         assertThat(cluster.role(1)).isEqualTo("FOLLOWER");
         assertThat(cluster.sentMessages(TimeoutNow.class)).isEmpty();

@@ -2,7 +2,7 @@ package io.fairlead.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -12,22 +12,22 @@ class ProgressTest {
     private final Progress progress = new Progress(2, 10, 100, 16, 1 << 20);
 
     @ParameterizedTest
-    @EnumSource(Standing.class)
-    void peer_that_may_have_lost_a_vote_does_not_count_for_leases_reads_or_commits(Standing standing) {
+    @EnumSource(RepairState.class)
+    void peer_that_may_have_lost_a_vote_does_not_count_for_leases_reads_or_commits(RepairState repairState) {
         long acked = progress.ackedSendNanos;
         long round = progress.ackedRound;
-        progress.recordResponse(500, 7, 3, standing, 550);
+        progress.recordResponse(500, 7, 3, repairState, 550);
         progress.updateMatchIndex(4, 600);
         assertThat(progress.contactNanos).isEqualTo(500);
         assertThat(progress.unsyncedNanos).isEqualTo(3);
         assertThat(progress.matchIndex()).isEqualTo(4);
-        assertThat(progress.quorumContactNanos).isEqualTo(standing.counts() ? 500 : 100);
-        assertThat(progress.quorumArrivalNanos).isEqualTo(standing.counts() ? 550 : 100);
-        assertThat(progress.ackedSendNanos).isEqualTo(standing.counts() ? 500 : acked);
-        assertThat(progress.ackedRound).isEqualTo(standing.counts() ? 7 : round);
-        assertThat(progress.acknowledgedIndex()).isEqualTo(standing.counts() ? 4 : 0);
-        assertThat(progress.hasIntactData()).isEqualTo(standing == Standing.WHOLE);
-        assertThat(progress.isDataUnverified()).isEqualTo(standing == Standing.UNPROVEN);
+        assertThat(progress.quorumContactNanos).isEqualTo(repairState.countsTowardQuorum() ? 500 : 100);
+        assertThat(progress.quorumArrivalNanos).isEqualTo(repairState.countsTowardQuorum() ? 550 : 100);
+        assertThat(progress.ackedSendNanos).isEqualTo(repairState.countsTowardQuorum() ? 500 : acked);
+        assertThat(progress.ackedRound).isEqualTo(repairState.countsTowardQuorum() ? 7 : round);
+        assertThat(progress.acknowledgedIndex()).isEqualTo(repairState.countsTowardQuorum() ? 4 : 0);
+        assertThat(progress.hasIntactData()).isEqualTo(repairState == RepairState.INTACT);
+        assertThat(progress.isDataUnverified()).isEqualTo(repairState == RepairState.UNVERIFIED);
     }
 
     /** A monotonic clock can be negative, so the placeholder 0 could be mistaken for a time in the future. */
@@ -35,7 +35,7 @@ class ProgressTest {
     void response_without_a_send_time_does_not_update_contact_times() {
         Progress early = new Progress(2, 10, -900, 16, 1 << 20);
         long acked = early.ackedSendNanos;
-        early.recordResponse(0, 0, 0, Standing.WHOLE, 550);
+        early.recordResponse(0, 0, 0, RepairState.INTACT, 550);
         assertThat(early.contactNanos).isEqualTo(-900);
         assertThat(early.quorumContactNanos).isEqualTo(-900);
         assertThat(early.ackedSendNanos).isEqualTo(acked);
@@ -43,9 +43,9 @@ class ProgressTest {
 
     @Test
     void repeated_acknowledgment_is_progress_only_after_the_peer_leaves_repair() {
-        progress.recordResponse(500, 0, 0, Standing.IN_DOUBT, 550);
+        progress.recordResponse(500, 0, 0, RepairState.IN_DOUBT, 550);
         assertThat(progress.updateMatchIndex(4, 600)).isTrue();
-        progress.recordResponse(501, 0, 0, Standing.WHOLE, 550);
+        progress.recordResponse(501, 0, 0, RepairState.INTACT, 550);
         assertThat(progress.updateMatchIndex(4, 600)).isTrue();
         assertThat(progress.updateMatchIndex(4, 600)).isFalse();
         assertThat(progress.updateMatchIndex(3, 600)).isFalse();
@@ -65,7 +65,7 @@ class ProgressTest {
 
     @Test
     void peer_that_lost_entries_is_probed_again_from_the_rejected_index() {
-        progress.recordResponse(500, 0, 0, Standing.WHOLE, 550);
+        progress.recordResponse(500, 0, 0, RepairState.INTACT, 550);
         progress.updateMatchIndex(20, 600);
         progress.becomeReplicate();
         progress.onEntriesSent(30, 100, 700);
@@ -89,7 +89,7 @@ class ProgressTest {
 
     @Test
     void rejection_of_an_already_acknowledged_index_is_ignored() {
-        progress.recordResponse(500, 0, 0, Standing.WHOLE, 550);
+        progress.recordResponse(500, 0, 0, RepairState.INTACT, 550);
         progress.updateMatchIndex(20, 600);
         progress.becomeReplicate();
         assertThat(progress.onAppendRejected(20, 5)).isFalse();
@@ -100,7 +100,7 @@ class ProgressTest {
 
     @Test
     void probing_resumes_after_the_snapshot_index_unless_the_snapshot_failed() {
-        progress.recordResponse(500, 0, 0, Standing.WHOLE, 550);
+        progress.recordResponse(500, 0, 0, RepairState.INTACT, 550);
         progress.updateMatchIndex(4, 600);
         progress.becomeSnapshot(50, 700);
         progress.becomeProbe();

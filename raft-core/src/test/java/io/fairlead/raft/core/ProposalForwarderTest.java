@@ -14,7 +14,7 @@ import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.message.Member;
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.message.Refusal;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +27,7 @@ class ProposalForwarderTest {
     private final List<RaftMessage> sent = new ArrayList<>();
 
     /** Starts a member, forwards it a proposal for the leader of term 4, and returns its responses. */
-    private List<RaftMessage> forwardProposalToRestartedMember(long restoredTerm, Standing standing) {
+    private List<RaftMessage> forwardProposalToRestartedMember(long restoredTerm, RepairState repairState) {
         RaftServer member = new RaftServer(
                 new ServerSettings(
                         1, CoreCluster.TIMEOUT, CoreCluster.TIMEOUT / 3, 4096, 16, 1 << 20, 1 << 24, 1 << 20, 2048),
@@ -42,7 +42,7 @@ class ProposalForwarderTest {
                                         List.of(Member.of(1, "a"), Member.of(2, "b"), Member.of(3, "c"))))),
                         List.of(),
                         0,
-                        standing,
+                        repairState,
                         false),
                 7,
                 0,
@@ -59,19 +59,19 @@ class ProposalForwarderTest {
 
     @Test
     void restarted_member_rejects_proposals_for_a_term_it_cannot_have_led() {
-        assertThat(forwardProposalToRestartedMember(3, Standing.WHOLE)).hasSize(1);
+        assertThat(forwardProposalToRestartedMember(3, RepairState.INTACT)).hasSize(1);
     }
 
     @Test
     void restarted_member_ignores_proposals_for_a_term_it_may_have_led() {
-        assertThat(forwardProposalToRestartedMember(4, Standing.WHOLE)).isEmpty();
+        assertThat(forwardProposalToRestartedMember(4, RepairState.INTACT)).isEmpty();
     }
 
     /** A wrong rejection would make the sender retry, and the command would be applied twice. */
     @Test
     void member_that_lost_its_disk_ignores_forwarded_proposals() {
-        assertThat(forwardProposalToRestartedMember(0, Standing.UNPROVEN)).isEmpty();
-        assertThat(forwardProposalToRestartedMember(2, Standing.IN_DOUBT)).isEmpty();
+        assertThat(forwardProposalToRestartedMember(0, RepairState.UNVERIFIED)).isEmpty();
+        assertThat(forwardProposalToRestartedMember(2, RepairState.IN_DOUBT)).isEmpty();
     }
 
     private static Entry newProposal(long source, long sequence) {

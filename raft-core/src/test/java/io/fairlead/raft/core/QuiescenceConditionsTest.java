@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.message.Heartbeat;
 import io.fairlead.raft.message.HeartbeatReply;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.TimeoutNow;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +18,7 @@ class QuiescenceConditionsTest {
         assertThat(cluster.raftServer(1).isQuiesced()).isFalse();
         assertThat(cluster.sentMessages(Heartbeat.class))
                 .as("no follower is asked to quiesce")
-                .allMatch(heartbeat -> heartbeat.quietLife() == 0);
+                .allMatch(heartbeat -> heartbeat.quiesceRunId() == 0);
     }
 
     private static void assertQuiesces(ScriptedCluster cluster) {
@@ -94,7 +94,7 @@ class QuiescenceConditionsTest {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3);
         markAllNodesReachable(cluster);
         assertQuiesces(cluster);
-        cluster.deliver(new HeartbeatReply(2, 1, 1, 0, 0, 0, Standing.WHOLE, false));
+        cluster.deliver(new HeartbeatReply(2, 1, 1, 0, 0, 0, RepairState.INTACT.toWire(), false));
         assertThat(cluster.raftServer(1).isQuiesced()).isFalse();
     }
 }

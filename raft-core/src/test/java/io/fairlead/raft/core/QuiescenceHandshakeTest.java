@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.message.Heartbeat;
 import io.fairlead.raft.message.HeartbeatReply;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import org.junit.jupiter.api.Test;
 
 /** Tests the phase in which the leader has asked its followers to quiesce, but not all have confirmed (ADR 0012). */
@@ -18,12 +18,13 @@ class QuiescenceHandshakeTest {
     }
 
     private boolean wasQuiesceRequested() {
-        return cluster.sentMessages(Heartbeat.class).stream().anyMatch(heartbeat -> heartbeat.quietLife() != 0);
+        return cluster.sentMessages(Heartbeat.class).stream().anyMatch(heartbeat -> heartbeat.quiesceRunId() != 0);
     }
 
     /** Runs until the leader asks its followers to quiesce. All such requests to member 3 are dropped. */
     private void runUntilQuiesceRequested() {
-        cluster.dropMessages(message -> message instanceof Heartbeat beat && beat.quietLife() != 0 && beat.to() == 3);
+        cluster.dropMessages(
+                message -> message instanceof Heartbeat beat && beat.quiesceRunId() != 0 && beat.to() == 3);
         for (int millis = 0; millis < 1000 && !wasQuiesceRequested(); millis++) {
             cluster.runFor(ScriptedCluster.MILLIS);
         }
@@ -31,7 +32,7 @@ class QuiescenceHandshakeTest {
     }
 
     private static HeartbeatReply heartbeatReplyFromMember3(long sentAt, boolean isQuiesced) {
-        return new HeartbeatReply(3, 1, 1, 0, sentAt, 0, Standing.WHOLE, isQuiesced);
+        return new HeartbeatReply(3, 1, 1, 0, sentAt, 0, RepairState.INTACT.toWire(), isQuiesced);
     }
 
     @Test

@@ -10,10 +10,10 @@ import io.fairlead.raft.message.HeartbeatReply;
 import io.fairlead.raft.message.InstallSnapshot;
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.message.Refusal;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.RequestPreVote;
 import io.fairlead.raft.message.RequestPreVoteReply;
 import io.fairlead.raft.message.SnapshotMeta;
-import io.fairlead.raft.message.Standing;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -178,7 +178,7 @@ class QuiescenceScenariosTest {
         cluster.clearSentMessages().deliver(new Heartbeat(1, 2, 1, 0, 0, cluster.now() + 1, PROCESS_RUN + 1));
 
         assertThat(cluster.raftServer(2).isQuiesced()).isFalse();
-        assertThat(cluster.sentMessages(HeartbeatReply.class)).noneMatch(HeartbeatReply::quiet);
+        assertThat(cluster.sentMessages(HeartbeatReply.class)).noneMatch(HeartbeatReply::quiesced);
     }
 
     @Test
@@ -369,7 +369,7 @@ class QuiescenceScenariosTest {
         ScriptedCluster cluster = quiescedCluster();
         cluster.clearSentMessages().runFor(130 * ScriptedCluster.TIMEOUT);
         assertThat(cluster.sentMessages(HeartbeatReply.class, 1))
-                .anyMatch(reply -> reply.quiet() && reply.sentAtNanos() == 0);
+                .anyMatch(reply -> reply.quiesced() && reply.sentAtNanos() == 0);
         assertThat(cluster.raftServer(1).term())
                 .as("the leader responds, so no election starts")
                 .isEqualTo(1);
@@ -461,7 +461,7 @@ class QuiescenceScenariosTest {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3);
         markAllNodesReachable(cluster);
         cluster.runFor(ScriptedCluster.TIMEOUT)
-                .holdMessages(m -> m instanceof HeartbeatReply reply && reply.from() == 3 && reply.quiet());
+                .holdMessages(m -> m instanceof HeartbeatReply reply && reply.from() == 3 && reply.quiesced());
         cluster.runFor(2 * ScriptedCluster.TIMEOUT);
         assertThat(cluster.held).isNotEmpty();
         List<? extends Object> old = List.copyOf(cluster.held);
@@ -483,7 +483,7 @@ class QuiescenceScenariosTest {
     @Test
     void duplicate_response_does_not_make_a_quiesced_leader_send_a_heartbeat() {
         ScriptedCluster cluster = quiescedCluster();
-        cluster.deliver(new HeartbeatReply(2, 1, 1, 0, cluster.now(), 0, Standing.WHOLE, true));
+        cluster.deliver(new HeartbeatReply(2, 1, 1, 0, cluster.now(), 0, RepairState.INTACT.toWire(), true));
         assertThat(cluster.sent).isEmpty();
     }
 }

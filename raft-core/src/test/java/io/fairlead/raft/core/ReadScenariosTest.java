@@ -378,7 +378,7 @@ class ReadScenariosTest {
         RequestVote request = new RequestVote(3, 2, 5, new EntryId(1, 1), false);
         cluster.clearSentMessages().deliver(request).runUntilIdle();
         assertThat(cluster.sentMessages(RequestVoteReply.class).get(0).refusal())
-                .isEqualTo(Refusal.RESTART_SILENCE);
+                .isEqualTo(Refusal.RECENTLY_RESTARTED);
         assertThat(cluster.raftServer(2).term()).isEqualTo(1);
 
         cluster.advanceClock(ScriptedCluster.TIMEOUT)

@@ -8,8 +8,8 @@ import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.message.ForwardProposals;
 import io.fairlead.raft.message.InstallSnapshot;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.SnapshotMeta;
-import io.fairlead.raft.message.Standing;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -42,9 +42,9 @@ class RepairMarkerTest {
     void repair_ends_when_the_marker_entry_is_committed() {
         deliverAppend(2, 3, new EntryId(1, 1), 1);
         deliverAppend(2, 3, new EntryId(1, 1), 1, lastProposedMarker().stamp(3, 2));
-        assertThat(cluster.raftServer(1).repairState()).isEqualTo(Standing.REFILLING);
+        assertThat(cluster.raftServer(1).repairState()).isEqualTo(RepairState.RESYNCING);
         deliverAppend(2, 3, new EntryId(3, 2), 2);
-        assertThat(cluster.raftServer(1).repairState()).isEqualTo(Standing.WHOLE);
+        assertThat(cluster.raftServer(1).repairState()).isEqualTo(RepairState.INTACT);
     }
 
     @Test
@@ -67,7 +67,7 @@ class RepairMarkerTest {
         deliverAppend(2, 3, new EntryId(1, 1), 2, newNoOpEntry(0, 3, 2));
         deliverAppend(2, 3, new EntryId(3, 2), 3, newNoOpEntry(77, 3, 3));
         assertThat(cluster.raftServer(1).commitIndex()).isEqualTo(3);
-        assertThat(cluster.raftServer(1).repairState()).isEqualTo(Standing.REFILLING);
+        assertThat(cluster.raftServer(1).repairState()).isEqualTo(RepairState.RESYNCING);
     }
 
     @Test
@@ -76,7 +76,7 @@ class RepairMarkerTest {
         deliverAppend(2, 3, new EntryId(1, 1), 1, lastProposedMarker().stamp(3, 2));
         deliverAppend(3, 4, new EntryId(1, 1), 2, newNoOpEntry(0, 4, 2));
         assertThat(cluster.raftServer(1).commitIndex()).isEqualTo(2);
-        assertThat(cluster.raftServer(1).repairState()).isEqualTo(Standing.REFILLING);
+        assertThat(cluster.raftServer(1).repairState()).isEqualTo(RepairState.RESYNCING);
 
         cluster.clearSentMessages()
                 .advanceClock(ScriptedCluster.TIMEOUT)
@@ -84,7 +84,7 @@ class RepairMarkerTest {
                 .runUntilIdle();
         deliverAppend(3, 4, new EntryId(4, 2), 2);
         deliverAppend(3, 4, new EntryId(4, 2), 3, lastProposedMarker().stamp(4, 3));
-        assertThat(cluster.raftServer(1).repairState()).isEqualTo(Standing.WHOLE);
+        assertThat(cluster.raftServer(1).repairState()).isEqualTo(RepairState.INTACT);
     }
 
     @Test
@@ -95,7 +95,7 @@ class RepairMarkerTest {
                 new SnapshotMeta(9, new EntryId(4, 2), cluster.raftServer(1).configuration(), 0, 0, 0);
         cluster.deliver(new InstallSnapshot(3, 1, 4, snapshot)).runUntilIdle();
         assertThat(cluster.formatLog(1)).isEqualTo("..2");
-        assertThat(cluster.raftServer(1).repairState()).isEqualTo(Standing.REFILLING);
+        assertThat(cluster.raftServer(1).repairState()).isEqualTo(RepairState.RESYNCING);
     }
 
     /** The member may have lost a vote of this term, so it must not vote for any other candidate. */
@@ -103,7 +103,7 @@ class RepairMarkerTest {
     void repaired_member_records_a_vote_for_the_current_leader() {
         ScriptedCluster repairing = ScriptedCluster.of("1 term=2: 1\n2 doubt term=2: 1\n3 term=2: 1");
         repairing.elect(1).runFor(4 * ScriptedCluster.TIMEOUT);
-        assertThat(repairing.raftServer(2).repairState()).isEqualTo(Standing.WHOLE);
+        assertThat(repairing.raftServer(2).repairState()).isEqualTo(RepairState.INTACT);
         assertThat(repairing.raftServer(2).votedFor()).isEqualTo(1);
     }
 
@@ -114,6 +114,6 @@ class RepairMarkerTest {
 
         deliverAppend(3, 4, new EntryId(3, 2), 3, newNoOpEntry(3, 4, 3));
 
-        assertThat(cluster.raftServer(1).repairState()).isEqualTo(Standing.WHOLE);
+        assertThat(cluster.raftServer(1).repairState()).isEqualTo(RepairState.INTACT);
     }
 }

@@ -9,8 +9,8 @@ import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.ForwardProposals;
 import io.fairlead.raft.message.Heartbeat;
 import io.fairlead.raft.message.Refusal;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.RequestPreVote;
-import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.message.TimeoutNow;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,7 +64,7 @@ class RepairScenariosTest {
 
         cluster.elect(1).runFor(4 * ScriptedCluster.TIMEOUT);
         assertThat(cluster.formatLog(2)).isEqualTo(cluster.formatLog(1)).startsWith("1 2 ");
-        assertThat(cluster.raftServer(2).repairState()).isEqualTo(Standing.WHOLE);
+        assertThat(cluster.raftServer(2).repairState()).isEqualTo(RepairState.INTACT);
     }
 
     /** The surviving log may be an outdated version, so none of its entries is known to be committed. */
@@ -84,7 +84,7 @@ class RepairScenariosTest {
         assertThat(deliverVoteRequest(cluster, voteRequest(1, 2, 2, 1, 1))).isEqualTo(Refusal.NONE);
         cluster.deliver(new TimeoutNow(4, 3, 1)).runUntilIdle().runFor(4 * ScriptedCluster.TIMEOUT);
         assertThat(cluster.leader()).isEqualTo(3);
-        assertThat(cluster.raftServer(2).repairState()).isEqualTo(Standing.WHOLE);
+        assertThat(cluster.raftServer(2).repairState()).isEqualTo(RepairState.INTACT);
         assertThat(cluster.raftServer(2).term()).isEqualTo(2);
         assertThat(cluster.raftServer(2).votedFor()).isEqualTo(1);
     }
@@ -101,12 +101,13 @@ class RepairScenariosTest {
 
         cluster.member(2).repairPaused = false;
         cluster.runUntilIdle();
-        assertThat(cluster.raftServer(2).repairState()).isEqualTo(Standing.WHOLE);
+        assertThat(cluster.raftServer(2).repairState()).isEqualTo(RepairState.INTACT);
         assertThat(cluster.raftServer(1).commitIndex()).isEqualTo(last);
     }
 
     private static AppendEntriesReply newRejectedAppendReply(ScriptedCluster cluster, long index) {
-        return new AppendEntriesReply(2, 1, 1, false, index, EntryId.ZERO, 0, cluster.now(), 0, Standing.REFILLING);
+        return new AppendEntriesReply(
+                2, 1, 1, false, index, EntryId.ZERO, 0, cluster.now(), 0, RepairState.RESYNCING.toWire());
     }
 
     @Test

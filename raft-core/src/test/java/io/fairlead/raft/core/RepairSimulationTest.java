@@ -2,7 +2,7 @@ package io.fairlead.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -30,7 +30,7 @@ class RepairSimulationTest {
         nodes.forEach(node -> node.hasDurableStateMachine = keepsState);
         cluster.awaitLeader().propose(-1);
         cluster.runFor(2_000 * CoreCluster.MILLIS); // Let all members finish bootstrapping.
-        assertThat(nodes).allSatisfy(node -> assertThat(node.standing).isEqualTo(Standing.WHOLE));
+        assertThat(nodes).allSatisfy(node -> assertThat(node.repairState).isEqualTo(RepairState.INTACT));
 
         cluster.lossPercent = (int) choice.nextBelow(15);
         cluster.duplicatePercent = (int) choice.nextBelow(20);
@@ -80,7 +80,7 @@ class RepairSimulationTest {
             assertThat(node.state).isEqualTo(leader.state);
             assertThat(node.server.repairState())
                     .as("seed " + seed + " member " + node.id)
-                    .isEqualTo(Standing.WHOLE);
+                    .isEqualTo(RepairState.INTACT);
         }
         assertThat(new TreeSet<>(leader.state)).hasSameSizeAs(leader.state);
         assertThat(losses).isPositive();
@@ -104,7 +104,9 @@ class RepairSimulationTest {
         long value = 0;
         for (int round = 0; round < 60; round++) {
             CoreCluster.Node node = nodes.get((int) choice.nextBelow(size));
-            nodes.stream().filter(each -> each.standing == Standing.WHOLE).forEach(each -> inRepair.remove(each.id));
+            nodes.stream()
+                    .filter(each -> each.repairState == RepairState.INTACT)
+                    .forEach(each -> inRepair.remove(each.id));
             switch ((int) choice.nextBelow(5)) {
                 case 0, 1 -> {
                     if (inRepair.contains(node.id) || inRepair.size() < (size - 1) / 2) {
@@ -141,7 +143,7 @@ class RepairSimulationTest {
      */
     private static int injectDataLoss(List<CoreCluster.Node> nodes, CoreCluster.Node node, SplitMix choice) {
         long inRepair = nodes.stream()
-                .filter(each -> each != node && each.standing != Standing.WHOLE)
+                .filter(each -> each != node && each.repairState != RepairState.INTACT)
                 .count();
         if (inRepair >= (nodes.size() - 1) / 2) {
             return 0;

@@ -8,7 +8,7 @@ import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.message.HardState;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ class ReplicatedLogTest {
                         List.of(new RestoredState.ConfigurationAt(EntryId.ZERO, Configuration.empty())),
                         List.of(),
                         0,
-                        Standing.WHOLE,
+                        RepairState.INTACT,
                         true),
                 1000);
         for (long term : terms) {
@@ -56,7 +56,7 @@ class ReplicatedLogTest {
                         List.of(new RestoredState.ConfigurationAt(EntryId.ZERO, Configuration.empty())),
                         List.of(newEntry(1, 1, 0), newEntry(1, 2, 0)),
                         0,
-                        Standing.WHOLE,
+                        RepairState.INTACT,
                         false),
                 1000);
         assertThat(log.commitIndex()).isEqualTo(2);

@@ -95,7 +95,7 @@ final class ScriptedCluster {
             member.disk.put(index, newCommandEntry().stamp(term, index));
         }
         member.hardState = row.hardState();
-        member.standing = row.standing();
+        member.repairState = row.repairState();
         member.lostUpTo = row.lostUpTo();
         member.fresh = member.disk.isEmpty() && member.hardState.equals(HardState.INITIAL);
         members.put(row.id(), member);

@@ -8,8 +8,8 @@ import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.message.Refusal;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.SnapshotMeta;
-import io.fairlead.raft.message.Standing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -30,7 +30,7 @@ final class ScriptedMember implements Outbox {
 
     @Nullable SnapshotMeta snapshot;
 
-    Standing standing = Standing.WHOLE;
+    RepairState repairState = RepairState.INTACT;
 
     @Nullable EntryId lostUpTo;
 
@@ -105,7 +105,7 @@ final class ScriptedMember implements Outbox {
                         inLog,
                         tail,
                         beforeFirst.index(),
-                        standing,
+                        repairState,
                         fresh,
                         lostUpTo),
                 cluster.nextSeed(),
@@ -163,7 +163,7 @@ final class ScriptedMember implements Outbox {
             hardState = written;
         }
         if (batch.endsRepair()) {
-            standing = Standing.WHOLE;
+            repairState = RepairState.INTACT;
             lostUpTo = null;
         }
     }

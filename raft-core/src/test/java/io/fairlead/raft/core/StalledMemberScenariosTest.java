@@ -78,7 +78,7 @@ class StalledMemberScenariosTest {
         cluster.expireTimer(1);
         cluster.runUntilIdle();
         assertThat(cluster.sentMessages(RequestPreVoteReply.class))
-                .anyMatch(reply -> reply.from() == 2 && reply.refusal() == Refusal.SICK_DISK);
+                .anyMatch(reply -> reply.from() == 2 && reply.refusal() == Refusal.DISK_STALLED);
 
         reportDiskDelay(cluster, 2, 0);
         cluster.clearSentMessages().expireTimer(2);

@@ -372,7 +372,7 @@ class StickinessScenariosTest {
         cluster.restart(1);
 
         assertThat(Fixtures.deliverVoteRequest(cluster, Fixtures.voteRequest(2, 1, 2, 1, 1)))
-                .isEqualTo(Refusal.RESTART_SILENCE);
+                .isEqualTo(Refusal.RECENTLY_RESTARTED);
     }
 
     @Test

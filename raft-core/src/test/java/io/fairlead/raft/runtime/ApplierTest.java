@@ -8,8 +8,8 @@ import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.message.Member;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.SnapshotMeta;
-import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.spi.LogStore;
 import io.fairlead.raft.spi.SnapshotStore;
 import io.fairlead.raft.spi.StateMachine;
@@ -45,7 +45,7 @@ class ApplierTest {
                 log,
                 new StateSnapshots(machine, snapshots, new MemoryDisk(), "raft"),
                 new PendingProposals<>(16, 1 << 20),
-                new PublishedState(SINGLE_VOTER, applied, Standing.WHOLE, new CallbackFailures(1)),
+                new PublishedState(SINGLE_VOTER, applied, RepairState.INTACT, new CallbackFailures(1)),
                 new EntryId(0, applied),
                 EntryId.ZERO,
                 new ConfigurationAt(EntryId.ZERO, SINGLE_VOTER),

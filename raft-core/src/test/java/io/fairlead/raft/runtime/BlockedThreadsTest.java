@@ -96,7 +96,7 @@ class BlockedThreadsTest {
                 group.changeMembership(Membership.at("member-1", "member-2"), -1),
                 group.transferLeadership(0),
                 group.followers());
-        CompletionStage<?> question = group.askLeader(ByteBuffer.allocate(1));
+        CompletionStage<?> question = group.queryLeader(ByteBuffer.allocate(1));
         CompletableFuture<List<String>> findings = group.explain().toCompletableFuture();
 
         cluster.advanceTime(LIMIT);
@@ -174,9 +174,9 @@ class BlockedThreadsTest {
             }));
             awaitResult(started);
             faults.inject("StateMachine.apply", unblock::join);
-            group.answerAsLeader(request -> CompletableFuture.completedFuture(unblock.join()));
+            group.setLeaderQueryHandler(request -> CompletableFuture.completedFuture(unblock.join()));
 
-            awaitFailure(group.askLeader(ByteBuffer.allocate(1)), Effect.UNKNOWN);
+            awaitFailure(group.queryLeader(ByteBuffer.allocate(1)), Effect.UNKNOWN);
             awaitFailure(group.propose(incrementCommand(1)), Effect.UNKNOWN);
             pollUntil(faults::hasRunAllFaults);
             awaitFailure(group.read(Consistency.LOCAL, () -> 0), Effect.NONE);

@@ -46,20 +46,20 @@ class BufferHandlingTest {
     @ParameterizedTest
     @EnumSource(BufferLayout.class)
     void leader_request_and_response_of_the_maximum_size_arrive_unchanged(BufferLayout layout) {
-        ByteBuffer content = ByteBuffer.allocate(RaftGroup.MAX_QUESTION_BYTES).putLong(0, 7);
+        ByteBuffer content = ByteBuffer.allocate(RaftGroup.MAX_QUERY_BYTES).putLong(0, 7);
         ByteBuffer request = layout.copyOf(content);
-        leader.answerAsLeader(received -> CompletableFuture.completedFuture(layout.copyOf(received)));
+        leader.setLeaderQueryHandler(received -> CompletableFuture.completedFuture(layout.copyOf(received)));
 
-        assertThat(cluster.awaitResult(follower.askLeader(request))).isEqualTo(content);
+        assertThat(cluster.awaitResult(follower.queryLeader(request))).isEqualTo(content);
         assertThat(request).isEqualTo(content);
     }
 
     @Test
     void caller_may_reuse_its_buffer_as_soon_as_the_call_returns() {
-        leader.answerAsLeader(CompletableFuture::completedFuture);
+        leader.setLeaderQueryHandler(CompletableFuture::completedFuture);
         ByteBuffer buffer = TestCluster.incrementCommand(7);
         CompletionStage<Long> result = follower.propose(buffer);
-        CompletionStage<ByteBuffer> response = follower.askLeader(buffer);
+        CompletionStage<ByteBuffer> response = follower.queryLeader(buffer);
 
         buffer.putLong(0, 99);
 

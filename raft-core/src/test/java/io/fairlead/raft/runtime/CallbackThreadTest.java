@@ -27,9 +27,9 @@ class CallbackThreadTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void callbacks_run_on_the_applying_thread_and_can_propose_again(boolean neverWaits) {
+    void callbacks_run_on_the_applying_thread_and_can_propose_again(boolean isNonBlocking) {
         Counter counter = new Counter();
-        counter.neverWaits = neverWaits;
+        counter.isNonBlocking = isNonBlocking;
         try (RaftNode node = RaftNode.builder()
                 .clusterId(1)
                 .memberId(1)
@@ -46,7 +46,7 @@ class CallbackThreadTest {
             TestCluster.awaitResult(done);
         }
         assertThat(counter.count).isEqualTo(TOTAL_PROPOSALS);
-        assertThat(threads).singleElement().asString().startsWith(neverWaits ? "raft-loop" : "raft-apply");
+        assertThat(threads).singleElement().asString().startsWith(isNonBlocking ? "raft-loop" : "raft-apply");
     }
 
     private void proposeNext(RaftGroup<Long> group) {

@@ -16,8 +16,8 @@ final class Counter implements StateMachine<Long> {
     volatile long sum;
     volatile long count;
     volatile boolean fail;
-    /** The value that {@link #neverWaits()} returns. */
-    boolean neverWaits;
+    /** The value that {@link #isNonBlocking()} returns. */
+    boolean isNonBlocking;
     /** The number of padding bytes in each snapshot, to make a transfer take several chunks. */
     int paddingBytes;
     /** Writing a snapshot blocks halfway until this latch is released. */
@@ -39,8 +39,8 @@ final class Counter implements StateMachine<Long> {
     }
 
     @Override
-    public boolean neverWaits() {
-        return neverWaits;
+    public boolean isNonBlocking() {
+        return isNonBlocking;
     }
 
     @Override

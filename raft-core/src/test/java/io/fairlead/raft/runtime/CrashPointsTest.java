@@ -7,9 +7,9 @@ import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.message.AppendEntriesReply;
 import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.message.Member;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.RequestVoteReply;
 import io.fairlead.raft.message.SnapshotMeta;
-import io.fairlead.raft.message.Standing;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -166,7 +166,7 @@ class CrashPointsTest {
                 .ifPresent(last -> assertThat(node.syncedLog().recovered().tail())
                         .as("entries that conflict with the snapshot")
                         .noneMatch(entry -> entry.index() == last.index() && entry.term() != last.term()));
-        if (node.status().standing() == Standing.WHOLE) {
+        if (node.status().repairState() == RepairState.INTACT) {
             assertAcknowledgedStateIsDurable(cluster, node);
         }
 

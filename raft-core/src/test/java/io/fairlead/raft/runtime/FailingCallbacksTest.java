@@ -86,7 +86,7 @@ class FailingCallbacksTest {
                                 "RaftListener.onApplied",
                                 "RaftListener.onLogSynced",
                                 "Recorder.add",
-                                "ProposalCallback.hasGivenUp",
+                                "ProposalCallback.isCancelled",
                                 "ProposalCallback.onApplied"),
                         row(
                                 Expected.COUNTED,
@@ -96,12 +96,12 @@ class FailingCallbacksTest {
                                 "Recorder.close"),
                         row(Expected.COUNTED, FailingCallbacksTest::proposeAfterClose, "ProposalCallback.onFailed"),
                         row(Expected.COUNTED, FailingCallbacksTest::read, "read"),
-                        row(Expected.COUNTED, FailingCallbacksTest::askLeader, "answerAsLeader"),
+                        row(Expected.COUNTED, FailingCallbacksTest::queryLeader, "setLeaderQueryHandler"),
                         row(
                                 Expected.THROWN,
                                 FailingCallbacksTest::openGroup,
-                                "StateMachine.neverWaits",
-                                "StateMachine.readableByAll",
+                                "StateMachine.isNonBlocking",
+                                "StateMachine.allowsConcurrentReads",
                                 "StateMachine.durableIndex",
                                 "StateMachine.restore",
                                 "Metrics.open",
@@ -126,7 +126,7 @@ class FailingCallbacksTest {
                 .clock(clock)
                 .workers(clock)
                 .config(TestCluster.testConfigBuilder()
-                        .shutdownPatience(Duration.ZERO)
+                        .shutdownTransferTimeout(Duration.ZERO)
                         .build())
                 .disk(faults.wrap(Disk.class, new NioDisk(directory)))
                 .stores(faults.wrap(Stores.class, new FileStores()))
@@ -185,7 +185,7 @@ class FailingCallbacksTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"StateMachine.apply", "RaftListener.onLogSynced", "ProposalCallback.hasGivenUp"})
+    @ValueSource(strings = {"StateMachine.apply", "RaftListener.onLogSynced", "ProposalCallback.isCancelled"})
     void interrupt_flag_closes_no_file(String method) {
         faults.inject(method, () -> Thread.currentThread().interrupt());
         propose();
@@ -233,8 +233,8 @@ class FailingCallbacksTest {
     private void propose() {
         group.propose(group.newProposal(incrementCommand(1)), new ProposalCallback<Long>() {
             @Override
-            public boolean hasGivenUp() {
-                faults.onCall("ProposalCallback.hasGivenUp");
+            public boolean isCancelled() {
+                faults.onCall("ProposalCallback.isCancelled");
                 return false;
             }
 
@@ -276,11 +276,11 @@ class FailingCallbacksTest {
         }));
     }
 
-    private void askLeader() {
-        group.answerAsLeader(request -> {
-            faults.onCall("answerAsLeader");
+    private void queryLeader() {
+        group.setLeaderQueryHandler(request -> {
+            faults.onCall("setLeaderQueryHandler");
             return CompletableFuture.completedFuture(request);
         });
-        awaitResult(group.askLeader(ByteBuffer.allocate(1)));
+        awaitResult(group.queryLeader(ByteBuffer.allocate(1)));
     }
 }

@@ -73,14 +73,14 @@ final class FaultInjector {
             }
 
             @Override
-            public boolean neverWaits() {
-                onCall("StateMachine.neverWaits");
+            public boolean isNonBlocking() {
+                onCall("StateMachine.isNonBlocking");
                 return false;
             }
 
             @Override
-            public boolean readableByAll() {
-                onCall("StateMachine.readableByAll");
+            public boolean allowsConcurrentReads() {
+                onCall("StateMachine.allowsConcurrentReads");
                 return false;
             }
 

@@ -121,13 +121,13 @@ class ForwardedRequestTest {
 
     @Test
     void removed_member_can_request_nothing() {
-        group(1).answerAsLeader(CompletableFuture::completedFuture);
+        group(1).setLeaderQueryHandler(CompletableFuture::completedFuture);
         cluster.awaitResult(group(1).changeMembership(cluster.initial.without(3), -1));
 
         for (CompletionStage<?> request : List.of(
                 group(3).changeMembership(cluster.initial, -1),
                 group(3).transferLeadership(2),
-                group(3).askLeader(ByteBuffer.allocate(1)))) {
+                group(3).queryLeader(ByteBuffer.allocate(1)))) {
             assertThat(cluster.awaitFailure(request)).hasMessageContaining("member 3 is not in the group");
         }
     }

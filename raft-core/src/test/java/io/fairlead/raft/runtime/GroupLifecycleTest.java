@@ -89,7 +89,7 @@ class GroupLifecycleTest {
         try (TestCluster cluster = TestCluster.startCluster(
                 3,
                 TestCluster.testConfigBuilder()
-                        .leaderPatience(Duration.ofMillis(500))
+                        .leaderWaitTimeout(Duration.ofMillis(500))
                         .requestTimeout(Duration.ofMinutes(5))
                         .build())) {
             cluster.awaitLeader();

@@ -71,10 +71,11 @@ class HeartbeatBundlerTest {
 
     @Test
     void only_periodic_heartbeats_are_bundled() {
-        assertThat(HeartbeatBundle.takes(newHeartbeat(2))).isTrue();
-        assertThat(HeartbeatBundle.takes(new Heartbeat(1, 2, 5, 0, 3, 7))).isFalse();
-        assertThat(HeartbeatBundle.takes(new Heartbeat(1, 2, 5, 9, 0, 0))).isFalse();
-        assertThat(HeartbeatBundle.takes(new HeartbeatReply(1, 2, 5, 3, 7, 0))).isFalse();
+        assertThat(HeartbeatBundle.canCarry(newHeartbeat(2))).isTrue();
+        assertThat(HeartbeatBundle.canCarry(new Heartbeat(1, 2, 5, 0, 3, 7))).isFalse();
+        assertThat(HeartbeatBundle.canCarry(new Heartbeat(1, 2, 5, 9, 0, 0))).isFalse();
+        assertThat(HeartbeatBundle.canCarry(new HeartbeatReply(1, 2, 5, 3, 7, 0)))
+                .isFalse();
     }
 
     private static Heartbeat newHeartbeat(long to) {

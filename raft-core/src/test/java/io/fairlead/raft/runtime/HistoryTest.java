@@ -13,7 +13,7 @@ import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftNode;
 import io.fairlead.raft.RaftStatus;
 import io.fairlead.raft.message.AppendEntries;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.spi.Command;
 import io.fairlead.raft.spi.StateMachine;
 import java.io.DataInputStream;
@@ -162,7 +162,7 @@ class HistoryTest {
         leader.write("b");
         follower.rollBack(old);
         follower.start();
-        cluster.advanceTimeUntil("the loss", () -> follower.standing() == Standing.IN_DOUBT);
+        cluster.advanceTimeUntil("the loss", () -> follower.repairState() == RepairState.IN_DOUBT);
         stopAll();
 
         follower.start();
@@ -171,7 +171,7 @@ class HistoryTest {
         assertThat(all).noneMatch(Replica::isLeader);
 
         leader.start();
-        cluster.advanceTimeUntil("the repair", () -> follower.standing() == Standing.WHOLE);
+        cluster.advanceTimeUntil("the repair", () -> follower.repairState() == RepairState.INTACT);
         assertThat(follower.read()).isEqualTo("a b");
     }
 
@@ -230,10 +230,10 @@ class HistoryTest {
         }
         follower.words = new Words(true);
         follower.start();
-        assertThat(follower.standing()).isEqualTo(Standing.IN_DOUBT);
+        assertThat(follower.repairState()).isEqualTo(RepairState.IN_DOUBT);
 
         all.forEach(Replica::start);
-        cluster.advanceTimeUntil("the repair", () -> follower.standing() == Standing.WHOLE);
+        cluster.advanceTimeUntil("the repair", () -> follower.repairState() == RepairState.INTACT);
         assertThat(follower.read()).isEqualTo(first.read());
     }
 
@@ -316,7 +316,7 @@ class HistoryTest {
         third.start();
         first.write("b");
 
-        cluster.advanceTimeUntil("the repair", () -> third.standing() == Standing.WHOLE);
+        cluster.advanceTimeUntil("the repair", () -> third.repairState() == RepairState.INTACT);
         assertThat(third.read()).isEqualTo("a b");
     }
 
@@ -455,7 +455,7 @@ class HistoryTest {
             seed.index = 50;
             seed.historyId = Words.SEED_HISTORY;
             new ClusterSeed(clusterId, clusterId, cluster.initial.voters(), 1)
-                    .plant(home(), id(), random.nextLong(), seed.snapshot());
+                    .initialize(home(), id(), random.nextLong(), seed.snapshot());
         }
 
         void loseDisk() throws IOException {
@@ -509,8 +509,8 @@ class HistoryTest {
             return node != null && group().status().role() == RaftStatus.Role.LEADER;
         }
 
-        Standing standing() {
-            return group().status().standing();
+        RepairState repairState() {
+            return group().status().repairState();
         }
 
         long historyId() {

@@ -136,7 +136,7 @@ class InlineSyncPolicyTest {
 
     private List<WatchedMember> writeToThreeVoters(boolean loopWaits) {
         RaftConfig config =
-                TestCluster.testConfigBuilder().loopWaitsForDisk(loopWaits).build();
+                TestCluster.testConfigBuilder().inlineLogSync(loopWaits).build();
         Membership initialMembers = Membership.of(Member.of(1, "a"), Member.of(2, "b"), Member.of(3, "c"));
         List<WatchedMember> members = new ArrayList<>();
         List<RaftGroup<Long>> groups = new ArrayList<>();

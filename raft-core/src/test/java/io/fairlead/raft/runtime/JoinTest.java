@@ -58,7 +58,7 @@ class JoinTest {
     @Test
     void several_processes_join_a_quiescent_group_at_once() {
         cluster = SteppedCluster.startThreeMembers(
-                settings -> allowJoining(settings).idleGroupsGoQuiet(true));
+                settings -> allowJoining(settings).quiesceIdleGroups(true));
         cluster.writeValues(1, 1, 3);
         cluster.advanceTime(Duration.ofSeconds(20));
 

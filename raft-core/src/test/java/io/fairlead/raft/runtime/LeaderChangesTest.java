@@ -104,7 +104,7 @@ class LeaderChangesTest {
         private volatile boolean isCanceled;
 
         @Override
-        public boolean hasGivenUp() {
+        public boolean isCancelled() {
             return isCanceled;
         }
 

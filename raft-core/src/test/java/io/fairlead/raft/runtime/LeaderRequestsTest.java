@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** Tests {@code askLeader} requests, which go to the leader without passing through the log. */
+/** Tests {@code queryLeader} requests, which go to the leader without passing through the log. */
 class LeaderRequestsTest {
     private static final RaftConfig CONFIG = TestCluster.testConfigBuilder().build();
 
@@ -39,7 +39,7 @@ class LeaderRequestsTest {
 
     /** Registers a handler on every member that passes a read barrier and then responds with the member's ID. */
     private static void registerHandlers(TestCluster cluster) {
-        cluster.running.forEach((id, each) -> each.group().answerAsLeader(request -> {
+        cluster.running.forEach((id, each) -> each.group().setLeaderQueryHandler(request -> {
             String requestText = decodeUtf8(request);
             return each.group()
                     .readBarrier(Consistency.LINEARIZABLE)
@@ -67,7 +67,7 @@ class LeaderRequestsTest {
             long leader = cluster.awaitLeader();
             List<CompletionStage<ByteBuffer>> responses = new ArrayList<>();
             for (int i = 0; i < 3_000; i++) {
-                responses.add(awaitLeaderKnown(cluster, 1 + i % 3).askLeader(encodeUtf8("q" + i)));
+                responses.add(awaitLeaderKnown(cluster, 1 + i % 3).queryLeader(encodeUtf8("q" + i)));
             }
             for (int i = 0; i < 3_000; i++) {
                 assertThat(decodeUtf8(awaitResult(responses.get(i)))).isEqualTo("q" + i + " says " + leader);
@@ -81,7 +81,7 @@ class LeaderRequestsTest {
             cluster.startMember(1);
 
             NotAcceptedException refused =
-                    awaitFailure(NotAcceptedException.class, cluster.group(1).askLeader(encodeUtf8("?")));
+                    awaitFailure(NotAcceptedException.class, cluster.group(1).queryLeader(encodeUtf8("?")));
 
             assertThat(refused.reason()).isEqualTo(Refusal.NOT_LEADER);
             assertThat(refused.leader()).isZero();
@@ -94,8 +94,8 @@ class LeaderRequestsTest {
             for (long id = 1; id <= 3; id++) {
                 assertThat(awaitFailure(
                                 NotAcceptedException.class,
-                                awaitLeaderKnown(cluster, id).askLeader(encodeUtf8("?"))))
-                        .hasMessageContaining("it has not registered a handler with answerAsLeader yet");
+                                awaitLeaderKnown(cluster, id).queryLeader(encodeUtf8("?"))))
+                        .hasMessageContaining("it has not registered a handler with setLeaderQueryHandler yet");
             }
         }
     }
@@ -106,22 +106,22 @@ class LeaderRequestsTest {
             RaftGroup<Long> leader = cluster.group(cluster.awaitLeader());
             RaftGroup<Long> follower = awaitLeaderKnown(cluster, cluster.anyFollowerId());
 
-            leader.answerAsLeader(request -> {
+            leader.setLeaderQueryHandler(request -> {
                 throw new IllegalStateException("no such lease");
             });
-            assertThat(awaitFailure(OutcomeUnknownException.class, follower.askLeader(encodeUtf8("?"))))
+            assertThat(awaitFailure(OutcomeUnknownException.class, follower.queryLeader(encodeUtf8("?"))))
                     .hasMessageContaining("no such lease");
 
-            leader.answerAsLeader(request -> CompletableFuture.failedFuture(
+            leader.setLeaderQueryHandler(request -> CompletableFuture.failedFuture(
                     new NotAcceptedException(Refusal.OVERLOADED, leader.memberId(), "too many leases")));
-            assertThat(awaitFailure(NotAcceptedException.class, follower.askLeader(encodeUtf8("?"))))
+            assertThat(awaitFailure(NotAcceptedException.class, follower.queryLeader(encodeUtf8("?"))))
                     .hasMessageContaining("too many leases")
                     .extracting(NotAcceptedException::reason)
                     .isEqualTo(Refusal.OVERLOADED);
 
-            leader.answerAsLeader(request ->
-                    CompletableFuture.completedFuture(ByteBuffer.allocate(RaftGroup.MAX_QUESTION_BYTES + 1)));
-            assertThat(awaitFailure(OutcomeUnknownException.class, leader.askLeader(encodeUtf8("?"))))
+            leader.setLeaderQueryHandler(
+                    request -> CompletableFuture.completedFuture(ByteBuffer.allocate(RaftGroup.MAX_QUERY_BYTES + 1)));
+            assertThat(awaitFailure(OutcomeUnknownException.class, leader.queryLeader(encodeUtf8("?"))))
                     .hasMessageContaining("65537 bytes");
         }
     }
@@ -132,11 +132,11 @@ class LeaderRequestsTest {
                 .requestTimeout(Duration.ofSeconds(2))
                 .build();
         try (TestCluster cluster = TestCluster.startCluster(3, config)) {
-            cluster.group(cluster.awaitLeader()).answerAsLeader(LeaderRequestsTest::neverRespond);
+            cluster.group(cluster.awaitLeader()).setLeaderQueryHandler(LeaderRequestsTest::neverRespond);
             for (long id = 1; id <= 3; id++) {
                 assertThat(awaitFailure(
                                 OutcomeUnknownException.class,
-                                awaitLeaderKnown(cluster, id).askLeader(encodeUtf8("?"))))
+                                awaitLeaderKnown(cluster, id).queryLeader(encodeUtf8("?"))))
                         .hasMessageContaining("in time");
             }
         }
@@ -150,17 +150,19 @@ class LeaderRequestsTest {
         try (TestCluster cluster = TestCluster.startCluster(3, config)) {
             long leader = cluster.awaitLeader();
             long term = cluster.group(leader).status().term();
-            cluster.running.values().forEach(each -> each.group().answerAsLeader(LeaderRequestsTest::neverRespond));
+            cluster.running
+                    .values()
+                    .forEach(each -> each.group().setLeaderQueryHandler(LeaderRequestsTest::neverRespond));
             long follower = cluster.anyFollowerId();
             CompletionStage<ByteBuffer> first =
-                    awaitLeaderKnown(cluster, follower).askLeader(encodeUtf8("?"));
+                    awaitLeaderKnown(cluster, follower).queryLeader(encodeUtf8("?"));
 
             cluster.network.isolate(leader);
             assertThat(awaitFailure(OutcomeUnknownException.class, first)).hasMessageContaining("leader changed");
 
             cluster.awaitLeaderAfterTerm(term);
             cluster.await(() -> cluster.group(follower).status().leader() != 0);
-            CompletionStage<ByteBuffer> second = cluster.group(follower).askLeader(encodeUtf8("?"));
+            CompletionStage<ByteBuffer> second = cluster.group(follower).queryLeader(encodeUtf8("?"));
             cluster.group(follower).close(Duration.ZERO);
             assertThat(awaitFailure(GroupStoppedException.class, second)).hasMessageContaining("has stopped");
         }
@@ -171,20 +173,20 @@ class LeaderRequestsTest {
         try (TestCluster cluster = TestCluster.startCluster(1, CONFIG)) {
             RaftGroup<Long> group = cluster.group(cluster.awaitLeader());
             CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
-            group.answerAsLeader(request -> response);
+            group.setLeaderQueryHandler(request -> response);
 
             assertThat(awaitFailure(
                                     NotAcceptedException.class,
-                                    group.askLeader(ByteBuffer.allocate(RaftGroup.MAX_QUESTION_BYTES + 1)))
+                                    group.queryLeader(ByteBuffer.allocate(RaftGroup.MAX_QUERY_BYTES + 1)))
                             .reason())
                     .isEqualTo(Refusal.TOO_LARGE);
 
-            ByteBuffer largest = ByteBuffer.allocate(RaftGroup.MAX_QUESTION_BYTES);
+            ByteBuffer largest = ByteBuffer.allocate(RaftGroup.MAX_QUERY_BYTES);
             List<CompletionStage<ByteBuffer>> pending = new ArrayList<>();
             for (int i = 0; i < 63; i++) {
-                pending.add(group.askLeader(largest));
+                pending.add(group.queryLeader(largest));
             }
-            assertThat(awaitFailure(NotAcceptedException.class, group.askLeader(largest))
+            assertThat(awaitFailure(NotAcceptedException.class, group.queryLeader(largest))
                             .reason())
                     .isEqualTo(Refusal.OVERLOADED);
 
@@ -192,7 +194,7 @@ class LeaderRequestsTest {
             for (CompletionStage<ByteBuffer> each : pending) {
                 assertThat(decodeUtf8(awaitResult(each))).isEqualTo("done");
             }
-            assertThat(decodeUtf8(awaitResult(group.askLeader(largest)))).isEqualTo("done");
+            assertThat(decodeUtf8(awaitResult(group.queryLeader(largest)))).isEqualTo("done");
         }
     }
 }

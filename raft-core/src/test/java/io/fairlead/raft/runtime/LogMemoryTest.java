@@ -8,7 +8,7 @@ import io.fairlead.raft.message.AppendEntriesReply;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.EntryKind;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +60,7 @@ class LogMemoryTest {
         worker.advanceTime(0);
         assertThat(sent).containsExactly(1L, 2L, 5L);
 
-        reads.onReply(2, new AppendEntriesReply(2, 1, 1, true, 9, EntryId.ZERO, 0, 0, 0, Standing.WHOLE));
+        reads.onReply(2, new AppendEntriesReply(2, 1, 1, true, 9, EntryId.ZERO, 0, 0, 0, RepairState.INTACT.toWire()));
         worker.advanceTime(0);
         assertThat(sent).containsExactly(1L, 2L, 5L, 3L);
         worker.advanceTime(config.electionTimeout().multipliedBy(8).toNanos());

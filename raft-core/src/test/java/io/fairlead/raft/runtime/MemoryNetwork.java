@@ -114,7 +114,7 @@ final class MemoryNetwork {
                 forward.from(),
                 forward.to(),
                 forward.leaderTerm(),
-                forward.life(),
+                forward.runId(),
                 forward.number(),
                 forward.proposals().stream().map(MemoryNetwork::copyForDelivery).toList());
     }

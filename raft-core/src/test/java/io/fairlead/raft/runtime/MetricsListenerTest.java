@@ -110,7 +110,7 @@ class MetricsListenerTest {
         TestCluster cluster = new TestCluster(
                 3,
                 TestCluster.testConfigBuilder()
-                        .shutdownPatience(Duration.ofMillis(100))
+                        .shutdownTransferTimeout(Duration.ofMillis(100))
                         .build());
         cluster.metrics = metrics;
         try (cluster) {
@@ -131,7 +131,11 @@ class MetricsListenerTest {
 
             for (ProposalTimes times : timed) {
                 long[] stages = {
-                    times.gatherNanos(), times.quorumNanos(), times.waitNanos(), times.applyNanos(), times.answerNanos()
+                    times.batchNanos(),
+                    times.quorumNanos(),
+                    times.waitNanos(),
+                    times.applyNanos(),
+                    times.responseNanos()
                 };
                 assertThat(LongStream.of(stages)).allMatch(nanos -> nanos >= 0);
                 assertThat(LongStream.of(stages).sum()).isPositive().isLessThanOrEqualTo(ended - startNanos);

@@ -339,6 +339,19 @@ class ProposalOutcomeTest {
     }
 
     @Test
+    void cancelling_the_stage_of_a_proposal_does_not_withdraw_it() {
+        cluster.isolate(2);
+        cluster.advanceTimeUntil("no leader", () -> follower.status().leader() == 0);
+        CompletableFuture<Long> stage =
+                follower.group().propose(TestCluster.incrementCommand(1)).toCompletableFuture();
+        cluster.runDueTasks();
+
+        stage.cancel(false);
+
+        assertAllMembersApplied(1L);
+    }
+
+    @Test
     void proposal_that_is_cancelled_while_it_waits_for_a_leader_never_takes_effect() {
         cluster.isolate(2);
         cluster.advanceTimeUntil("no leader", () -> follower.status().leader() == 0);
@@ -349,7 +362,7 @@ class ProposalOutcomeTest {
                         follower.group().newProposal(TestCluster.incrementCommand(1)),
                         new RaftGroup.ProposalCallback<>() {
                             @Override
-                            public boolean hasGivenUp() {
+                            public boolean isCancelled() {
                                 return isCancelled[0];
                             }
 

@@ -12,7 +12,7 @@ import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.message.Member;
 import io.fairlead.raft.message.Refusal;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -36,7 +36,7 @@ class ReadTrackerTest {
                             EntryId.ZERO, Configuration.ofVoters(List.of(Member.of(1, "a"), Member.of(2, "b"))))),
                     List.of(),
                     0,
-                    Standing.WHOLE,
+                    RepairState.INTACT,
                     false),
             7,
             0,

@@ -12,10 +12,10 @@ import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.message.Member;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.RequestVote;
 import io.fairlead.raft.message.RequestVoteReply;
 import io.fairlead.raft.message.SnapshotMeta;
-import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.spi.Damage;
 import io.fairlead.raft.spi.LogStore;
 import io.fairlead.raft.spi.SnapshotStore;
@@ -82,7 +82,7 @@ class RecoveryTest {
         assertThat(node.status().appliedIndex()).isEqualTo(index);
         assertThat(node.status().firstIndex()).isEqualTo(index + 1);
         assertThat(node.status().lastIndex()).isEqualTo(index);
-        assertThat(node.status().standing()).isEqualTo(Standing.WHOLE);
+        assertThat(node.status().repairState()).isEqualTo(RepairState.INTACT);
         assertThat(node.syncedLog().recovered().last()).isEqualTo(new EntryId(2, index));
         assertThat(node.syncedLog().recovered().hardState()).isEqualTo(new HardState(2, 3, 1));
     }
@@ -109,7 +109,7 @@ class RecoveryTest {
 
         node.start();
 
-        assertThat(node.status().standing()).isEqualTo(Standing.WHOLE);
+        assertThat(node.status().repairState()).isEqualTo(RepairState.INTACT);
         assertThat(node.syncedLog().recovered().last()).isEqualTo(new EntryId(1, 5));
     }
 
@@ -125,7 +125,7 @@ class RecoveryTest {
 
         node.start();
 
-        assertThat(node.status().standing()).isEqualTo(Standing.WHOLE);
+        assertThat(node.status().repairState()).isEqualTo(RepairState.INTACT);
         assertThat(node.status().lastIndex()).isEqualTo(5);
         assertThat(node.appliedValues()).containsExactly(-1L, -2L, -3L, -4L);
     }
@@ -190,7 +190,7 @@ class RecoveryTest {
 
         node.start();
 
-        assertThat(node.status().standing()).isEqualTo(Standing.WHOLE);
+        assertThat(node.status().repairState()).isEqualTo(RepairState.INTACT);
         assertThat(node.status().term()).isEqualTo(2);
     }
 
@@ -201,7 +201,7 @@ class RecoveryTest {
 
         node.start();
 
-        assertThat(node.status().standing()).isEqualTo(Standing.REFILLING);
+        assertThat(node.status().repairState()).isEqualTo(RepairState.RESYNCING);
         assertThat(node.writes).contains("begin repair");
         assertThat(tryObtainVote(3, new EntryId(1, 20))).isFalse();
         assertThat(tryObtainVote(4, new EntryId(2, 8))).isFalse();
@@ -209,15 +209,15 @@ class RecoveryTest {
     }
 
     @ParameterizedTest(name = "open-ended: {0}, hard state in doubt: {1}")
-    @CsvSource({"true, false, REFILLING", "false, true, IN_DOUBT"})
-    void member_with_data_loss_of_unknown_extent_does_not_vote(boolean openEnded, boolean inDoubt, Standing standing)
-            throws IOException {
+    @CsvSource({"true, false, RESYNCING", "false, true, IN_DOUBT"})
+    void member_with_data_loss_of_unknown_extent_does_not_vote(
+            boolean openEnded, boolean inDoubt, RepairState repairState) throws IOException {
         givenLog(new HardState(2, 1, 0), 1, 1);
         givenCorruption(9, openEnded, inDoubt);
 
         node.start();
 
-        assertThat(node.status().standing()).isEqualTo(standing);
+        assertThat(node.status().repairState()).isEqualTo(repairState);
         assertThat(tryObtainVote(3, new EntryId(2, 9))).isFalse();
     }
 
@@ -232,7 +232,7 @@ class RecoveryTest {
 
         node.start();
 
-        assertThat(node.status().standing()).isEqualTo(Standing.IN_DOUBT);
+        assertThat(node.status().repairState()).isEqualTo(RepairState.IN_DOUBT);
     }
 
     @Test
@@ -250,7 +250,7 @@ class RecoveryTest {
         assertThat(node.appliedValues()).isEqualTo(ValueList.rangeClosed(1, 5));
         assertThat(node.writes).containsSubsequence("begin repair", "sync", "end repair");
         node.restart();
-        assertThat(node.status().standing()).isEqualTo(Standing.WHOLE);
+        assertThat(node.status().repairState()).isEqualTo(RepairState.INTACT);
     }
 
     @Test
@@ -296,7 +296,7 @@ class RecoveryTest {
         node.loseLog();
 
         node.start();
-        assertThat(node.status().standing()).isEqualTo(Standing.IN_DOUBT);
+        assertThat(node.status().repairState()).isEqualTo(RepairState.IN_DOUBT);
         assertThat(cluster.awaitFailure(node.group().takeSnapshot())).isInstanceOf(NotAcceptedException.class);
         cluster.awaitConvergence();
         cluster.awaitResult(node.group().takeSnapshot());
@@ -319,7 +319,7 @@ class RecoveryTest {
 
         node.start();
 
-        assertThat(node.status().standing()).isEqualTo(Standing.IN_DOUBT);
+        assertThat(node.status().repairState()).isEqualTo(RepairState.IN_DOUBT);
     }
 
     @Test
@@ -329,7 +329,7 @@ class RecoveryTest {
 
         node.start();
 
-        assertThat(node.status().standing()).isEqualTo(Standing.IN_DOUBT);
+        assertThat(node.status().repairState()).isEqualTo(RepairState.IN_DOUBT);
         assertThat(node.status().lastIndex()).isZero();
         assertThat(node.syncedLog().recovered().hardState()).isEqualTo(new HardState(2, 3, 0));
     }
@@ -375,7 +375,7 @@ class RecoveryTest {
         node.start(Membership.of());
 
         assertThat(node.group().configuration().voters()).containsExactly(1L, 2L);
-        assertThat(node.status().standing()).isEqualTo(Standing.UNPROVEN);
+        assertThat(node.status().repairState()).isEqualTo(RepairState.UNVERIFIED);
     }
 
     @Test
@@ -401,7 +401,7 @@ class RecoveryTest {
 
         first.start(singleVoter);
 
-        assertThat(first.status().standing()).isEqualTo(Standing.IN_DOUBT);
+        assertThat(first.status().repairState()).isEqualTo(RepairState.IN_DOUBT);
         cluster.awaitConvergence();
         assertThat(first.appliedValues()).containsExactly(1L, 2L);
     }
@@ -428,7 +428,7 @@ class RecoveryTest {
 
         node.start();
 
-        assertThat(node.status().standing()).isEqualTo(Standing.IN_DOUBT);
+        assertThat(node.status().repairState()).isEqualTo(RepairState.IN_DOUBT);
     }
 
     private Membership membershipWithLearner() {

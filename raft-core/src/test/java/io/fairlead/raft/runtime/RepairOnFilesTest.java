@@ -11,7 +11,7 @@ import io.fairlead.raft.Membership;
 import io.fairlead.raft.RaftConfig;
 import io.fairlead.raft.RaftListener;
 import io.fairlead.raft.message.Member;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -91,7 +91,8 @@ class RepairOnFilesTest {
             cluster.stopMember(1);
             cluster.stopMember(3);
             for (int processRun = 0; processRun < 3; processRun++) {
-                assertThat(cluster.startMember(2).group().status().standing()).isNotEqualTo(Standing.WHOLE);
+                assertThat(cluster.startMember(2).group().status().repairState())
+                        .isNotEqualTo(RepairState.INTACT);
                 cluster.stopMember(2);
             }
             cluster.startMember(1);
@@ -118,7 +119,7 @@ class RepairOnFilesTest {
             cluster.startMember(3);
 
             cluster.await(() -> repairEvents.size() == 1);
-            assertThat(cluster.group(2).status().standing()).isEqualTo(Standing.WHOLE);
+            assertThat(cluster.group(2).status().repairState()).isEqualTo(RepairState.INTACT);
         }
     }
 
@@ -142,7 +143,7 @@ class RepairOnFilesTest {
             TestCluster.RunningMember repaired = cluster.startMember(1);
             assertThat(awaitResult(repaired.group().read(Consistency.LINEARIZABLE, () -> repaired.counter().count)))
                     .isEqualTo(100);
-            cluster.await(() -> repaired.group().status().standing() == Standing.WHOLE);
+            cluster.await(() -> repaired.group().status().repairState() == RepairState.INTACT);
         }
     }
 
@@ -171,7 +172,7 @@ class RepairOnFilesTest {
         proposeIncrements(cluster, count);
         for (long id = 1; id <= members; id++) {
             long member = id;
-            cluster.await(() -> cluster.group(member).status().standing() == Standing.WHOLE
+            cluster.await(() -> cluster.group(member).status().repairState() == RepairState.INTACT
                     && cluster.counter(member).count == count);
         }
         return cluster;
@@ -199,10 +200,10 @@ class RepairOnFilesTest {
         TestCluster.RunningMember repaired = cluster.startMember(2);
         assertThat(awaitResult(repaired.group().read(Consistency.LINEARIZABLE, () -> repaired.counter().count)))
                 .isEqualTo(expected);
-        cluster.await(() -> repaired.group().status().standing() == Standing.WHOLE && !hasRepairMarker());
+        cluster.await(() -> repaired.group().status().repairState() == RepairState.INTACT && !hasRepairMarker());
         cluster.stopMember(2);
         TestCluster.RunningMember restarted = cluster.startMember(2);
-        assertThat(restarted.group().status().standing()).isEqualTo(Standing.WHOLE);
+        assertThat(restarted.group().status().repairState()).isEqualTo(RepairState.INTACT);
         assertThat(awaitResult(restarted.group().propose(incrementCommand(1)))).isEqualTo(expected + 1);
         // With another member stopped, the quorum depends on the repaired member.
         cluster.stopMember(cluster.running.keySet().iterator().next());

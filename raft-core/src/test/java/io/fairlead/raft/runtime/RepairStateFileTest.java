@@ -2,7 +2,7 @@ package io.fairlead.raft.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.spi.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,24 +15,24 @@ class RepairStateFileTest {
     @Test
     void last_written_repair_state_is_read_until_the_file_is_deleted() throws IOException {
         assertThat(file.read()).isEmpty();
-        file.write(Standing.UNPROVEN, "began with an empty disk");
-        assertThat(file.read()).contains(Standing.UNPROVEN);
-        file.write(Standing.IN_DOUBT, "its log is gone");
-        assertThat(file.read()).contains(Standing.IN_DOUBT);
+        file.write(RepairState.UNVERIFIED, "began with an empty disk");
+        assertThat(file.read()).contains(RepairState.UNVERIFIED);
+        file.write(RepairState.IN_DOUBT, "its log is gone");
+        assertThat(file.read()).contains(RepairState.IN_DOUBT);
         file.delete();
         assertThat(file.read()).isEmpty();
     }
 
     @Test
     void corrupt_file_is_read_as_the_in_doubt_repair_state() throws IOException {
-        file.write(Standing.REFILLING, "a bit turned over");
+        file.write(RepairState.RESYNCING, "a bit turned over");
         DiskFile bytes = disk.open("raft/standing", false);
         for (int i = 0; i < bytes.size(); i++) {
             ByteBuffer singleByte = ByteBuffer.allocate(1);
             bytes.read(singleByte, i);
             byte original = singleByte.get(0);
             bytes.write(ByteBuffer.wrap(new byte[] {(byte) ~original}), i);
-            assertThat(file.read()).contains(Standing.IN_DOUBT);
+            assertThat(file.read()).contains(RepairState.IN_DOUBT);
             bytes.write(ByteBuffer.wrap(new byte[] {original}), i);
         }
     }
@@ -43,7 +43,7 @@ class RepairStateFileTest {
      */
     @Test
     void reading_the_repair_state_syncs_its_directory() throws IOException {
-        file.write(Standing.IN_DOUBT, "its log is gone");
+        file.write(RepairState.IN_DOUBT, "its log is gone");
         int before = disk.directorySyncs;
 
         file.read();

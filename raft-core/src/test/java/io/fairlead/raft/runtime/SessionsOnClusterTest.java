@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 /** Tests client sessions on a cluster with real threads. */
 class SessionsOnClusterTest {
     private static final SessionConfig<Long> SESSIONS = SessionConfig.builder(ResultCodec.LONG)
-            .maxUnanswered(1_000)
-            .patience(Duration.ofSeconds(60))
+            .maxInflightCommands(1_000)
+            .commandTimeout(Duration.ofSeconds(60))
             .build();
 
     private final MemoryNetwork network = new MemoryNetwork();
@@ -95,7 +95,7 @@ class SessionsOnClusterTest {
 
         group(1).propose(group(1).newProposal(incrementCommand(5)), new RaftGroup.ProposalCallback<Long>() {
             @Override
-            public boolean hasGivenUp() {
+            public boolean isCancelled() {
                 return true;
             }
 
@@ -157,7 +157,7 @@ class SessionsOnClusterTest {
             thread.join();
         }
         assertThat(sums).hasSize(1_000);
-        assertThat(session.firstUnanswered()).isEqualTo(1_001);
+        assertThat(session.firstPendingSequence()).isEqualTo(1_001);
         assertThat(awaitResult(group(1).propose(incrementCommand(0)))).isEqualTo(1_000);
     }
 
@@ -172,7 +172,7 @@ class SessionsOnClusterTest {
         }
         requireNonNull(nodes.remove(1L)).close();
         groups.remove(1L);
-        Session<Long> resumed = group(2).resumeSession(session.id(), session.firstUnanswered());
+        Session<Long> resumed = group(2).resumeSession(session.id(), session.firstPendingSequence());
         assertThat(awaitResult(resumed.propose(incrementCommand(1)))).isEqualTo(401);
         Session<Long> again = startMember(1).resumeSession(session.id(), 401);
         assertThat(awaitResult(again.propose(incrementCommand(1)))).isEqualTo(401);

@@ -7,8 +7,8 @@ import io.fairlead.raft.Membership;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftNode;
 import io.fairlead.raft.message.Member;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.SnapshotMeta;
-import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.spi.SnapshotStore;
 import io.fairlead.raft.storage.NioDisk;
 import io.fairlead.raft.storage.SnapshotDirectory;
@@ -68,7 +68,7 @@ class StateOnDiskTest {
             assertThat(replica.snapshotContents()).isEmpty();
             replica.restart();
             replica.restart();
-            assertThat(replica.group().status().standing()).isEqualTo(Standing.WHOLE);
+            assertThat(replica.group().status().repairState()).isEqualTo(RepairState.INTACT);
         }
         write(1, 1);
         awaitLearner();

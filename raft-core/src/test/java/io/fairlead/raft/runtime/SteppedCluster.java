@@ -7,7 +7,7 @@ import io.fairlead.raft.RaftConfig;
 import io.fairlead.raft.RaftException;
 import io.fairlead.raft.RaftStatus;
 import io.fairlead.raft.message.RaftMessage;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.spi.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ final class SteppedCluster {
                         .electionTimeout(ELECTION_TIMEOUT)
                         .heartbeatInterval(Duration.ofMillis(100))
                         .requestTimeout(REQUEST_TIMEOUT)
-                        .idleGroupsGoQuiet(false))
+                        .quiesceIdleGroups(false))
                 .build();
         initial = Membership.at(
                 LongStream.rangeClosed(1, voters).mapToObj(id -> "member-" + id).toArray(String[]::new));
@@ -154,7 +154,7 @@ final class SteppedCluster {
                 () -> findLeaderId() != 0
                         && nodes.values().stream()
                                 .allMatch(node -> node.isUp()
-                                        && node.status().standing() == Standing.WHOLE
+                                        && node.status().repairState() == RepairState.INTACT
                                         && node.status().term()
                                                 == node(findLeaderId()).status().term()
                                         && node.status().appliedIndex()

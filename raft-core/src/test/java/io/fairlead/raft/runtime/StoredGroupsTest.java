@@ -9,7 +9,7 @@ import io.fairlead.raft.Membership;
 import io.fairlead.raft.RaftConfig;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftNode;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.runtime.SmallHeapProcess.CommandCounter;
 import io.fairlead.raft.spi.Disk;
 import io.fairlead.raft.storage.NioDisk;
@@ -169,9 +169,9 @@ class StoredGroupsTest {
         assertThatThrownBy(() -> use(node, 1)).as("after a second deletion").isInstanceOf(InvalidConfigException.class);
 
         RaftGroup<Long> again = node.openGroup(1, Membership.of(), new CommandCounter());
-        assertThat(again.status().standing()).isEqualTo(Standing.UNPROVEN);
+        assertThat(again.status().repairState()).isEqualTo(RepairState.UNVERIFIED);
         time.advanceTime(5_000_000_000L);
-        assertThat(again.status().standing()).isEqualTo(Standing.WHOLE);
+        assertThat(again.status().repairState()).isEqualTo(RepairState.INTACT);
         assertThat(write(again)).isEqualTo(2);
     }
 

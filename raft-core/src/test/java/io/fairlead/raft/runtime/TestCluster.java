@@ -65,7 +65,7 @@ final class TestCluster implements AutoCloseable {
                 .electionTimeout(Duration.ofMillis(400))
                 .heartbeatInterval(Duration.ofMillis(50))
                 .requestTimeout(Duration.ofSeconds(60))
-                .shutdownPatience(Duration.ofSeconds(5));
+                .shutdownTransferTimeout(Duration.ofSeconds(5));
     }
 
     static TestCluster startCluster(int members, RaftConfig config) {
@@ -178,7 +178,7 @@ final class TestCluster implements AutoCloseable {
         await(() -> {
             List<FollowerStatus> followers = callLeader(RaftGroup::followers);
             return followers.size() == running.size() - 1
-                    && followers.stream().allMatch(follower -> follower.whole() && follower.matchIndex() > 0);
+                    && followers.stream().allMatch(follower -> follower.isIntact() && follower.matchIndex() > 0);
         });
     }
 

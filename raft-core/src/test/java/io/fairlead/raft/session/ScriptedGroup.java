@@ -13,7 +13,7 @@ import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.message.Refusal;
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.spi.Clock;
 import io.fairlead.raft.spi.Command;
 import io.fairlead.raft.spi.Worker;
@@ -150,7 +150,8 @@ final class ScriptedGroup implements RaftGroup<Answer<Long>>, Worker, Clock {
 
     @Override
     public RaftStatus status() {
-        return new RaftStatus(RaftStatus.Role.LEADER, 1, 1, 1, index, index, index, index, 0, Standing.WHOLE);
+        return new RaftStatus(
+                RaftStatus.Role.LEADER, 1, 1, 1, index, index, index, index, 0, RepairState.INTACT.toWire());
     }
 
     @Override

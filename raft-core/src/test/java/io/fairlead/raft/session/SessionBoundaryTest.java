@@ -62,7 +62,7 @@ class SessionBoundaryTest {
     void queued_command_is_copied_from_the_remaining_bytes_of_its_buffer(BufferLayout layout) {
         ScriptedGroup raft = new ScriptedGroup();
         SessionConfig<Long> config =
-                SessionConfig.builder(ResultCodec.LONG).maxUnanswered(1).build();
+                SessionConfig.builder(ResultCodec.LONG).maxInflightCommands(1).build();
         Session<Long> session = new SessionGroup<>(raft, raft.machine, config, raft, raft)
                 .openSession()
                 .toCompletableFuture()

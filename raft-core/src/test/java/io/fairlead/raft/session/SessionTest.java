@@ -31,8 +31,8 @@ class SessionTest {
     private final ScriptedGroup raft = new ScriptedGroup();
     private final SessionConfig<Long> config = SessionConfig.builder(ResultCodec.LONG)
             .timeout(TIMEOUT)
-            .patience(COMMAND_TIMEOUT)
-            .maxUnanswered(3)
+            .commandTimeout(COMMAND_TIMEOUT)
+            .maxInflightCommands(3)
             .maxSessions(2)
             .build();
     private final SessionGroup<Long> group = newGroup();
@@ -156,9 +156,9 @@ class SessionTest {
         for (int i = 0; i < 3; i++) {
             session.propose(incrementCommand(1));
         }
-        assertThat(session.firstUnanswered()).isEqualTo(2);
+        assertThat(session.firstPendingSequence()).isEqualTo(2);
         raft.applyOldestHeldProposal();
-        assertThat(session.firstUnanswered()).isEqualTo(4);
+        assertThat(session.firstPendingSequence()).isEqualTo(4);
         session.propose(incrementCommand(1));
         assertThat(raft.proposalsOfType(SessionRequest.Execute.class))
                 .extracting(SessionRequest.Execute::firstUnanswered)
@@ -373,8 +373,8 @@ class SessionTest {
         assertThat(failureOf(two)).isInstanceOf(OutcomeUnknownException.class);
         assertThat(failureOf(three)).isInstanceOf(OutcomeUnknownException.class);
 
-        Session<Long> resumed = newGroup().resumeSession(session.id(), session.firstUnanswered());
-        assertThat(session.firstUnanswered()).isEqualTo(2);
+        Session<Long> resumed = newGroup().resumeSession(session.id(), session.firstPendingSequence());
+        assertThat(session.firstPendingSequence()).isEqualTo(2);
         assertThat(resultOf(resumed.propose(incrementCommand(10)))).isEqualTo(11);
         assertThat(resultOf(resumed.propose(incrementCommand(100)))).isEqualTo(111);
         assertThat(resultOf(resumed.propose(incrementCommand(1_000)))).isEqualTo(1_111);
@@ -423,9 +423,9 @@ class SessionTest {
     void invalid_session_config_reports_all_problems_together() {
         assertThatThrownBy(() -> SessionConfig.builder(ResultCodec.LONG)
                         .timeout(Duration.ZERO)
-                        .patience(Duration.ZERO)
+                        .commandTimeout(Duration.ZERO)
                         .maxSessions(0)
-                        .maxUnanswered(0)
+                        .maxInflightCommands(0)
                         .build())
                 .isInstanceOfSatisfying(
                         InvalidConfigException.class,

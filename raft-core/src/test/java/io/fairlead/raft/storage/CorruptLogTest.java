@@ -44,7 +44,7 @@ class CorruptLogTest {
     }
 
     private Damage reopenAndGetCorruption() throws IOException {
-        return requireNonNull(reopenAndRecoverLog().damage());
+        return requireNonNull(reopenAndRecoverLog().corruption());
     }
 
     /** Appends and syncs a write, and returns its offset in the segment. */
@@ -89,7 +89,7 @@ class CorruptLogTest {
         assertThat(damage.lastIndex())
                 .as("the number of lost entries is unknown")
                 .isEqualTo(1);
-        assertThat(damage.what()).endsWith("entries from index 2 may have been acknowledged and cannot be read");
+        assertThat(damage.description()).endsWith("entries from index 2 may have been acknowledged and cannot be read");
         assertThat(reopenAndRecoverLog().acknowledgedIndex()).isEqualTo(1);
     }
 
@@ -133,7 +133,7 @@ class CorruptLogTest {
             bytes[3000] = 1;
             disk.replaceFileContents(FIRST, bytes);
             SegmentedLog intact = openLog();
-            assertThat(intact.recovered().damage()).as("a torn write").isNull();
+            assertThat(intact.recovered().corruption()).as("a torn write").isNull();
             assertThat(intact.recovered().last().index()).isEqualTo(3);
 
             disk.replaceFileContents(FIRST, bytes);
@@ -153,7 +153,7 @@ class CorruptLogTest {
         assertThat(damage.firstIndex()).isEqualTo(7);
         assertThat(damage.lastIndex()).isEqualTo(20);
         assertThat(damage.hardStateInDoubt()).isFalse();
-        assertThat(damage.what())
+        assertThat(damage.description())
                 .startsWith(FIRST + " is corrupt at offset " + damage.offset() + ": it cannot be read from there on, up"
                         + " to batch 12 and entry")
                 .endsWith("entries from index 7 to at least 20 may have been acknowledged and cannot be read");
@@ -165,7 +165,7 @@ class CorruptLogTest {
         disk.flipBit(SECOND, 20);
         assertThat(reopenAndGetCorruption().file()).isEqualTo(SECOND);
         assertThat(reopenAndGetCorruption().offset()).isZero();
-        assertThat(reopenAndGetCorruption().what()).contains("its header cannot be read");
+        assertThat(reopenAndGetCorruption().description()).contains("its header cannot be read");
         assertThat(reopenAndGetCorruption().firstIndex()).isEqualTo(7);
 
         SegmentedLog log = openLog();
@@ -180,7 +180,7 @@ class CorruptLogTest {
         assertThat(disk.list("log")).noneMatch(name -> name.endsWith(".damaged"));
 
         disk.simulatePowerLoss();
-        assertThat(reopenAndRecoverLog().damage()).isNull();
+        assertThat(reopenAndRecoverLog().corruption()).isNull();
         assertThat(reopenAndRecoverLog().last().index()).isEqualTo(20);
         assertThatIllegalStateException()
                 .isThrownBy(() -> openLog().beginRepair())
@@ -210,7 +210,7 @@ class CorruptLogTest {
         appendAndSyncEntries(log, 1, 3);
         appendAndSync(log, hardStateWrite(1, 0, 3));
         SegmentedLog intact = openLog();
-        assertThat(intact.recovered().damage()).isNull();
+        assertThat(intact.recovered().corruption()).isNull();
 
         appendAndSync(intact, hardStateWrite(1, 0, 5));
         Damage damage = reopenAndGetCorruption();
@@ -219,14 +219,14 @@ class CorruptLogTest {
         assertThat(damage.lastIndex()).isEqualTo(5);
         assertThat(damage.openEnded()).isTrue();
         assertThat(damage.hardStateInDoubt()).isTrue();
-        assertThat(damage.what()).contains("with entry 3, but entries up to 5 were committed");
+        assertThat(damage.description()).contains("with entry 3, but entries up to 5 were committed");
     }
 
     @Test
     void truncated_segment_is_reported_with_its_size() throws IOException {
         appendAndSyncEntries(openLog(), 1, 3);
         disk.replaceFileContents(FIRST, Arrays.copyOf(disk.readFileBytes(FIRST), 4000));
-        assertThat(reopenAndGetCorruption().what()).contains("it was cut to 4000 of 4096 bytes");
+        assertThat(reopenAndGetCorruption().description()).contains("it was cut to 4000 of 4096 bytes");
         assertThat(reopenAndGetCorruption().openEnded()).isTrue();
         assertThat(reopenAndGetCorruption().hardStateInDoubt()).isTrue();
     }
@@ -256,7 +256,7 @@ class CorruptLogTest {
             }
             disk.simulatePowerLoss();
             Recovered found = reopenAndRecoverLog();
-            assertThat(requireNonNull(found.damage()).lastIndex())
+            assertThat(requireNonNull(found.corruption()).lastIndex())
                     .as("after %d operations", count)
                     .isEqualTo(21);
             assertThat(found.hardState()).as("after %d operations", count).isEqualTo(new HardState(4, 2, 0));
@@ -279,7 +279,7 @@ class CorruptLogTest {
             appendAndSyncEntries(repaired, repaired.recovered().last().index() + 1, 4);
             repaired.endRepair();
 
-            assertThat(reopenAndRecoverLog().damage()).isNull();
+            assertThat(reopenAndRecoverLog().corruption()).isNull();
             assertThat(reopenAndRecoverLog().hardState()).isEqualTo(new HardState(4, 2, 0));
         }
     }
@@ -365,7 +365,7 @@ class CorruptLogTest {
         appendAndSync(openLog(), writeOfEntries(entry(1, 1, 10 + Batch.encodedLength(hardStateWrite(1, 1, 0)))));
         System.arraycopy(disk.readFileBytes(FIRST), 0, mixed, 0, third);
         disk.replaceFileContents(FIRST, mixed);
-        assertThat(reopenAndGetCorruption().what()).contains("batch 3 follows batch 1");
+        assertThat(reopenAndGetCorruption().description()).contains("batch 3 follows batch 1");
     }
 
     @Test
@@ -463,7 +463,7 @@ class CorruptLogTest {
         assertThat(LogCapture.captureOutput(this::reopenAndRecoverLog))
                 .contains(SECOND)
                 .doesNotContain(FIRST);
-        assertThat(reopenAndRecoverLog().damage()).isNull();
+        assertThat(reopenAndRecoverLog().corruption()).isNull();
         assertThat(reopenAndRecoverLog().last().index()).isEqualTo(20);
     }
 
@@ -511,7 +511,7 @@ class CorruptLogTest {
         System.arraycopy(disk.readFileBytes(FIRST), 0, mixed, 0, stale);
         disk.replaceFileContents(FIRST, mixed);
 
-        assertThat(reopenAndGetCorruption().what()).contains("batch 2 follows batch 2");
+        assertThat(reopenAndGetCorruption().description()).contains("batch 2 follows batch 2");
         assertThat(reopenAndRecoverLog().hardState()).isEqualTo(new HardState(1, 1, 0));
     }
 

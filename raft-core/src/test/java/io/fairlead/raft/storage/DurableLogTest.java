@@ -81,7 +81,7 @@ class DurableLogTest {
             }
             disk.simulatePowerLoss();
             try (SegmentedLog log = openLog()) {
-                assertThat(log.recovered().damage())
+                assertThat(log.recovered().corruption())
                         .as("after %d operations", count)
                         .isNull();
                 assertThat(log.recovered().last())
@@ -317,7 +317,7 @@ class DurableLogTest {
                     .as("the newest segment and the spare file")
                     .hasSize(2);
             disk.simulatePowerLoss();
-            assertThat(openLog().recovered().damage()).isNull();
+            assertThat(openLog().recovered().corruption()).isNull();
         }
     }
 

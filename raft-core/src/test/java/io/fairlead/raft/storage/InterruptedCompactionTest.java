@@ -73,7 +73,7 @@ class InterruptedCompactionTest {
 
             SegmentedLog found = openLog();
             Recovered recovered = found.recovered();
-            assertThat(recovered.damage()).as("after %d operations", count).isNull();
+            assertThat(recovered.corruption()).as("after %d operations", count).isNull();
             assertThat(recovered.last()).isEqualTo(new EntryId(2, 30));
             long first = found.firstIndex();
             assertThat(first).isLessThanOrEqualTo(log.firstIndex());
@@ -94,8 +94,8 @@ class InterruptedCompactionTest {
         log.sync();
         disk.delete("log/0000000000000001.log");
 
-        Damage damage = requireNonNull(openLog().recovered().damage());
-        assertThat(damage.what()).contains("a truncation refers to an entry before the log's start");
+        Damage damage = requireNonNull(openLog().recovered().corruption());
+        assertThat(damage.description()).contains("a truncation refers to an entry before the log's start");
         assertThatIOException().isThrownBy(() -> openLog().append(new Write(null, 0, List.of(), null)));
     }
 
@@ -109,7 +109,7 @@ class InterruptedCompactionTest {
         disk.delete("log/0000000000000001.log");
 
         Recovered found = openLog().recovered();
-        assertThat(found.damage()).isNull();
+        assertThat(found.corruption()).isNull();
         assertThat(found.beforeFirst()).isEqualTo(new EntryId(3, 100));
         assertThat(found.last()).isEqualTo(new EntryId(3, 101));
     }
@@ -119,6 +119,7 @@ class InterruptedCompactionTest {
         createLogWithTruncation(5);
         disk.delete("log/0000000000000001.log");
         disk.delete("log/0000000000000004.log");
-        assertThat(requireNonNull(openLog().recovered().damage()).what()).contains("cannot be read from there on");
+        assertThat(requireNonNull(openLog().recovered().corruption()).description())
+                .contains("cannot be read from there on");
     }
 }

@@ -92,7 +92,7 @@ class LogSpaceTest {
         write(log, last + 1, last + 1, 10);
         assertReadable(log, last + 1 - kept, last + 1);
         disk.simulatePowerLoss();
-        assertThat(open(4 * MIB).recovered().damage()).isNull();
+        assertThat(open(4 * MIB).recovered().corruption()).isNull();
         assertReadable(open(4 * MIB), last + 1 - kept, last + 1);
     }
 
@@ -126,7 +126,7 @@ class LogSpaceTest {
             }
             disk.simulatePowerLoss();
             SegmentedLog recovered = open(2 * MIB);
-            assertThat(recovered.recovered().damage()).isNull();
+            assertThat(recovered.recovered().corruption()).isNull();
             assertThat(recovered.recovered().hardState()).isEqualTo(VOTE);
             assertReadable(recovered, 56, 58);
             assertThat(steps).isLessThan(100);
@@ -159,7 +159,7 @@ class LogSpaceTest {
                 if (random.nextBoolean()) {
                     disk.simulatePowerLoss();
                     log = open(2 * MIB);
-                    assertThat(log.recovered().damage()).isNull();
+                    assertThat(log.recovered().corruption()).isNull();
                 }
             }
             for (Map.Entry<Long, Long> each : needed.entrySet()) {
@@ -182,6 +182,6 @@ class LogSpaceTest {
         assertThat(open(2 * MIB).recovered().last()).isEqualTo(new EntryId(2, 57));
 
         disk.flipBit("log/" + disk.list("log").get(0), 1_000);
-        assertThat(open(2 * MIB).recovered().damage()).isNotNull();
+        assertThat(open(2 * MIB).recovered().corruption()).isNotNull();
     }
 }

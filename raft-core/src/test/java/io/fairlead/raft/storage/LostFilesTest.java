@@ -32,7 +32,7 @@ class LostFilesTest {
     }
 
     private Damage reopenAndGetCorruption() throws IOException {
-        return requireNonNull(openLog().recovered().damage());
+        return requireNonNull(openLog().recovered().corruption());
     }
 
     @Test
@@ -43,7 +43,7 @@ class LostFilesTest {
         }
         log.sync();
         disk.delete(SECOND);
-        assertThat(reopenAndGetCorruption().what()).contains("it cannot be read from there on");
+        assertThat(reopenAndGetCorruption().description()).contains("it cannot be read from there on");
         assertThat(reopenAndGetCorruption().hardStateInDoubt())
                 .as("a later segment has the hard state")
                 .isFalse();
@@ -55,7 +55,7 @@ class LostFilesTest {
         appendAndSyncEntries(openLog(), 1, 20);
         disk.replaceFileContents(SECOND, disk.readFileBytes(FIRST));
         assertThat(reopenAndGetCorruption().file()).isEqualTo(SECOND);
-        assertThat(reopenAndGetCorruption().what()).contains("its header cannot be read");
+        assertThat(reopenAndGetCorruption().description()).contains("its header cannot be read");
         assertThat(reopenAndGetCorruption().lastIndex()).isEqualTo(20);
     }
 
@@ -67,7 +67,7 @@ class LostFilesTest {
         assertThat(reopenAndGetCorruption().lastIndex()).isEqualTo(7);
         assertThat(reopenAndGetCorruption().openEnded()).isFalse();
         assertThat(reopenAndGetCorruption().hardStateInDoubt()).isTrue();
-        assertThat(reopenAndGetCorruption().what()).contains("entries from index 7 to at least 7 may");
+        assertThat(reopenAndGetCorruption().description()).contains("entries from index 7 to at least 7 may");
     }
 
     @Test
@@ -81,7 +81,7 @@ class LostFilesTest {
                 .withMessageContaining("has format 1, this version reads format 2: start the version that wrote it");
         bytes[11] = 3;
         disk.replaceFileContents(FIRST, bytes);
-        assertThat(reopenAndGetCorruption().what())
+        assertThat(reopenAndGetCorruption().description())
                 .as("a corrupt version number")
                 .contains("its header cannot be read");
     }
@@ -98,7 +98,7 @@ class LostFilesTest {
         Damage earlier = new Damage("file", 9, 3, 30, openEnded, inDoubt, "earlier");
         new CorruptionMarker(earlier, HardState.INITIAL).write(disk, "log");
         assertThat(reopenAndGetCorruption())
-                .isEqualTo(new Damage(found.file(), found.offset(), 3, 30, openEnded, inDoubt, found.what()));
+                .isEqualTo(new Damage(found.file(), found.offset(), 3, 30, openEnded, inDoubt, found.description()));
     }
 
     @Test

@@ -104,7 +104,7 @@ class RecoveredLogTest {
         disk.delete("log/0000000000000001.log");
 
         Recovered found = reopenAndRecoverLog();
-        assertThat(found.damage()).isNull();
+        assertThat(found.corruption()).isNull();
         assertThat(found.beforeFirst()).isEqualTo(new EntryId(3, 2));
         assertThat(found.terms()).containsExactly(new EntryId(4, 3));
         assertThat(found.configurations())

@@ -105,7 +105,8 @@ class SegmentedLogTest {
             try (SegmentedLog log = openLog()) {
                 long batches = ends.stream().filter(end -> end <= cut).count() - 1;
                 assertThat(log.recovered().last().index()).as("cut at %d", cut).isEqualTo(batches);
-                assertThat(requireNonNull(log.recovered().damage()).openEnded()).isTrue();
+                assertThat(requireNonNull(log.recovered().corruption()).openEnded())
+                        .isTrue();
             }
         }
     }
@@ -128,8 +129,8 @@ class SegmentedLogTest {
 
             try (SegmentedLog log = openLog()) {
                 Recovered found = log.recovered();
-                Damage damage = requireNonNull(found.damage(), "no damage seen after bit " + bit);
-                assertThat(damage.what()).contains("corrupt at offset");
+                Damage damage = requireNonNull(found.corruption(), "no damage seen after bit " + bit);
+                assertThat(damage.description()).contains("corrupt at offset");
                 assertThat(damage.file()).endsWith(file.getFileName().toString());
                 assertThat(damage.firstIndex()).isEqualTo(found.last().index() + 1);
                 assertThat(damage.lastIndex()).isEqualTo(5);
@@ -158,7 +159,7 @@ class SegmentedLogTest {
         Files.write(file, bytes);
 
         try (SegmentedLog log = openLog()) {
-            Damage damage = requireNonNull(log.recovered().damage());
+            Damage damage = requireNonNull(log.recovered().corruption());
             assertThat(damage.firstIndex()).isEqualTo(3);
             assertThat(damage.lastIndex()).isEqualTo(30);
             assertThat(damage.hardStateInDoubt()).isFalse();
@@ -168,7 +169,7 @@ class SegmentedLogTest {
             log.sync();
         }
         try (SegmentedLog log = openLog()) {
-            assertThat(log.recovered().damage()).isNotNull();
+            assertThat(log.recovered().corruption()).isNotNull();
             assertThat(log.recovered().last().index()).isEqualTo(4);
             assertThat(log.recovered().acknowledgedIndex()).isEqualTo(30);
             assertThat(log.recovered().hardState()).isEqualTo(new HardState(4, 2, 0));
@@ -180,7 +181,7 @@ class SegmentedLogTest {
             log.endRepair();
         }
         try (SegmentedLog log = openLog()) {
-            assertThat(log.recovered().damage()).isNull();
+            assertThat(log.recovered().corruption()).isNull();
             assertThat(log.recovered().last().index()).isEqualTo(30);
             assertThat(log.read(3, 5, 1 << 20)).hasSize(2);
         }

@@ -228,9 +228,9 @@ final class InboundConnection {
             ByteBuf in = (ByteBuf) message;
             if (!hasRead && in.isReadable()) {
                 hasRead = true;
-                if (context.config().guests().isPresent() && isTextProtocol(in.getByte(in.readerIndex()))) {
+                if (context.config().nonPeerHandler().isPresent() && isTextProtocol(in.getByte(in.readerIndex()))) {
                     handOffToTextProtocolHandler(
-                            ctx, in, context.config().guests().get());
+                            ctx, in, context.config().nonPeerHandler().get());
                     return;
                 }
             }

@@ -76,8 +76,17 @@ public final class NettyTransportConfig {
      * {@return the handler for non-peer connections that use a text protocol such as HTTP, or empty if such connections
      * are closed}
      */
+    public Optional<Consumer<ChannelPipeline>> nonPeerHandler() {
+        return Optional.ofNullable(values.nonPeerHandler);
+    }
+
+    /**
+     * @return the same as the new name
+     * @deprecated Use {@link #nonPeerHandler()}.
+     */
+    @Deprecated
     public Optional<Consumer<ChannelPipeline>> guests() {
-        return Optional.ofNullable(values.guests);
+        return nonPeerHandler();
     }
 
     /** {@return the TLS settings, or empty if connections are not encrypted} */
@@ -153,7 +162,7 @@ public final class NettyTransportConfig {
         private String advertisedAddress = "";
         private LongSupplier incarnation = () -> 0;
         private PeerCheck peerCheck = PeerCheck.NONE;
-        private @Nullable Consumer<ChannelPipeline> guests;
+        private @Nullable Consumer<ChannelPipeline> nonPeerHandler;
         private @Nullable Tls tls;
         private int ioThreads = 1;
         private boolean nativeIo = true;
@@ -178,7 +187,7 @@ public final class NettyTransportConfig {
             advertisedAddress = other.advertisedAddress;
             incarnation = other.incarnation;
             peerCheck = other.peerCheck;
-            guests = other.guests;
+            nonPeerHandler = other.nonPeerHandler;
             tls = other.tls;
             ioThreads = other.ioThreads;
             nativeIo = other.nativeIo;
@@ -230,14 +239,24 @@ public final class NettyTransportConfig {
         /**
          * Sets the handler for non-peer connections that use a text protocol such as HTTP on the peer port.
          *
-         * @param guests adds handlers to the pipeline of a connection, on its event loop. The first handler receives
+         * @param nonPeerHandler adds handlers to the pipeline of a connection, on its event loop. The first handler receives
          *     the bytes that have already arrived. The handlers must close the connection. By default, such connections
          *     are closed immediately
          * @return this builder
          */
-        public Builder guests(Consumer<ChannelPipeline> guests) {
-            this.guests = guests;
+        public Builder nonPeerHandler(Consumer<ChannelPipeline> nonPeerHandler) {
+            this.nonPeerHandler = nonPeerHandler;
             return this;
+        }
+
+        /**
+         * @param nonPeerHandler as for the new name
+         * @return the same as the new name
+         * @deprecated Use {@link #nonPeerHandler(Consumer)}.
+         */
+        @Deprecated
+        public Builder guests(Consumer<ChannelPipeline> nonPeerHandler) {
+            return nonPeerHandler(nonPeerHandler);
         }
 
         /**

@@ -33,7 +33,9 @@ class ClosedTransportTest {
                 .clusterId(Nodes.CLUSTER)
                 .memberId(1)
                 .dataDirectory(directory)
-                .config(settings().shutdownPatience(Duration.ofMillis(10)).build())
+                .config(settings()
+                        .shutdownTransferTimeout(Duration.ofMillis(10))
+                        .build())
                 .transport(transport)
                 .build();
         RaftGroup<Long> group = node.openGroup(Membership.of(), new Counter());

@@ -157,6 +157,7 @@ class LibraryReferenceTest {
         assertThat(setters.stream().map(Javadoc::method))
                 .containsExactlyInAnyOrderElementsOf(Arrays.stream(builder.getMethods())
                         .filter(method -> method.getReturnType() == builder)
+                        .filter(method -> !method.isAnnotationPresent(Deprecated.class))
                         .map(Method::getName)
                         .toList());
         return setters;

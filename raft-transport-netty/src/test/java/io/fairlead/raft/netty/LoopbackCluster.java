@@ -48,7 +48,7 @@ final class LoopbackCluster implements AutoCloseable {
     }
 
     static RaftConfig.Builder settings() {
-        return RaftConfig.builder().requestTimeout(TIMEOUT).leaderPatience(TIMEOUT);
+        return RaftConfig.builder().requestTimeout(TIMEOUT).leaderWaitTimeout(TIMEOUT);
     }
 
     RaftNode createNode(NettyTransportConfig.Builder network, UnaryOperator<RaftNode.Builder> options) {

@@ -34,7 +34,7 @@ final class Counter implements StateMachine<Boolean> {
     }
 
     @Override
-    public boolean neverWaits() {
+    public boolean isNonBlocking() {
         return true;
     }
 

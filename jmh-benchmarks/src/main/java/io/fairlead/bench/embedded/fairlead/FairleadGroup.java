@@ -54,7 +54,7 @@ public final class FairleadGroup implements EmbeddedGroup {
                 + switch (variant) {
                     case MEMORY -> "log in memory, a thread per member, members call each other";
                     case LOG -> "its log with fdatasync, members call each other; non-blocking state machine";
-                    case DURABLE -> "fdatasync, Netty over loopback; non-blocking state machine, loopWaitsForDisk";
+                    case DURABLE -> "fdatasync, Netty over loopback; non-blocking state machine, inlineLogSync";
                     case DEFAULTS -> "all defaults: fdatasync, Netty over loopback; non-blocking state machine";
                 };
     }
@@ -80,7 +80,7 @@ public final class FairleadGroup implements EmbeddedGroup {
             if (variant == Variant.MEMORY) {
                 builder.stores(new MemoryStores()).onOneThread().config(SHORT_LOG);
             } else if (variant == Variant.DURABLE) {
-                builder.config(RaftConfig.builder().loopWaitsForDisk(true).build());
+                builder.config(RaftConfig.builder().inlineLogSync(true).build());
             }
             RaftNode node = builder.build();
             Counter counter = new Counter();

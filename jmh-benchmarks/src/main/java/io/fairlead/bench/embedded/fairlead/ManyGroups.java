@@ -32,7 +32,7 @@ public final class ManyGroups implements AutoCloseable {
                 .electionTimeout(Duration.ofSeconds(1))
                 .heartbeatInterval(Duration.ofMillis(100))
                 .requestTimeout(Duration.ofMinutes(2))
-                .idleGroupsGoQuiet(quiesce)
+                .quiesceIdleGroups(quiesce)
                 .build();
         List<Member> members = new ArrayList<>();
         for (int id = 1; id <= MEMBERS; id++) {

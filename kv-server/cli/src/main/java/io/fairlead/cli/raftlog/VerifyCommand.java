@@ -52,7 +52,7 @@ final class VerifyCommand implements Callable<Integer> {
             corruptLogs++;
             out.printf(
                     "  %s%n  file=%s offset=%d firstLost=%d lastKnown=%d laterEntriesPossible=%b hardStateInDoubt=%b%n",
-                    damage.what(),
+                    damage.description(),
                     damage.file(),
                     damage.offset(),
                     damage.firstIndex(),

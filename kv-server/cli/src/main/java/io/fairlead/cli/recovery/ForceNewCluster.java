@@ -73,7 +73,7 @@ public final class ForceNewCluster implements Callable<Integer> {
             paramLabel = "GROUP",
             description = "IDs of Raft groups to recover even though another surviving member may have more entries."
                     + " Those entries are lost.")
-    private List<Long> worseIn = new ArrayList<>();
+    private List<Long> groupsWithAcceptedLoss = new ArrayList<>();
 
     @Option(
             names = "--report",
@@ -109,7 +109,7 @@ public final class ForceNewCluster implements Callable<Integer> {
         PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
         Path data = Objects.requireNonNull(directory);
         if (report) {
-            out.print(Survivor.in(data).format());
+            out.print(Survivor.read(data).format());
             out.flush();
             return 0;
         }
@@ -119,7 +119,8 @@ public final class ForceNewCluster implements Callable<Integer> {
         }
         try (DisasterRecovery recovery = DisasterRecovery.open(data)) {
             Survivor survivor = recovery.survivor();
-            RecoveryPlan plan = new RecoveryPlan(survivor, compared, Set.copyOf(lost), Set.copyOf(worseIn));
+            RecoveryPlan plan =
+                    new RecoveryPlan(survivor, compared, Set.copyOf(lost), Set.copyOf(groupsWithAcceptedLoss));
             out.printf("member %x of cluster %x in %s%n", survivor.memberId(), survivor.clusterId(), data);
             plan.consequences().forEach(line -> out.println("  " + line));
             out.flush();
@@ -129,7 +130,7 @@ public final class ForceNewCluster implements Callable<Integer> {
 
     private boolean validatePlan(RecoveryPlan plan) {
         PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
-        List<String> objections = new ArrayList<>(plan.objections());
+        List<String> objections = new ArrayList<>(plan.problems());
         if (objections.isEmpty()
                 && plan.base().groups().stream().allMatch(group -> group.last().index() == 0)) {
             objections.add(
@@ -157,7 +158,7 @@ public final class ForceNewCluster implements Callable<Integer> {
 
     private static Survivor readSurvivor(Path other) throws IOException {
         if (Files.isDirectory(other)) {
-            return Survivor.in(other);
+            return Survivor.read(other);
         }
         try {
             return Survivor.parse(Files.readString(other));

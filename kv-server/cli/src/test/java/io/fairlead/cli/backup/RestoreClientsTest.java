@@ -374,7 +374,7 @@ class RestoreClientsTest {
             for (EmbeddedMember member : kv.members()) {
                 if (!member.equals(survivor)) {
                     lost.add(Long.toHexString(
-                            Survivor.in(directory.resolve(member.name())).memberId()));
+                            Survivor.read(directory.resolve(member.name())).memberId()));
                 }
             }
             String data = directory.resolve(survivor.name()).toString();
@@ -431,6 +431,6 @@ class RestoreClientsTest {
                 .failsWithin(TIMEOUT)
                 .withThrowableThat()
                 .havingCause()
-                .matches(failure -> !((ReplicaException) failure).isSafeToRepeat(), "was appended to the log");
+                .matches(failure -> !((ReplicaException) failure).isSafeToRetry(), "was appended to the log");
     }
 }

@@ -45,7 +45,7 @@ class DisasterTest {
     }
 
     private static String readHexMemberId(ProcessCluster cluster, int member) throws IOException {
-        return Long.toHexString(Survivor.in(cluster.dataDirectory(member)).memberId());
+        return Long.toHexString(Survivor.read(cluster.dataDirectory(member)).memberId());
     }
 
     private static long put(ProcessCluster cluster, int member, String key) throws Exception {
@@ -101,13 +101,13 @@ class DisasterTest {
             String lost = readHexMemberId(cluster, 0) + "," + readHexMemberId(cluster, 1);
             assertThat(runForceNewCluster(survivor)).isEqualTo(1);
             assertThat(err.toString()).contains("are not accounted for", readHexMemberId(cluster, 0));
-            Survivor before = Survivor.in(cluster.dataDirectory(2));
+            Survivor before = Survivor.read(cluster.dataDirectory(2));
             assertThat(runForceNewCluster(survivor, "--lost", lost)).isZero();
             assertThat(out.toString())
                     .contains(
                             "Nothing was changed",
                             "are lost unless this log contains them, even if they were acknowledged");
-            assertThat(Survivor.in(cluster.dataDirectory(2))).isEqualTo(before);
+            assertThat(Survivor.read(cluster.dataDirectory(2))).isEqualTo(before);
 
             assertThatExceptionOfType(StartException.class)
                     .isThrownBy(() -> ForcedRecovery.requireSoleVoter(cluster.dataDirectory(2)))
@@ -115,7 +115,7 @@ class DisasterTest {
 
             assertThat(runForceNewCluster(survivor, "--lost", lost, "--yes")).isZero();
             ForcedRecovery.requireSoleVoter(cluster.dataDirectory(2));
-            Survivor after = Survivor.in(cluster.dataDirectory(2));
+            Survivor after = Survivor.read(cluster.dataDirectory(2));
             assertThat(out.toString()).contains("The new cluster ID is " + Long.toHexString(after.clusterId()) + ".");
             cluster.start(2, 2);
             cluster.awaitServing(2);

@@ -223,7 +223,7 @@ final class KvTxnTranslator {
             if (!before.isEmpty() && !Arrays.equals(name, new byte[1])) {
                 txn.addSuccess(deleteRange(before));
             }
-            rest = rest.behind(name);
+            rest = rest.after(name);
         }
         txn.addSuccess(deleteRange(rest));
     }

@@ -120,7 +120,7 @@ final class SharedWatches {
         }
 
         @Override
-        public void abandoned() {
+        public void aborted() {
             wakeAll();
         }
 

@@ -78,12 +78,12 @@ public final class DnsAdapter {
         }
 
         @Override
-        public boolean hasGivenUp() {
+        public boolean isCancelled() {
             return false;
         }
 
         @Override
-        public void whenGivenUp(Runnable action) {
+        public void whenCancelled(Runnable action) {
             // Queries complete immediately.
         }
     }

@@ -72,12 +72,12 @@ final class KeyWatch implements WatchListener, AutoCloseable {
     }
 
     @Override
-    public void endedByRights(long watchId, KvError why, long revision) {
+    public void permissionRevoked(long watchId, KvError why, long revision) {
         onLost.run();
     }
 
     @Override
-    public void tooMany(String limit, long revision) {
+    public void limitExceeded(String limit, long revision) {
         onRejected.accept(new RpcError(Code.RESOURCE_EXHAUSTED, limit));
     }
 
@@ -102,7 +102,7 @@ final class KeyWatch implements WatchListener, AutoCloseable {
     }
 
     @Override
-    public void abandoned() {
+    public void aborted() {
         onLost.run();
     }
 

@@ -120,7 +120,7 @@ final class KvService {
                     Need.of(request),
                     freshness,
                     lengthOf(request),
-                    store -> store.range(request, StreamedResponses.PART_BYTES, caller::hasGivenUp),
+                    store -> store.range(request, StreamedResponses.PART_BYTES, caller::isCancelled),
                     reply);
         }
     }

@@ -173,7 +173,7 @@ final class RangeStreamService {
         private KvResult readSortedPage(KvStore store, RangeRequest request) {
             KvParts parts = sorted;
             if (parts == null) {
-                parts = store.range(request, PAGE_BYTES, caller::hasGivenUp);
+                parts = store.range(request, PAGE_BYTES, caller::isCancelled);
                 sorted = parts;
                 if (isClosed) {
                     parts.close();

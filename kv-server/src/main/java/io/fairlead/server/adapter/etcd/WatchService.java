@@ -146,7 +146,7 @@ final class WatchService {
 
         @Override
         public boolean isReady() {
-            if (caller.isBehind()) {
+            if (caller.hasBackpressure()) {
                 caller.whenCaughtUp(stream::resume);
                 return false;
             }
@@ -181,7 +181,7 @@ final class WatchService {
         }
 
         @Override
-        public void tooMany(String limit, long revision) {
+        public void limitExceeded(String limit, long revision) {
             send(response(NO_WATCH, revision)
                     .setCreated(true)
                     .setCanceled(true)
@@ -189,7 +189,7 @@ final class WatchService {
         }
 
         @Override
-        public void endedByRights(long watchId, KvError error, long revision) {
+        public void permissionRevoked(long watchId, KvError error, long revision) {
             send(response(watchId, revision).setCanceled(true).setCancelReason(cancelReason(error)));
         }
 
@@ -207,7 +207,7 @@ final class WatchService {
         public void changed(long watchId, WatchEvents events) {
             responses.send(
                     headerCache.serialized(events.revision()),
-                    encodeIdAndFragment(watchId, events.isCut()),
+                    encodeIdAndFragment(watchId, events.isFragment()),
                     events.encoded());
         }
 
@@ -227,7 +227,7 @@ final class WatchService {
         }
 
         @Override
-        public void abandoned() {
+        public void aborted() {
             EtcdLimits.QUEUED_WATCH_REQUESTS.count();
             responses.fail(EtcdErrors.TOO_MANY_REQUESTS);
         }

@@ -93,7 +93,7 @@ final class KeysWatch implements ChangeListener {
         var unused = completedFuture(guard.guard(caller, tree.viewer(), scope, changes))
                 .thenCompose(LongPoll.withoutTimeout(replica.staleReads().quorum(), caller)::awaitChange)
                 .thenCompose(change -> {
-                    Kind.INTERNAL.throwIf(caller.hasGivenUp(), "the client disconnected");
+                    Kind.INTERNAL.throwIf(caller.isCancelled(), "the client disconnected");
                     return replica.read(caller, NodeTree.readPermission(path), Freshness.LOCAL, Length.LONG, any -> {
                         NodeTree visible = tree.seenBy(replica.rights(caller));
                         if (change.isEmpty() || !visible.isVisible(change.get().key)) {

@@ -135,7 +135,7 @@ record NodeTree(KvStore store, long revision, Rights viewer, MemoryBudget memory
     private List<KeyRange> visibleBelow(String path) {
         String prefix = path.startsWith(DIRECTORY_MARKERS) ? DIRECTORY_MARKERS : "";
         KeyRange directory = StoreOps.range(path.substring(prefix.length()) + "/");
-        return viewer.readable(directory.behind(directory.from())).stream()
+        return viewer.readable(directory.after(directory.from())).stream()
                 .map(part -> KeyRange.between(
                         concat(prefix, part.from()), concat(prefix, Objects.requireNonNull(part.to()))))
                 .toList();

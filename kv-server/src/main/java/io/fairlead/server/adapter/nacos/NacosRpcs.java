@@ -179,7 +179,7 @@ final class NacosRpcs {
         }
         return CompletableFuture.supplyAsync(
                 () -> {
-                    if (caller.isBehind()) {
+                    if (caller.hasBackpressure()) {
                         throw new WebException(503, "too many responses are unread; retry later");
                     }
                     byte[] message;

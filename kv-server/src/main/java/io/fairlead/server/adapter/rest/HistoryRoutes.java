@@ -116,7 +116,7 @@ final class HistoryRoutes {
         }
 
         private Optional<WebResponse> step(KvStore store, PointInTimeParser.Start start, MemoryBudget.Account account) {
-            if (request.caller().hasGivenUp()) {
+            if (request.caller().isCancelled()) {
                 throw new WebException(408, "the client has stopped waiting for the search");
             }
             // The keys of documents sort before those of instances.

@@ -149,7 +149,7 @@ record MaintenanceRoutes(Registry registry, Replica replica, RequestBodies bodie
         return registry.list(request.caller(), range, freshness)
                 .thenCompose(snapshot -> WorkerPools.costly(BodySource.CHUNK_BYTES, () -> {
                     List<Service> services = snapshot.services().stream()
-                            .filter(one -> range.meets(one.key().range())
+                            .filter(one -> range.overlaps(one.key().range())
                                     && (group.isEmpty()
                                             || group.equals(one.key().group())))
                             .filter(one -> one.instances().stream().anyMatch(isOnHost))

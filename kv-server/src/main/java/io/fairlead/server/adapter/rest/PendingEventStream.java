@@ -48,7 +48,7 @@ final class PendingEventStream {
                 unregister.run();
             }
         });
-        caller.whenGivenUp(() -> {
+        caller.whenCancelled(() -> {
             unregister.run();
             close.run();
             start(); // A closed watch reports nothing, but the request must complete.

@@ -24,7 +24,7 @@ final class QuotaRoutes {
     private static final String ALL = "/config/v1/quotas";
     private static final String ONE = ALL + "/{namespace}";
     private static final List<String> FIELDS =
-            Limit.OF_NAMESPACE.stream().map(Kind::word).toList();
+            Limit.OF_NAMESPACE.stream().map(Kind::fieldName).toList();
     private static final long MAX_VALUE = 1L << 50;
 
     private final Replica replica;
@@ -66,7 +66,7 @@ final class QuotaRoutes {
         RegistryJson.rejectUnknownFields(body, FIELDS);
         Map<Kind, Long> changes = new EnumMap<>(Kind.class);
         for (Kind kind : Limit.OF_NAMESPACE) {
-            JsonNode value = body.get(kind.word());
+            JsonNode value = body.get(kind.fieldName());
             if (value == null) {
                 continue;
             }
@@ -74,8 +74,8 @@ final class QuotaRoutes {
                     || !value.canConvertToLong()
                     || value.asLong() < QuotaStore.UNLIMITED
                     || value.asLong() > MAX_VALUE) {
-                throw ConfigException.invalid(
-                        "'" + kind.word() + "' must be a whole number from 0 to " + MAX_VALUE + ", or -1 for no quota");
+                throw ConfigException.invalid("'" + kind.fieldName() + "' must be a whole number from 0 to " + MAX_VALUE
+                        + ", or -1 for no quota");
             }
             changes.put(kind, value.asLong());
         }
@@ -92,9 +92,9 @@ final class QuotaRoutes {
     private static ObjectNode toJson(QuotaStore.Row row) {
         ObjectNode json = ConfigJson.object().put("namespace", row.namespace());
         ObjectNode used = json.putObject("used");
-        Limit.OF_NAMESPACE.forEach(kind -> used.put(kind.word(), row.used().of(kind)));
+        Limit.OF_NAMESPACE.forEach(kind -> used.put(kind.fieldName(), row.used().of(kind)));
         ObjectNode quota = json.putObject("quota");
-        row.quota().forEach((kind, max) -> quota.put(kind.word(), max));
+        row.quota().forEach((kind, max) -> quota.put(kind.fieldName(), max));
         return json;
     }
 }

@@ -199,12 +199,12 @@ final class SubscriptionStream implements WatchListener {
     }
 
     @Override
-    public void endedByRights(long watchId, KvError reason, long revision) {
+    public void permissionRevoked(long watchId, KvError reason, long revision) {
         end(RefusedException.of(reason));
     }
 
     @Override
-    public void tooMany(String limit, long revision) {
+    public void limitExceeded(String limit, long revision) {
         end(RefusedException.of(KvError.LIMIT_EXCEEDED, limit));
     }
 
@@ -214,7 +214,7 @@ final class SubscriptionStream implements WatchListener {
     }
 
     @Override
-    public void abandoned() {
+    public void aborted() {
         end(new WebException(503, "this member could not deliver the events; subscribe again"));
     }
 

@@ -70,7 +70,7 @@ record SummaryRoutes(Registry registry, MemoryBudget memory) {
                         .add(
                                 "services",
                                 snapshot::services,
-                                service -> range.meets(service.key().range()) && matches(service, search)
+                                service -> range.overlaps(service.key().range()) && matches(service, search)
                                         ? toJson(service)
                                         : null)
                         .add(
@@ -89,7 +89,7 @@ record SummaryRoutes(Registry registry, MemoryBudget memory) {
         return respond(request, range, snapshot -> {
             List<ServiceRow> rows = new ArrayList<>();
             for (Service one : snapshot.services()) {
-                if (range.meets(one.key().range())) {
+                if (range.overlaps(one.key().range())) {
                     rows.add(new ServiceRow(one.key(), one.health(), word -> matches(one, word), () -> toJson(one)));
                 }
             }
@@ -141,7 +141,7 @@ record SummaryRoutes(Registry registry, MemoryBudget memory) {
         Rights rights = snapshot.filteredBy();
         SortedMap<ServiceKey, Long> lost = new TreeMap<>(registry.lostServices().list());
         lost.keySet()
-                .removeIf(key -> !range.meets(key.range())
+                .removeIf(key -> !range.overlaps(key.range())
                         || snapshot.find(key) != null
                         || (rights != null && !rights.mayRead(key.range())));
         return lost;

@@ -20,6 +20,7 @@ import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.replica.Authenticator;
+import io.fairlead.server.replica.BuiltInCaller;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.ForwardingCaller;
 import io.fairlead.server.replica.Owner;
@@ -48,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> the adapter's event loop; any for {@link Caller}'s methods.
  */
-final class ConnectionCredentials implements Caller {
+final class ConnectionCredentials implements BuiltInCaller {
     static final String CALL = "zookeeper";
 
     private final Replica replica;
@@ -329,12 +330,12 @@ final class ConnectionCredentials implements Caller {
     }
 
     @Override
-    public boolean hasGivenUp() {
+    public boolean isCancelled() {
         return !channel.isOpen();
     }
 
     @Override
-    public void whenGivenUp(Runnable action) {
+    public void whenCancelled(Runnable action) {
         // No request of this adapter waits for long.
     }
 }

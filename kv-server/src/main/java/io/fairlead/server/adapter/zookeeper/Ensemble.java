@@ -38,10 +38,10 @@ record Ensemble(Replica replica, Duration electionTimeout) {
     private String leaderLines(List<FollowerStatus> followers, long committed) {
         Configuration configuration = replica.configuration();
         List<FollowerStatus> connected = followers.stream()
-                .filter(one -> one.matchIndex() > 0 && one.silentNanos() < electionTimeout.toNanos())
+                .filter(one -> one.matchIndex() > 0 && one.sinceContactNanos() < electionTimeout.toNanos())
                 .toList();
         List<FollowerStatus> synced = connected.stream()
-                .filter(one -> one.whole() && one.matchIndex() + MAX_LAG_ENTRIES > committed)
+                .filter(one -> one.isIntact() && one.matchIndex() + MAX_LAG_ENTRIES > committed)
                 .toList();
         long observers = synced.stream()
                 .filter(one -> configuration.learners().contains(one.member()))

@@ -50,7 +50,7 @@ record Login(String account, String fingerprint) {
         if (record != null && isValid && record.hasApiToken()) {
             replica.tokenUses().record(record.getApiToken()); // An idle session depends on its token too.
         }
-        return record != null && isValid ? accounts.rights(ApiTokens.userOf(record)) : null;
+        return record != null && isValid ? accounts.permissionsOf(ApiTokens.userOf(record)) : null;
     }
 
     static ByteString encode(List<Login> logins) {

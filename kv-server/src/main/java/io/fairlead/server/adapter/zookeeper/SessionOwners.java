@@ -43,7 +43,7 @@ record SessionOwners(Replica replica, TreeCache treeCache, ServiceTree services)
         if (!checksNodes) {
             return true;
         }
-        Rights anonymous = accounts.rights(Protocol.ZOOKEEPER.anonymousUser());
+        Rights anonymous = accounts.permissionsOf(Protocol.ZOOKEEPER.anonymousUser());
         if (anonymous != null && anonymous.isAnonymous()) {
             owners.add(new ZnodeRights(anonymous, services));
         }

@@ -336,7 +336,7 @@ final class TreeCache {
                     return;
                 }
             }
-            if (!events.isCut()) {
+            if (!events.isFragment()) {
                 advanceTo(events.revision());
             }
         }

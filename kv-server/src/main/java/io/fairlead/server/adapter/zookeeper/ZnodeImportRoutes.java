@@ -73,9 +73,9 @@ record ZnodeImportRoutes(Replica replica, TreeCache treeCache, ZooKeeperOptions 
                 .put("revision", store.currentRevision())
                 .put("requestBytes", requestBytes - ENVELOPE_BYTES)
                 .put("dataBytes", options.maxBufferBytes())
-                .put("nodeBytes", limit.most(Kind.ITEM) - ENVELOPE_BYTES)
-                .put("nodes", limit.most(Kind.KEYS) - used.keys())
-                .put("treeBytes", limit.most(Kind.BYTES) - used.bytes())
+                .put("nodeBytes", limit.max(Kind.ITEM) - ENVELOPE_BYTES)
+                .put("nodes", limit.max(Kind.KEYS) - used.keys())
+                .put("treeBytes", limit.max(Kind.BYTES) - used.bytes())
                 .put("storeBytes", quota < 0 ? Long.MAX_VALUE : quota - store.dbSizeInUseBytes())
                 .put(
                         "heapBytes",

@@ -77,7 +77,7 @@ public final class BatchedImport<T> {
     }
 
     private Throwable describe(int start, int end, Throwable failure) {
-        boolean isUnknown = failure instanceof ReplicaException known && !known.isSafeToRepeat();
+        boolean isUnknown = failure instanceof ReplicaException known && !known.isSafeToRetry();
         if (start == 0 && (!isUnknown || end == entries.size())) {
             return failure;
         }

@@ -30,7 +30,7 @@ public final class OutcomeHeaders {
             if (failure.reason() == ReplicaException.Reason.TOO_LARGE) {
                 return response;
             }
-            return failure.isSafeToRepeat() ? notApplied(response) : unknown(response);
+            return failure.isSafeToRetry() ? notApplied(response) : unknown(response);
         }
         return response.status() == 503 ? notApplied(response) : response;
     }

@@ -1,6 +1,6 @@
 package io.fairlead.server.bootstrap.entry;
 
-import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.server.ClusterMember;
 import io.fairlead.server.bootstrap.entry.Entry.Action;
 import io.fairlead.server.bootstrap.entry.Entry.RollCallRole;
@@ -274,11 +274,11 @@ public final class EntryRules {
     }
 
     /** The response to an {@link InitialStoreQuery}. An initial store has index 1 and term 1 until the first election. */
-    public static String describe(Entry running, long lastIndex, long term, Standing standing) {
+    public static String describe(Entry running, long lastIndex, long term, RepairState repairState) {
         if (lastIndex > 1 || term > 1) {
             return InitialStoreQuery.STARTED;
         }
-        boolean hasLostData = standing.hasLost() || (running.action() == Action.RESUME && lastIndex == 0);
+        boolean hasLostData = repairState.mayHaveLostEntries() || (running.action() == Action.RESUME && lastIndex == 0);
         return hasLostData ? "" : running.fingerprint();
     }
 }

@@ -137,7 +137,7 @@ public final class StoreMetrics {
                 labels,
                 series -> store.namespaces(any -> true, MAX_NAMESPACES).forEach(name -> {
                     NamespaceUsage used = store.namespaceUsage(name);
-                    Limit.OF_NAMESPACE.forEach(kind -> series.add(used.of(kind), name, kind.word()));
+                    Limit.OF_NAMESPACE.forEach(kind -> series.add(used.of(kind), name, kind.fieldName()));
                 }));
         exports.gauges(
                 MetricsText.PER_NAMESPACE_PREFIX + "quota",
@@ -147,14 +147,14 @@ public final class StoreMetrics {
                         .entrySet().stream()
                                 .limit(MAX_NAMESPACES)
                                 .forEach(quota -> Limit.OF_NAMESPACE.stream()
-                                        .filter(quota.getValue()::isOf)
-                                        .forEach(kind ->
-                                                series.add(quota.getValue().most(kind), quota.getKey(), kind.word()))));
+                                        .filter(quota.getValue()::isLimited)
+                                        .forEach(kind -> series.add(
+                                                quota.getValue().max(kind), quota.getKey(), kind.fieldName()))));
     }
 
     private static boolean isNearlyFull(NamespaceUsage used, Limit quota) {
         return Limit.OF_NAMESPACE.stream()
-                .anyMatch(kind -> used.of(kind) > 0 && used.of(kind) >= quota.most(kind) - quota.most(kind) / 10);
+                .anyMatch(kind -> used.of(kind) > 0 && used.of(kind) >= quota.max(kind) - quota.max(kind) / 10);
     }
 
     private static void registerWatches(Exports exports, Watches watches) {

@@ -16,7 +16,7 @@ public final class RootCredentials {
                         : !user.getPassword().isEmpty())
                 .map(ApiTokens::userOf)
                 .anyMatch(name -> {
-                    Rights rights = accounts.rights(name);
+                    Rights rights = accounts.permissionsOf(name);
                     // The clients give the user root its role when they enable authentication.
                     return name.equals(Accounts.ROOT) || (rights != null && rights.isRoot());
                 });

@@ -84,7 +84,7 @@ public final class BackupScheduler implements AutoCloseable {
         this.store = store;
         this.members = members;
         interval = rules.interval();
-        files = new BackupFiles(Path.of(rules.directory()), name, rules.kept());
+        files = new BackupFiles(Path.of(rules.directory()), name, rules.maxBackups());
         worker = workers.start("backups");
         isOn = rules.isOn();
     }
@@ -200,7 +200,7 @@ public final class BackupScheduler implements AutoCloseable {
             if (isClosed) {
                 return;
             }
-            if (store.isDamaged()
+            if (store.isCorrupt()
                     || store.hasAlarm(AlarmType.CORRUPT)
                     || store.differingMembers().contains(group.memberId())) {
                 // It would replace the backups from which the cluster has to be restored.

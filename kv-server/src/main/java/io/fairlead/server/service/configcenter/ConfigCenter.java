@@ -340,7 +340,7 @@ public final class ConfigCenter {
             return LongPoll.start(replica.staleReads().quorum(), caller, timeout)
                     .awaitChange(matchesAfter(owner, id, now.revision(), condition))
                     .thenCompose(match -> match.map(CompletableFuture::completedStage)
-                            .orElseGet(() -> read(caller.hasGivenUp() ? caller : owner, id)));
+                            .orElseGet(() -> read(caller.isCancelled() ? caller : owner, id)));
         });
     }
 

@@ -92,7 +92,7 @@ final class ConfigKeys {
     static boolean mayIncludeHistory(KeyRange range) {
         return parseNamespacePrefix(ByteString.copyFrom(range.from()))
                 .filter(namespace -> namespace.startsWith(ROOT))
-                .map(namespace -> range.meets(
+                .map(namespace -> range.overlaps(
                         KeyRange.between(namespace.concat(utf8("history/")).toByteArray(), null)))
                 .orElse(true);
     }

@@ -60,7 +60,7 @@ final class ConfigWatch implements WatchListener {
             ConfigListener listener) {
         ConfigWatch watch = new ConfigWatch(replica, cache, caller, scope, afterRevision, listener);
         watch.stream.create(WatchSpec.of(scope.range(), afterRevision + 1));
-        caller.whenGivenUp(watch.stream::close);
+        caller.whenCancelled(watch.stream::close);
         return watch.stream;
     }
 
@@ -111,12 +111,12 @@ final class ConfigWatch implements WatchListener {
     }
 
     @Override
-    public void endedByRights(long watchId, KvError cause, long revision) {
+    public void permissionRevoked(long watchId, KvError cause, long revision) {
         end(new AuthException(cause));
     }
 
     @Override
-    public void tooMany(String limit, long revision) {
+    public void limitExceeded(String limit, long revision) {
         end(RefusedException.of(KvError.LIMIT_EXCEEDED, limit));
     }
 
@@ -126,7 +126,7 @@ final class ConfigWatch implements WatchListener {
     }
 
     @Override
-    public void abandoned() {
+    public void aborted() {
         end(new IllegalStateException("the server canceled the configuration watch because it could not"
                 + " deliver its events: start a new watch"));
     }

@@ -125,7 +125,7 @@ public final class PagedScan<T> {
             }
             if (!entries.isEmpty()) {
                 KeyRange rest =
-                        part.behind(entries.get(entries.size() - 1).getKey().toByteArray());
+                        part.after(entries.get(entries.size() - 1).getKey().toByteArray());
                 if (firstKey(store, rest, revision).isPresent()) {
                     remaining.addFirst(rest);
                     break; // The page is full.

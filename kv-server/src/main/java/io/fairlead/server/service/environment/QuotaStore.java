@@ -73,7 +73,7 @@ public record QuotaStore(Replica replica) {
         Map<Kind, Long> fields = new EnumMap<>(Kind.class);
         Limit quota = store.limits().quotas().get(namespace);
         if (quota != null) {
-            Limit.OF_NAMESPACE.stream().filter(quota::isOf).forEach(kind -> fields.put(kind, quota.most(kind)));
+            Limit.OF_NAMESPACE.stream().filter(quota::isLimited).forEach(kind -> fields.put(kind, quota.max(kind)));
         }
         return fields;
     }
@@ -120,7 +120,7 @@ public record QuotaStore(Replica replica) {
         Row row = new Row(namespace, store.namespaceUsage(namespace), quotaOf(store, namespace));
         change.accept(row.quota);
         String text = row.quota.entrySet().stream()
-                .map(field -> field.getKey().word() + "=" + field.getValue())
+                .map(field -> field.getKey().fieldName() + "=" + field.getValue())
                 .collect(Collectors.joining(" "));
         // A full store accepts it, because that is when an operator needs to set one.
         AtomicWriteRequest.Builder write =

@@ -85,7 +85,7 @@ final class LeadershipHandoff {
 
     private Optional<Long> successor(KvStore store, List<FollowerStatus> followers) {
         return followers.stream()
-                .filter(one -> one.whole() && one.silentNanos() < MAX_SILENCE_NANOS)
+                .filter(one -> one.isIntact() && one.sinceContactNanos() < MAX_SILENCE_NANOS)
                 .filter(one -> replica.configuration().isVoter(one.member()) && !hasMarker(store, one.member()))
                 .max(Comparator.comparingLong(FollowerStatus::matchIndex))
                 .map(FollowerStatus::member);

@@ -308,7 +308,7 @@ final class RegistryCache implements WatchListener {
         versions.advance(next.heapBytes(), builder.replacedBytes(), builder.copiedBytes());
         CompletableFuture<Void> done = new CompletableFuture<>();
         notified = done;
-        publish(next, Math.max(before.revision, events.isCut() ? 0 : events.revision()));
+        publish(next, Math.max(before.revision, events.isFragment() ? 0 : events.revision()));
         staleListeners.forEach(Runnable::run);
 
         try {
@@ -354,7 +354,7 @@ final class RegistryCache implements WatchListener {
     }
 
     @Override
-    public void abandoned() {
+    public void aborted() {
         LOG.error("registry watch ended; this member no longer receives registry updates; restart it");
     }
 

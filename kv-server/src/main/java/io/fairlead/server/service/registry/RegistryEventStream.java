@@ -131,12 +131,12 @@ public final class RegistryEventStream implements AutoCloseable {
         }
 
         @Override
-        public void endedByRights(long watchId, KvError reason, long revision) {
+        public void permissionRevoked(long watchId, KvError reason, long revision) {
             end(reason);
         }
 
         @Override
-        public void tooMany(String limit, long revision) {
+        public void limitExceeded(String limit, long revision) {
             end(RefusedException.of(KvError.LIMIT_EXCEEDED, limit));
         }
 

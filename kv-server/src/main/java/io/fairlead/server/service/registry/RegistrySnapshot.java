@@ -56,13 +56,13 @@ public final class RegistrySnapshot {
     /** Makes a snapshot a view of those instances in a range of {@code source} that a user may read. */
     private record Filter(RegistrySnapshot source, Rights rights, KeyRange range) {
         boolean includes(InstanceKey key) {
-            return ServiceKey.of(key).range().meets(range) && rights.mayRead(key.range());
+            return ServiceKey.of(key).range().overlaps(range) && rights.mayRead(key.range());
         }
 
         @Nullable Service find(ServiceKey key) {
             Service service = source.find(key);
             KeyRange keys = key.range();
-            if (service == null || !keys.meets(range) || !rights.mayReadAny(keys)) {
+            if (service == null || !keys.overlaps(range) || !rights.mayReadAny(keys)) {
                 return null;
             }
             if (rights.mayRead(keys)) {

@@ -1,7 +1,7 @@
 package io.fairlead.server.service.registry;
 
 import io.fairlead.kv.KvStore;
-import io.fairlead.kv.lease.LeaseBrake;
+import io.fairlead.kv.lease.LeaseExpiryPolicy;
 import io.fairlead.kv.lease.LeaseTimers;
 import io.fairlead.raft.spi.Clock;
 import io.fairlead.server.RegistryRules;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> any; guarded by this object. The lease timers are read only in calls from the lease keeper.
  */
-public final class SelfPreservation implements LeaseBrake {
+public final class SelfPreservation implements LeaseExpiryPolicy {
     private final RegistryRules rules;
     private final Clock clock;
     private final LongFunction<@Nullable Instance> instanceOfLease;
@@ -149,7 +149,7 @@ public final class SelfPreservation implements LeaseBrake {
     }
 
     @Override
-    public synchronized boolean holds(long lease) {
+    public synchronized boolean suspendsExpiry(long lease) {
         return rules.selfPreservation() && (term == null || term.holds(lease));
     }
 

@@ -123,7 +123,7 @@ public final class SingleSignOn implements AutoCloseable {
                             if (!isEnabled) {
                                 throw new WebException(409, "authentication is not enabled, so no sign-in is needed");
                             }
-                            if (caller.hasGivenUp()) {
+                            if (caller.isCancelled()) {
                                 throw new WebException(503, "the request was cancelled");
                             }
                             return work.get();

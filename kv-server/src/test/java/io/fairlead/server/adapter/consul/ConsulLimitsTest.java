@@ -108,7 +108,7 @@ class ConsulLimitsTest {
         AtomicBoolean isPaused = new AtomicBoolean();
         Caller pausesBeforeItsWrite = new ForwardingCaller(Caller.SERVER) {
             @Override
-            public boolean isBehind() {
+            public boolean hasBackpressure() {
                 return !proposal.isDone() && isPaused.getAndSet(true);
             }
 

@@ -24,12 +24,12 @@ class TokenCallerTest {
         }
 
         @Override
-        public boolean hasGivenUp() {
+        public boolean isCancelled() {
             return false;
         }
 
         @Override
-        public void whenGivenUp(Runnable action) {}
+        public void whenCancelled(Runnable action) {}
     };
 
     /** The caller must keep its connection's write queue (lane), because writes without one bypass throttling. */

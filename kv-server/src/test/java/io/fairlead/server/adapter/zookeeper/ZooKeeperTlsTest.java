@@ -46,7 +46,7 @@ class ZooKeeperTlsTest {
                 "--key-file=" + certificates.keyFile("member"),
                 "--client-cert-auth",
                 "--trusted-ca-file=" + certificates.certificateFile("authority")));
-        server.led().join();
+        server.firstLeader().join();
     }
 
     @AfterEach

@@ -117,7 +117,7 @@ class RegistryCacheBatchTest {
 
     private record Batch(long revision, boolean hasMoreFragments, List<Event> events) implements WatchEvents {
         @Override
-        public boolean isCut() {
+        public boolean isFragment() {
             return hasMoreFragments;
         }
 

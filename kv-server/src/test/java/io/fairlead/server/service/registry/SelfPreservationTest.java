@@ -3,7 +3,7 @@ package io.fairlead.server.service.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.fairlead.kv.lease.LeaseBrake;
+import io.fairlead.kv.lease.LeaseExpiryPolicy;
 import io.fairlead.kv.lease.LeaseTimers;
 import io.fairlead.server.RegistryRules;
 import java.time.Duration;
@@ -155,12 +155,12 @@ class SelfPreservationTest {
     /** Returns how many instances are registered afterwards. */
     private int run(double seconds) {
         for (long end = now + (long) (seconds * 1000); now < end; ) {
-            now += LeaseBrake.HOLD_MILLIS;
-            clock.advance(Duration.ofMillis(LeaseBrake.HOLD_MILLIS));
+            now += LeaseExpiryPolicy.HOLD_MILLIS;
+            clock.advance(Duration.ofMillis(LeaseExpiryPolicy.HOLD_MILLIS));
             clients.values().forEach(Client::sendHeartbeat);
             guard.onTick(timers);
             for (Client one : List.copyOf(clients.values())) {
-                if (one.expiry <= now && !(one.ttl == 0 ? guard.holds(one.record) : guard.holds(one.id))) {
+                if (one.expiry <= now && !(one.ttl == 0 ? guard.holds(one.record) : guard.suspendsExpiry(one.id))) {
                     one.remove();
                 }
             }
@@ -356,6 +356,6 @@ class SelfPreservationTest {
     void expiry_of_leases_without_an_instance_is_never_suspended() {
         cut(fleet(10, 3, 1), 0, 10);
         run(5);
-        assertThat(guard.holds(4711)).isFalse();
+        assertThat(guard.suspendsExpiry(4711)).isFalse();
     }
 }

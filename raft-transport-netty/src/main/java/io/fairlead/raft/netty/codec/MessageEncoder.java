@@ -121,7 +121,7 @@ public final class MessageEncoder {
             return Wire.APPEND_ENTRIES;
         }
         if (message instanceof AppendEntriesReply reply) {
-            fields.writeVarint(9, reply.standing().ordinal());
+            fields.writeVarint(9, reply.repairState().ordinal());
             fields.writeVarint(8, reply.unsyncedNanos());
             fields.writeFixed64(7, reply.sentAtNanos());
             fields.writeVarint(6, reply.readRound());
@@ -157,7 +157,7 @@ public final class MessageEncoder {
         if (message instanceof ForwardProposals forward) {
             writeEntriesField(5, 4, forward.proposals(), false);
             fields.writeVarint(3, forward.number());
-            fields.writeFixed64(2, forward.life());
+            fields.writeFixed64(2, forward.runId());
             fields.writeVarint(1, forward.leaderTerm());
             return Wire.FORWARD_PROPOSALS;
         }
@@ -177,7 +177,7 @@ public final class MessageEncoder {
     }
 
     private void writeHeartbeat(Heartbeat heartbeat) {
-        fields.writeFixed64(5, heartbeat.quietLife());
+        fields.writeFixed64(5, heartbeat.quiesceRunId());
         fields.writeFixed64(4, heartbeat.sentAtNanos());
         fields.writeVarint(3, heartbeat.readRound());
         fields.writeVarint(2, heartbeat.commitIndex());
@@ -185,8 +185,8 @@ public final class MessageEncoder {
     }
 
     private void writeHeartbeatReply(HeartbeatReply reply) {
-        fields.writeBool(6, reply.quiet());
-        fields.writeVarint(5, reply.standing().ordinal());
+        fields.writeBool(6, reply.quiesced());
+        fields.writeVarint(5, reply.repairState().ordinal());
         fields.writeVarint(4, reply.unsyncedNanos());
         fields.writeFixed64(3, reply.sentAtNanos());
         fields.writeVarint(2, reply.readRound());
@@ -195,7 +195,7 @@ public final class MessageEncoder {
 
     private void writeHeartbeatBundle(HeartbeatBundle bundle) {
         List<HeartbeatBundle.Part> parts = bundle.parts();
-        fields.writeVarint(3, bundle.beat());
+        fields.writeVarint(3, bundle.sequence());
         for (int i = parts.size() - 1; i >= 0; i--) {
             HeartbeatBundle.Part part = parts.get(i);
             int end = fields.length();
@@ -213,7 +213,7 @@ public final class MessageEncoder {
             fields.writeVarint(Wire.GROUP, part.groupId());
             fields.writeLengthAndTag(Wire.BUNDLE_PARTS, fields.length() - end);
         }
-        fields.writeFixed64(1, bundle.life());
+        fields.writeFixed64(1, bundle.runId());
     }
 
     private int writeRareMessage(RaftMessage message) {
@@ -262,7 +262,7 @@ public final class MessageEncoder {
             }
             fields.writeBool(4, reply.empty());
             fields.writeVarint(3, reply.term());
-            fields.writeFixed64(2, reply.life());
+            fields.writeFixed64(2, reply.runId());
             fields.writeFixed64(1, reply.call());
             return Wire.ROLL_CALL_REPLY;
         }

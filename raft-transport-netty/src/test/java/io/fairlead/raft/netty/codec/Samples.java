@@ -22,6 +22,7 @@ import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.message.ReadIndexReply;
 import io.fairlead.raft.message.ReadIndexRequest;
 import io.fairlead.raft.message.Refusal;
+import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.RequestPreVote;
 import io.fairlead.raft.message.RequestPreVoteReply;
 import io.fairlead.raft.message.RequestVote;
@@ -30,7 +31,6 @@ import io.fairlead.raft.message.RollCall;
 import io.fairlead.raft.message.RollCallReply;
 import io.fairlead.raft.message.SnapshotChunk;
 import io.fairlead.raft.message.SnapshotMeta;
-import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.message.TimeoutNow;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -61,7 +61,10 @@ public final class Samples {
                         0,
                         List.of(
                                 new Part(6, new Heartbeat(FROM, TO, 7, 39, 0, 123_456_789, 0xBEEF)),
-                                new Part(9, new HeartbeatReply(FROM, TO, 3, 0, 55, 0, Standing.REFILLING, true)))),
+                                new Part(
+                                        9,
+                                        new HeartbeatReply(
+                                                FROM, TO, 3, 0, 55, 0, RepairState.RESYNCING.toWire(), true)))),
                 new RequestPreVote(FROM, TO, 8, last),
                 new RequestPreVoteReply(FROM, TO, 8, Refusal.LEADER_ALIVE, 3),
                 new RequestVote(FROM, TO, 8, last, true),
@@ -87,8 +90,8 @@ public final class Samples {
         EntryId id = new EntryId(randomNonNegativeLong(random), randomNonNegativeLong(random));
         Refusal[] refusals = Refusal.values();
         Refusal refusal = refusals[random.nextInt(refusals.length)];
-        Standing[] standings = Standing.values();
-        Standing standing = standings[random.nextInt(standings.length)];
+        RepairState[] standings = RepairState.values();
+        RepairState repairState = standings[random.nextInt(standings.length)];
         return switch (random.nextInt(22)) {
             case 0 -> randomAppendEntries(random);
             case 1 ->
@@ -102,9 +105,9 @@ public final class Samples {
                         randomNonNegativeLong(random),
                         randomLong(random),
                         randomLong(random),
-                        standing);
+                        repairState.toWire());
             case 2 -> randomHeartbeat(random);
-            case 3 -> randomHeartbeatReply(random, standing);
+            case 3 -> randomHeartbeatReply(random, repairState);
             case 4 -> new RequestPreVote(FROM, TO, term, id);
             case 5 -> new RequestPreVoteReply(FROM, TO, term, refusal, randomLong(random));
             case 6 -> new RequestVote(FROM, TO, term, id, random.nextBoolean());
@@ -154,7 +157,7 @@ public final class Samples {
                 List<Part> parts = new ArrayList<>();
                 for (int count = random.nextInt(40), i = 0; i < count; i++) {
                     RaftMessage part =
-                            random.nextBoolean() ? randomHeartbeat(random) : randomHeartbeatReply(random, standing);
+                            random.nextBoolean() ? randomHeartbeat(random) : randomHeartbeatReply(random, repairState);
                     parts.add(new Part(randomNonNegativeLong(random), part));
                 }
                 yield new HeartbeatBundle(FROM, TO, randomLong(random), randomNonNegativeLong(random), parts);
@@ -183,7 +186,7 @@ public final class Samples {
                 randomLong(random));
     }
 
-    private static HeartbeatReply randomHeartbeatReply(Random random, Standing standing) {
+    private static HeartbeatReply randomHeartbeatReply(Random random, RepairState repairState) {
         return new HeartbeatReply(
                 FROM,
                 TO,
@@ -191,7 +194,7 @@ public final class Samples {
                 randomNonNegativeLong(random),
                 randomLong(random),
                 randomNonNegativeLong(random),
-                standing,
+                repairState.toWire(),
                 random.nextBoolean());
     }
 

@@ -13,7 +13,7 @@ import io.fairlead.cli.kvctl.output.GoJson;
 import io.fairlead.cli.kvctl.output.ProgressBar;
 import io.fairlead.cli.kvctl.output.Table;
 import io.fairlead.cli.kvctl.output.Terminal;
-import io.fairlead.kv.BackupFigures;
+import io.fairlead.kv.BackupStatus;
 import io.fairlead.kv.KvRestore;
 import io.fairlead.kv.backup.BackupLabel;
 import io.fairlead.kv.proto.SnapshotRequest;
@@ -122,14 +122,14 @@ public final class SnapshotCommands {
     void status(@Parameters(paramLabel = "FILE", description = "The snapshot file.") Path file) {
         try {
             Path snapshot = BackupStreams.fileOrInput(file, session.terminal().in());
-            session.print(new StatusResult(BackupFigures.of(snapshot), BackupLabel.read(snapshot)));
+            session.print(new StatusResult(BackupStatus.of(snapshot), BackupLabel.read(snapshot)));
         } catch (IOException e) {
             throw new CommandException(CommandException.FAILED, FileErrors.describe(e));
         }
     }
 
     /** The output of {@code kvctl snapshot status}, in etcdutl's format. Scripts rely on its columns. */
-    private record StatusResult(BackupFigures statistics, BackupLabel label) implements CommandResult {
+    private record StatusResult(BackupStatus statistics, BackupLabel label) implements CommandResult {
         @Override
         public void printSimple(Terminal terminal) {
             toTable().printSimple(terminal);

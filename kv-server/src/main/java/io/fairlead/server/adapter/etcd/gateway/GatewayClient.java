@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.etcd.gateway;
 
+import io.fairlead.server.replica.BuiltInCaller;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.transport.ClientCertificate;
 import io.fairlead.server.transport.ClientMemory;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> its connection's event loop; as a {@link Caller}, any.
  */
-abstract class GatewayClient implements Caller {
+abstract class GatewayClient implements BuiltInCaller {
     private final String call;
     private final String address;
     private final String token;
@@ -207,7 +208,7 @@ abstract class GatewayClient implements Caller {
     }
 
     @Override
-    public final boolean isBehind() {
+    public final boolean hasBackpressure() {
         return unread != null && unread.isBehind();
     }
 
@@ -221,7 +222,7 @@ abstract class GatewayClient implements Caller {
     }
 
     @Override
-    public final void whenGivenUp(Runnable action) {
+    public final void whenCancelled(Runnable action) {
         synchronized (this) {
             if (!isCancelled) {
                 onCancel = isCompleted ? null : action;
@@ -252,7 +253,7 @@ abstract class GatewayClient implements Caller {
     }
 
     @Override
-    public final boolean hasGivenUp() {
+    public final boolean isCancelled() {
         return isCancelled;
     }
 }

@@ -75,7 +75,7 @@ final class UnaryJsonCall implements JsonRequestReader.Listener, Reply {
 
     @Override
     public void send(LongMessage response) {
-        client.whenGivenUp(response::close);
+        client.whenCancelled(response::close);
         printNext(response, new JsonPrinter(rpc.response(), new byte[0]));
     }
 
