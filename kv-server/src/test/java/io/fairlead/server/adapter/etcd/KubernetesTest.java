@@ -103,7 +103,7 @@ class KubernetesTest {
         int failures = 0;
         for (int i = 0; i < OBJECTS; i++) {
             if (i == OBJECTS / 3) {
-                killed = CompletableFuture.runAsync(() -> killMember(cluster, leader));
+                killed = CompletableFuture.runAsync(() -> cluster.kill(leader));
             } else if (i == 2 * OBJECTS / 3) {
                 killed.join();
             }
@@ -121,15 +121,6 @@ class KubernetesTest {
             }
         }
         return names;
-    }
-
-    private static void killMember(ProcessCluster cluster, int member) {
-        try {
-            cluster.kill(member);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
     }
 
     private static int createObject(KubeApiServer api, String path, String name) throws Exception {
