@@ -8,6 +8,7 @@ import io.netty.handler.timeout.IdleStateHandler;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +25,8 @@ final class KeepAliveHandler extends IdleStateHandler {
     private final ChannelHandlerContext context;
     private final Http2ConnectionHandler http2;
     private final Duration timeout;
-    private boolean isPingPending;
+    /** Null unless a ping is unanswered. */
+    private @Nullable Future<?> deadline;
 
     private KeepAliveHandler(
             ChannelHandlerContext context, Http2ConnectionHandler http2, Duration interval, Duration timeout) {
@@ -49,27 +51,27 @@ final class KeepAliveHandler extends IdleStateHandler {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
-        isPingPending = false; // any inbound data counts as a response
+        if (deadline != null) {
+            deadline.cancel(false); // any inbound data counts as a response
+            deadline = null;
+        }
         super.channelRead(ctx, message);
     }
 
     @Override
     protected void channelIdle(ChannelHandlerContext ctx, IdleStateEvent event) {
-        if (event.state() != IdleState.READER_IDLE || isPingPending) {
+        if (event.state() != IdleState.READER_IDLE || deadline != null) {
             return;
         }
-        isPingPending = true;
         Future<?> unused = http2.encoder().writePing(context, false, PING, context.newPromise());
         http2.flush(context);
-        unused = context.executor().schedule(this::closeIfUnresponsive, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        deadline = context.executor().schedule(this::closeUnresponsive, timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void closeIfUnresponsive() {
-        if (isPingPending) {
-            LOG.debug(
-                    "closing a connection after a keepalive timeout: address={}",
-                    context.channel().remoteAddress());
-            Future<?> unused = context.close();
-        }
+    private void closeUnresponsive() {
+        LOG.debug(
+                "closing a connection after a keepalive timeout: address={}",
+                context.channel().remoteAddress());
+        Future<?> unused = context.close();
     }
 }

@@ -8,12 +8,16 @@ import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.limits.MemoryBudget;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
+import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +44,32 @@ class DeadlinesTest {
 
         assertThat(channel.isOpen()).isFalse();
         assertThat(TransportLimits.HEAD_SECONDS.timesExceeded()).isGreaterThan(before);
+    }
+
+    @Test
+    void each_keepalive_ping_gets_the_whole_timeout() {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        channel.freezeTime();
+        Http2ConnectionHandler http2 = new Http2ConnectionHandlerBuilder()
+                .frameListener(new Http2FrameAdapter())
+                .build();
+        channel.pipeline().addLast(http2);
+        KeepAliveHandler.install(
+                channel.pipeline().context(http2), http2, Duration.ofSeconds(2), Duration.ofSeconds(8));
+
+        for (int ping = 0; ping < 5; ping++) {
+            advanceChannelTime(channel, 2);
+            advanceChannelTime(channel, 3);
+            assertThat(channel.isOpen()).as("open during ping %d", ping).isTrue();
+            channel.writeInbound(Unpooled.EMPTY_BUFFER); // Any read counts as the response.
+        }
+        advanceChannelTime(channel, 2);
+        advanceChannelTime(channel, 7);
+        assertThat(channel.isOpen()).isTrue();
+        advanceChannelTime(channel, 1);
+
+        assertThat(channel.isOpen()).isFalse();
+        channel.finishAndReleaseAll();
     }
 
     @Test
