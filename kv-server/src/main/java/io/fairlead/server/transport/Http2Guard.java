@@ -4,14 +4,17 @@ import io.fairlead.server.limits.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2DataFrame;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2HeadersFrame;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 
@@ -58,6 +61,53 @@ final class Http2Guard extends Http2FrameListenerDecorator {
             }
         });
         context.channel().closeFuture().addListener(closed -> installed.account.close());
+        Http2Stream upgraded = http2.connection().stream(Http2CodecUtil.HTTP_UPGRADE_STREAM_ID);
+        if (upgraded != null) {
+            context.pipeline().addBefore(context.name(), null, installed.new UpgradedRequest(context, upgraded));
+        }
+    }
+
+    /** Guards the request with {@code Upgrade: h2c}. Vert.x passes it through the pipeline, so no frame listener sees it. */
+    private final class UpgradedRequest extends ChannelInboundHandlerAdapter {
+        private final ChannelHandlerContext http2Context;
+        private final Http2Stream stream;
+        private long bodyBytes;
+
+        UpgradedRequest(ChannelHandlerContext http2Context, Http2Stream stream) {
+            this.http2Context = http2Context;
+            this.stream = stream;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object frame) {
+            if (frame instanceof Http2HeadersFrame head
+                    ? admitHead(head.headers())
+                    : admitBody((Http2DataFrame) frame)) {
+                context.fireChannelRead(frame);
+            }
+            if (frame instanceof Http2DataFrame data && data.isEndStream()) {
+                context.pipeline().remove(this);
+            }
+        }
+
+        /** Vert.x upgrades even a request that the HTTP/1 decoder has rejected. */
+        private boolean admitHead(Http2Headers headers) {
+            if (headers.contains("content-length") && headers.getLong("content-length") == null) {
+                reset(http2Context, stream, Http2Error.PROTOCOL_ERROR);
+                return false;
+            }
+            return admit(http2Context, stream.id(), headers);
+        }
+
+        /** The body has no flow control, so Vert.x keeps all of it while the request is paused. */
+        private boolean admitBody(Http2DataFrame data) {
+            int bytes = data.content().readableBytes();
+            guard.onDecoded(bytes);
+            bodyBytes += bytes;
+            return stream.getProperty(costKey) != null
+                    && !stream.isResetSent()
+                    && (bodyBytes <= PortListener.STREAM_WINDOW_BYTES || charge(http2Context, stream, bytes));
+        }
     }
 
     /** Returns whether the headers may be passed on. */
@@ -71,17 +121,29 @@ final class Http2Guard extends Http2FrameListenerDecorator {
         // The headers of an ordinary call are part of STREAM_BYTES.
         long streamCost =
                 Math.max(STREAM_BYTES, headerBytes + (long) headers.size() * ConnectionGuard.FIELD_OVERHEAD_BYTES);
-        long missing = cost + streamCost - FREE_BYTES - account.bytes();
-        if (missing > 0 && !account.tryReserve(Math.max(missing, STEP_BYTES))) {
-            account.countExceeded();
-            ChannelFuture unused =
-                    http2.resetStream(context, streamId, Http2Error.ENHANCE_YOUR_CALM.code(), context.newPromise());
+        if (!charge(context, stream, streamCost)) {
             return false;
         }
-        cost += streamCost;
-        stream.setProperty(costKey, streamCost);
         guard.onRequestStarted();
         return true;
+    }
+
+    /** Adds to the cost of a stream. If that does not fit, it resets the stream and returns false. */
+    private boolean charge(ChannelHandlerContext context, Http2Stream stream, long bytes) {
+        long missing = cost + bytes - FREE_BYTES - account.bytes();
+        if (missing > 0 && !account.tryReserve(Math.max(missing, STEP_BYTES))) {
+            account.countExceeded();
+            reset(context, stream, Http2Error.ENHANCE_YOUR_CALM);
+            return false;
+        }
+        cost += bytes;
+        Long before = stream.getProperty(costKey);
+        stream.setProperty(costKey, before == null ? bytes : before + bytes);
+        return true;
+    }
+
+    private void reset(ChannelHandlerContext context, Http2Stream stream, Http2Error error) {
+        ChannelFuture unused = http2.resetStream(context, stream.id(), error.code(), context.newPromise());
     }
 
     /** Counts a connection error if its cause is headers far above the limit, for which Netty has no exception class. */
