@@ -283,11 +283,9 @@ final class GrpcStreamWriter implements Responses, Http2RemoteFlowController.Flo
         }
     }
 
-    /** Returns whether the stream is writable and its window can take all pending data. */
+    /** Returns whether the stream is open and its window can take all pending data. */
     boolean canWriteAll() {
-        return isOpen()
-                && controller().isWritable(stream)
-                && size() <= controller().windowSize(stream);
+        return isOpen() && size() <= controller().windowSize(stream);
     }
 
     /** Writes all pending data and the trailers. */

@@ -148,6 +148,7 @@ final class PortListener implements Deployable {
         ConnectionGuard guard = ConnectionGuard.of(connection.channel(), budget);
         ChannelHandlerContext context = connection.channelHandlerContext();
         if (context.handler() instanceof Http2ConnectionHandler http2) {
+            QueueingFlowController.install(http2.connection());
             Http2Guard.install(context, http2, guard, budget);
         } else {
             guard.observeHttp1(!address.isSecure());
