@@ -229,19 +229,22 @@ final class EventRoutes {
     private static JsonStream difference(KeyRange range, RegistrySnapshot before, RegistrySnapshot after) {
         List<RegisteredInstance> written = differing(range, after, before);
         return JsonStream.text(RegistryJson.object())
-                .add("registered", () -> written, now -> counterpart(now, before) == null ? RegistryJson.of(now) : null)
+                .add(
+                        "registered",
+                        () -> written,
+                        now -> counterpart(now, before) == null ? InstanceResponse.of(now) : null)
                 .add("changed", () -> written, now -> {
                     RegisteredInstance then = counterpart(now, before);
                     return then == null
                             ? null
                             : RegistryJson.object()
-                                    .<ObjectNode>set("before", RegistryJson.of(then))
-                                    .set("after", RegistryJson.of(now));
+                                    .<ObjectNode>set("before", InstanceResponse.of(then))
+                                    .set("after", InstanceResponse.of(now));
                 })
                 .add(
                         "left",
                         () -> differing(range, before, after),
-                        then -> counterpart(then, after) == null ? RegistryJson.of(then) : null);
+                        then -> counterpart(then, after) == null ? InstanceResponse.of(then) : null);
     }
 
     /** The instances in a range that {@code other} lacks or has in another state, ordered by key. */

@@ -166,7 +166,7 @@ record MaintenanceRoutes(Registry registry, Replica replica, RequestBodies bodie
                                 .flatMap(one -> one.instances().stream())
                                 .filter(isOnHost)
                                 .toList(),
-                        RegistryJson::of)
+                        InstanceResponse::of)
                 .add(
                         "services",
                         () -> services,

@@ -12,7 +12,6 @@ import io.fairlead.server.service.registry.InstanceJson;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.NodeLink;
 import io.fairlead.server.service.registry.RegistrationApi;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -104,9 +103,8 @@ final class RegistrationJson {
             splitHost(json);
             request.warnings().add("the field 'host' should have no scheme or port");
         }
-        described = InstanceJson.read(RegistryJson.text(json).getBytes(StandardCharsets.UTF_8)).toBuilder()
-                .api(RegistrationApi.HTTP)
-                .build();
+        described =
+                InstanceJson.read(json).toBuilder().api(RegistrationApi.HTTP).build();
         fresh = CheckJson.withChecks(described, checks, isResponse, null);
         if (checks != null
                 && checks.isArray()

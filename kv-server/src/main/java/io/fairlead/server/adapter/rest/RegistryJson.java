@@ -9,11 +9,7 @@ import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.RequestJson;
-import io.fairlead.server.service.registry.ConsulAttributes;
-import io.fairlead.server.service.registry.HealthCheck;
-import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceJson;
-import io.fairlead.server.service.registry.InstanceMapping;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistryEvent;
 import io.fairlead.server.service.registry.RegistrySnapshot;
@@ -58,41 +54,13 @@ final class RegistryJson {
         }
     }
 
-    /** An instance with its derived fields. */
-    static ObjectNode of(RegisteredInstance registered) {
-        Instance instance = registered.instance();
-        ObjectNode json = InstanceJson.toTree(instance);
-        json.remove("extras");
-        json.path("checks").forEach(check -> ((ObjectNode) check).remove("timer"));
-        HealthCheck summary = instance.check() == null ? HealthCheck.summarizing(instance.checks()) : null;
-        if (summary != null) {
-            json.set("check", InstanceJson.toTree(summary));
-        }
-        int securePort = InstanceMapping.securePort(instance);
-        json.put("service", InstanceMapping.serviceName(instance))
-                .put("host", InstanceMapping.host(instance, securePort != 0))
-                .put("securePort", securePort)
-                .put("weight", InstanceMapping.weight(instance));
-        String zone = InstanceMapping.zone(instance);
-        if (!zone.equals(instance.zone())) {
-            json.put("zone", zone);
-        }
-        json.put("effectiveStatus", instance.effectiveStatus().name());
-        json.put("protocol", instance.protocol());
-        ConsulAttributes.tags(registered)
-                .forEach(tag -> json.withArrayProperty("consulTags").add(tag));
-        json.put("available", instance.isAvailable());
-        json.put("revision", registered.revision());
-        return json;
-    }
-
     static ObjectNode of(RegistryEvent event) {
         ObjectNode json = object();
         json.put("revision", event.revision());
         json.put("atMillis", event.atMillis());
         json.put("kind", event.kind().name().toLowerCase(Locale.ROOT));
         json.put("why", event.reason());
-        json.set("instance", of(event.instance()));
+        json.set("instance", InstanceResponse.of(event.instance()));
         return json;
     }
 

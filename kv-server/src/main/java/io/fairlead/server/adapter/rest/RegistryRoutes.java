@@ -201,7 +201,7 @@ public final class RegistryRoutes {
                     .add(
                             "instances",
                             () -> instances,
-                            one -> !onlyAvailable || one.instance().isAvailable() ? RegistryJson.of(one) : null);
+                            one -> !onlyAvailable || one.instance().isAvailable() ? InstanceResponse.of(one) : null);
             WebResponse rendered =
                     service == null || instances.size() > MAX_SMALL_ENTRIES || PointInTimeParser.isPast(request)
                             ? null
@@ -236,7 +236,7 @@ public final class RegistryRoutes {
                                 + "' is available");
             }
             return JsonStream.text(head(snapshot))
-                    .add("instances", () -> chosen, RegistryJson::of)
+                    .add("instances", () -> chosen, InstanceResponse::of)
                     .toResponse();
         });
     }
@@ -250,7 +250,7 @@ public final class RegistryRoutes {
         if (instance == null) {
             throw new WebException(404, "service '" + key.service() + "' has no instance '" + key.id() + "'");
         }
-        return RegistryJson.response(200, RegistryJson.of(instance));
+        return RegistryJson.response(200, InstanceResponse.of(instance));
     }
 
     private CompletionStage<WebResponse> register(WebRequest request) {

@@ -132,7 +132,7 @@ public final class ReleaseRoutes {
                         .put("version", one.version().number()))
                 .toList();
         return JsonStream.text(RegistryJson.object().put("revision", result.revision()))
-                .add("instances", () -> instances, RegistryJson::of)
+                .add("instances", () -> instances, InstanceResponse::of)
                 .add("documents", () -> documents, json -> json)
                 .toResponse();
     }

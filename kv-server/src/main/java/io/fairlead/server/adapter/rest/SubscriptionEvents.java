@@ -53,7 +53,7 @@ final class SubscriptionEvents {
         RegisteredInstance instance = update.instance();
         return RegistryJson.text(RegistryJson.object()
                 .put("id", update.id())
-                .set("instance", instance == null ? null : RegistryJson.of(instance)));
+                .set("instance", instance == null ? null : InstanceResponse.of(instance)));
     }
 
     /** Starts the state of a service. The client can verify that it has the unchanged instances at these revisions. */

@@ -51,6 +51,10 @@ public final class InstanceJson {
         void writeTo(InstanceJsonWriter writer) throws IOException;
     }
 
+    private interface Source {
+        JsonParser open() throws IOException;
+    }
+
     private interface Input<T> {
         T readFrom(InstanceJsonReader reader) throws IOException;
     }
@@ -81,13 +85,12 @@ public final class InstanceJson {
         return bytes(writer -> Json.MAPPER.writeValue(writer.out(), value));
     }
 
-    /** The stored form of an instance, as a tree that the caller may change. */
-    public static ObjectNode toTree(Instance instance) {
+    private static ObjectNode toTree(Instance instance) {
         return tree(writer -> writer.write(instance));
     }
 
     /** The value of the field {@code check}. */
-    public static ObjectNode toTree(HealthCheck shortForm) {
+    static ObjectNode toTree(HealthCheck shortForm) {
         return tree(writer -> writer.write(shortForm));
     }
 
@@ -116,7 +119,12 @@ public final class InstanceJson {
      * @throws IllegalArgumentException if the JSON is not a valid instance; the message gives the location and cause
      */
     public static Instance read(byte[] json) {
-        return parse(json, "the instance", InstanceJsonReader::readInstance);
+        return parse(() -> FACTORY.createParser(json), "the instance", InstanceJsonReader::readInstance);
+    }
+
+    /** Like {@link #read(byte[])}, for JSON that has already been parsed. */
+    public static Instance read(ObjectNode json) {
+        return parse(json::traverse, "the instance", InstanceJsonReader::readInstance);
     }
 
     /** Reads retained overrides; none if the value is something else. */
@@ -126,14 +134,16 @@ public final class InstanceJson {
     }
 
     private static Overrides parseOverrides(KeyValue record) {
-        Overrides overrides =
-                parse(record.getValue().toByteArray(), "the overrides", InstanceJsonReader::readOverrides);
+        Overrides overrides = parse(
+                () -> FACTORY.createParser(record.getValue().toByteArray()),
+                "the overrides",
+                InstanceJsonReader::readOverrides);
         Instance.checkWeight(Objects.requireNonNullElse(overrides.weight(), 1.0));
         return overrides;
     }
 
-    private static <T> T parse(byte[] json, String what, Input<T> input) {
-        try (JsonParser parser = FACTORY.createParser(json)) {
+    private static <T> T parse(Source json, String what, Input<T> input) {
+        try (JsonParser parser = json.open()) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw new IllegalArgumentException(what + " must be a JSON object");
             }
@@ -185,10 +195,10 @@ public final class InstanceJson {
         return extras;
     }
 
-    /** Describes a parse error with its location. Errors about nesting or length limits have no location. */
+    /** Describes a parse error with its location. Errors about limits, and those in a tree, have no location. */
     public static String describeError(JsonProcessingException e) {
         @Nullable JsonLocation at = e.getLocation();
-        return at == null
+        return at == null || at.getLineNr() < 0
                 ? e.getOriginalMessage()
                 : e.getOriginalMessage() + ", line " + at.getLineNr() + ", column " + at.getColumnNr();
     }
