@@ -1,8 +1,7 @@
 package io.fairlead.server.transport;
 
+import io.fairlead.server.common.CidrRange;
 import io.netty.channel.Channel;
-import io.netty.handler.ipfilter.IpFilterRuleType;
-import io.netty.handler.ipfilter.IpSubnetFilterRule;
 import io.netty.util.AttributeKey;
 import io.netty.util.NetUtil;
 import io.vertx.core.http.HttpServerRequest;
@@ -29,7 +28,7 @@ public final class TrustedProxies {
     /** Set only on the connections of trusted proxies. */
     private static final AttributeKey<TrustedProxies> KEY = AttributeKey.valueOf("fairlead.trustedProxies");
 
-    private final List<IpSubnetFilterRule> networks;
+    private final List<CidrRange> networks;
 
     /**
      * Where a request comes from.
@@ -48,14 +47,9 @@ public final class TrustedProxies {
         this.networks = networks.stream().map(TrustedProxies::parseNetwork).toList();
     }
 
-    private static IpSubnetFilterRule parseNetwork(String text) {
-        String[] parts = text.split("/", 2);
-        InetAddress address = NetUtil.createInetAddressFromIpAddressString(parts[0]);
-        if (address == null) {
-            throw new IllegalArgumentException("not an IP address");
-        }
-        int prefix = parts.length == 1 ? 8 * address.getAddress().length : Integer.parseInt(parts[1]);
-        return new IpSubnetFilterRule(address, prefix, IpFilterRuleType.ACCEPT);
+    private static CidrRange parseNetwork(String text) {
+        return CidrRange.parse(text, NetUtil::createInetAddressFromIpAddressString)
+                .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not an IP address or a CIDR range"));
     }
 
     void initConnection(Channel channel) {
@@ -65,7 +59,7 @@ public final class TrustedProxies {
     }
 
     private boolean contains(InetAddress address) {
-        return networks.stream().anyMatch(network -> network.matches(new InetSocketAddress(address, 0)));
+        return networks.stream().anyMatch(network -> network.contains(address));
     }
 
     static boolean isTrusted(Channel channel) {

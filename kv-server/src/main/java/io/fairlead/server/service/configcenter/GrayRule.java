@@ -1,9 +1,12 @@
 package io.fairlead.server.service.configcenter;
 
+import io.fairlead.server.common.CidrRange;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.AbstractList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
@@ -31,20 +34,28 @@ public record GrayRule(List<String> labels, List<String> addresses, int percent)
 
     /** The addresses with their parsed form, because a change is matched against every client that waits for it. */
     private static final class ParsedAddresses extends AbstractList<String> {
+        private static final String BYTE = "(25[0-5]|2[0-4]\\d|1?\\d?\\d)";
+        /** An IPv6 address has at most 45 characters. That is checked first, because the rest takes quadratic time. */
+        private static final Pattern ADDRESS =
+                Pattern.compile("(" + BYTE + "\\.){3}" + BYTE + "|(?=.{1,45}$)(?!\\.)[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
+
         private final List<String> texts;
         private final List<CidrRange> ranges;
 
         ParsedAddresses(List<String> texts) {
             this.texts = List.copyOf(texts);
-            this.ranges = texts.stream().map(CidrRange::parse).toList();
+            this.ranges = texts.stream().map(ParsedAddresses::parse).toList();
+        }
+
+        private static CidrRange parse(String text) {
+            return CidrRange.parse(text, address -> CidrRange.parseAddress(address, ADDRESS))
+                    .orElseThrow(() -> ConfigException.invalid(
+                            "'" + text + "' is not an IP address (10.1.2.3) or a CIDR range (10.1.0.0/16)"));
         }
 
         boolean covers(String address) {
-            if (ranges.isEmpty()) {
-                return false;
-            }
-            byte[] bytes = CidrRange.parseAddress(address);
-            return ranges.stream().anyMatch(range -> range.contains(bytes));
+            InetAddress parsed = ranges.isEmpty() ? null : CidrRange.parseAddress(address, ADDRESS);
+            return parsed != null && ranges.stream().anyMatch(range -> range.contains(parsed));
         }
 
         @Override

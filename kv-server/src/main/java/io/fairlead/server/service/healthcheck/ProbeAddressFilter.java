@@ -1,13 +1,13 @@
 package io.fairlead.server.service.healthcheck;
 
-import io.netty.handler.ipfilter.IpFilterRuleType;
-import io.netty.handler.ipfilter.IpSubnetFilterRule;
+import io.fairlead.server.common.CidrRange;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Restricts the addresses that health checks may probe, to prevent server-side request forgery. A client that may
@@ -18,9 +18,11 @@ public final class ProbeAddressFilter {
     /** The metadata services of clouds that are not at a link-local address. */
     private static final Set<String> METADATA = Set.of("100.100.100.200", "fd00:ec2::254");
 
-    private final List<IpSubnetFilterRule> allowed;
+    private static final Pattern ADDRESS = Pattern.compile("[0-9a-fA-F:.]+");
 
-    private ProbeAddressFilter(List<IpSubnetFilterRule> allowed) {
+    private final List<CidrRange> allowed;
+
+    private ProbeAddressFilter(List<CidrRange> allowed) {
         this.allowed = allowed;
     }
 
@@ -35,24 +37,15 @@ public final class ProbeAddressFilter {
                 networks.stream().map(ProbeAddressFilter::parseNetwork).toList());
     }
 
-    private static IpSubnetFilterRule parseNetwork(String text) {
-        int slash = text.indexOf('/');
-        String address = slash < 0 ? text : text.substring(0, slash);
-        int maxPrefix = address.contains(":") ? 128 : 32;
-        try {
-            int prefix = slash < 0 ? maxPrefix : Integer.parseInt(text.substring(slash + 1));
-            if (address.matches("[0-9a-fA-F:.]+") && prefix <= maxPrefix) { // no host names, which need a DNS lookup
-                return new IpSubnetFilterRule(address, prefix, IpFilterRuleType.ACCEPT);
-            }
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("'" + text + "' is not a CIDR range such as 127.0.0.0/8", e);
-        }
-        throw new IllegalArgumentException("'" + text + "' is not a CIDR range such as 127.0.0.0/8");
+    private static CidrRange parseNetwork(String text) {
+        return CidrRange.parse(text, address -> CidrRange.parseAddress(address, ADDRESS))
+                .orElseThrow(
+                        () -> new IllegalArgumentException("'" + text + "' is not a CIDR range such as 127.0.0.0/8"));
     }
 
     /** Whether the operator has named the address's network. */
     boolean isListed(InetAddress address) {
-        return allowed.stream().anyMatch(rule -> rule.matches(new InetSocketAddress(address, 0)));
+        return allowed.stream().anyMatch(network -> network.contains(address));
     }
 
     /**
