@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.fairlead.server.FreePort;
 import io.fairlead.server.ServerConfig.HostPortUrl;
+import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.MemoryBudget.Use;
 import io.fairlead.server.rpc.Rpcs;
