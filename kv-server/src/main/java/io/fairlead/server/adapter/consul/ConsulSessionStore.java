@@ -19,11 +19,11 @@ import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
-import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.limits.MalformedRecords;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.PagedScan;
 import io.fairlead.server.replica.RangeCursor;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
@@ -40,7 +40,6 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Creates, renews and destroys sessions. A session with a TTL expires with its lease, to which its locks are attached.
@@ -265,35 +264,29 @@ final class ConsulSessionStore {
      * @param selector returns those of a page's sessions that must end
      */
     CompletionStage<Boolean> destroyAll(
-            RangeRequest.Builder rest,
+            RangeRequest.Builder range,
             Freshness freshness,
             Function<List<ConsulSession>, CompletionStage<List<ConsulSession>>> selector) {
-        record Page(List<ConsulSession> sessions, @Nullable KeyValue next) {}
-        return ServerReads.read(
-                        replica,
-                        freshness,
-                        Length.LONG,
-                        store -> ConsulKvSnapshot.atNewest(store, layout, empty -> {
-                            RangeCursor cursor = new RangeCursor(store, rest.setKeysOnly(true), empty.revision());
-                            List<ConsulSession> found = JsonStream.untilNull(cursor::next)
-                                    .limit(SESSIONS_PER_READ)
-                                    .map(record -> record.getKey().toStringUtf8())
-                                    .map(key -> key.substring(key.lastIndexOf('/') + 1))
-                                    .distinct()
-                                    .flatMap(id -> Stream.ofNullable(
-                                            empty.readSession(store, id).session(id)))
-                                    .toList();
-                            return new Page(found, cursor.peek());
-                        }))
-                .thenCompose(page -> {
-                    KeyValue next = page.next;
-                    CompletionStage<Boolean> done = page.sessions.isEmpty()
-                            ? completedFuture(true)
-                            : selector.apply(page.sessions).thenCompose(this::destroyEach);
-                    return next == null
-                            ? done
-                            : done.thenCompose(any -> destroyAll(rest.setKey(next.getKey()), freshness, selector));
-                });
+        return PagedScan.ofServer(replica, range.setKeysOnly(true).setLimit(SESSIONS_PER_READ), freshness, Optional::of)
+                .forEachPage(page -> sessionsOf(page.items())
+                        .thenCompose(found -> found.isEmpty() ? completedFuture(found) : selector.apply(found))
+                        .thenCompose(this::destroyEach))
+                .thenApply(revision -> true);
+    }
+
+    private CompletionStage<List<ConsulSession>> sessionsOf(List<KeyValue> records) {
+        return ServerReads.localLong(
+                replica,
+                store -> ConsulKvSnapshot.atNewest(
+                        store,
+                        layout,
+                        empty -> records.stream()
+                                .map(record -> record.getKey().toStringUtf8())
+                                .map(key -> key.substring(key.lastIndexOf('/') + 1))
+                                .distinct()
+                                .flatMap(id -> Stream.ofNullable(
+                                        empty.readSession(store, id).session(id)))
+                                .toList()));
     }
 
     private CompletionStage<Boolean> destroyEach(List<ConsulSession> ending) {

@@ -8,7 +8,6 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
-import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.AtomicWriteRequest;
@@ -26,7 +25,7 @@ import io.fairlead.server.limits.RequestJson;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.ChangeListener;
-import io.fairlead.server.replica.RangeCursor;
+import io.fairlead.server.replica.PagedScan;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
@@ -39,11 +38,12 @@ import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the metadata that Nacos users set on services. It is optional: a service exists as soon as it has an
@@ -52,7 +52,6 @@ import org.jspecify.annotations.Nullable;
 final class ServiceMetadataStore {
     private static final String SERVICES = "@sys/nacos/services/";
 
-    private static final int BYTES_PER_SCAN = 256 << 10;
     private static final int MAX_FIELDS = 32;
 
     private final Replica replica;
@@ -163,79 +162,56 @@ final class ServiceMetadataStore {
      * @param isWhole whether to include their metadata
      */
     CompletionStage<List<NacosService>> list(Caller caller, List<String> scope, boolean isWhole) {
-        Listing listing = new Listing(prefix(scope), replica.rights(caller), isWhole);
-        return listing.readRest()
-                .whenComplete((found, failure) -> listing.account.close())
-                .thenApply(found -> {
-                    if (listing.bytes > MemoryBudget.SMALL_BYTES) {
-                        caller.reserveForWait(listing.bytes);
+        Rights rights = replica.rights(caller);
+        MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.RESPONSES);
+        List<NacosService> found = new ArrayList<>();
+        AtomicLong bytes = new AtomicLong();
+        return PagedScan.ofServer(
+                        replica, StoreOps.prefix(prefix(scope)).setRevision(revision()), Freshness.LOCAL, entry -> {
+                            NacosService service = MalformedRecords.parseOrSkip(
+                                    "Nacos service", entry, one -> parseListed(one, isWhole));
+                            if (service == null
+                                    || !rights.mayReadAny(service.name().range())) {
+                                return Optional.<NacosService>empty();
+                            }
+                            bytes.addAndGet(384L
+                                    + 2L * entry.getKey().size()
+                                    + (isWhole ? 8L * entry.getValue().size() : 0));
+                            return Optional.of(service);
+                        })
+                .forEachPage(page -> {
+                    found.addAll(page.items());
+                    if (!page.isLast()) {
+                        replica.memory().checkResponseSize(bytes.get());
+                        account.reserve(bytes.get() - account.bytes());
+                    }
+                    return completedFuture(true);
+                })
+                .whenComplete((revision, failure) -> account.close())
+                .thenApply(revision -> {
+                    if (bytes.get() > MemoryBudget.SMALL_BYTES) {
+                        caller.reserveForWait(bytes.get());
                     }
                     return found;
                 });
     }
 
-    private final class Listing {
-        private final String prefix;
-        private final Rights rights;
-        private final boolean isWhole;
-        private final MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.RESPONSES);
-        private final List<NacosService> found = new ArrayList<>();
-        private @Nullable RangeCursor cursor;
-        private long bytes;
-
-        Listing(String prefix, Rights rights, boolean isWhole) {
-            this.prefix = prefix;
-            this.rights = rights;
-            this.isWhole = isWhole;
+    private static NacosService parseListed(KeyValue entry, boolean isWhole) {
+        ObjectNode json = isWhole ? parseWhole(entry) : parseService(entry);
+        String[] key =
+                entry.getKey().toStringUtf8().substring(SERVICES.length()).split("/", 3);
+        NacosServiceName name = new NacosServiceName(
+                URLDecoder.decode(key[0], UTF_8),
+                URLDecoder.decode(key[1], UTF_8),
+                json.path("name").asText());
+        if (!keyOf(name.key()).equals(entry.getKey().toStringUtf8())) {
+            throw new IllegalArgumentException("the namespace or the group in the key is not URL-encoded");
         }
-
-        CompletionStage<List<NacosService>> readRest() {
-            return ServerReads.localLong(replica, this::readSome)
-                    .thenCompose(hasMore -> hasMore ? readRest() : completedFuture(found));
-        }
-
-        private boolean readSome(KvStore store) {
-            RangeCursor entries =
-                    cursor == null ? new RangeCursor(store, StoreOps.prefix(prefix), store.currentRevision()) : cursor;
-            cursor = entries;
-            for (long read = 0; read < BYTES_PER_SCAN; ) {
-                KeyValue entry = entries.next();
-                if (entry == null) {
-                    return false;
-                }
-                read += entry.getSerializedSize();
-                NacosService service = MalformedRecords.parseOrSkip("Nacos service", entry, this::parse);
-                if (service != null && rights.mayReadAny(service.name().range())) {
-                    found.add(service);
-                    bytes += 384L
-                            + 2L * entry.getKey().size()
-                            + (isWhole ? 8L * entry.getValue().size() : 0);
-                }
-            }
-            replica.memory().checkResponseSize(bytes);
-            account.reserve(bytes - account.bytes());
-            return true;
-        }
-
-        private NacosService parse(KeyValue entry) {
-            ObjectNode json = isWhole ? parseWhole(entry) : parseService(entry);
-            String[] key =
-                    entry.getKey().toStringUtf8().substring(SERVICES.length()).split("/", 3);
-            NacosServiceName name = new NacosServiceName(
-                    URLDecoder.decode(key[0], UTF_8),
-                    URLDecoder.decode(key[1], UTF_8),
-                    json.path("name").asText());
-            if (!keyOf(name.key()).equals(entry.getKey().toStringUtf8())) {
-                throw new IllegalArgumentException("the namespace or the group in the key is not URL-encoded");
-            }
-            ObjectNode kept = isWhole
-                    ? json
-                    : NacosHttpApi.object()
-                            .put(
-                                    "protectThreshold",
-                                    json.path("protectThreshold").asDouble(0));
-            return new NacosService(name, kept, List.of());
-        }
+        ObjectNode kept = isWhole
+                ? json
+                : NacosHttpApi.object()
+                        .put("protectThreshold", json.path("protectThreshold").asDouble(0));
+        return new NacosService(name, kept, List.of());
     }
 
     /** A record must describe the service of its key, or it could add to or replace another one in a list. */

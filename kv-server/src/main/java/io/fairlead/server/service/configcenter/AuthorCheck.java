@@ -6,6 +6,7 @@ import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.server.replica.DirectWriteCheck;
+import io.fairlead.server.replica.PagedScan;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.ServerReads;
 import java.util.List;

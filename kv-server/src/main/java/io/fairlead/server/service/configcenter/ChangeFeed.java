@@ -13,6 +13,7 @@ import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.PagedScan;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;

@@ -12,6 +12,7 @@ import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.LongPoll;
 import io.fairlead.server.replica.OptimisticUpdate;
+import io.fairlead.server.replica.PagedScan;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;

@@ -11,6 +11,7 @@ import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.server.limits.BudgetedCache;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.PagedScan;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;

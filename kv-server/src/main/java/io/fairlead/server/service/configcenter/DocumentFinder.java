@@ -1,6 +1,7 @@
 package io.fairlead.server.service.configcenter;
 
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.PagedScan;
 import io.fairlead.server.replica.Replica;
 import java.util.Iterator;
 import java.util.Optional;

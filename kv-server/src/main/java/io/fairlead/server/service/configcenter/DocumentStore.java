@@ -19,6 +19,7 @@ import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.PagedScan;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;

@@ -11,6 +11,7 @@ import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.PagedScan;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.ServerReads;
 import java.util.ArrayList;

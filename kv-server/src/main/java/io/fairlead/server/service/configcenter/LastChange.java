@@ -2,6 +2,7 @@ package io.fairlead.server.service.configcenter;
 
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.proto.RangeRequest;
+import io.fairlead.server.replica.PagedScan;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.ServerReads;
 import java.util.Comparator;

@@ -3,6 +3,7 @@ package io.fairlead.server.service.configcenter;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.PagedScan;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;

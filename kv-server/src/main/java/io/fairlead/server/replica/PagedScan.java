@@ -1,4 +1,6 @@
-package io.fairlead.server.service.configcenter;
+package io.fairlead.server.replica;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
@@ -9,27 +11,23 @@ import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RangeResponse;
 import io.fairlead.kv.proto.ResponseHeader;
 import io.fairlead.server.limits.MemoryBudget;
-import io.fairlead.server.replica.Caller;
-import io.fairlead.server.replica.RefusedException;
-import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
-import io.fairlead.server.replica.WritePlan;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a range of keys at one revision, a page at a time. Each page is a read of its own, so a long scan neither holds
- * the range in memory nor keeps other clients from the store's readers. Only the parts of the range that the caller may
- * read are scanned.
+ * Reads a range of keys, a page at a time. Each page is a read of its own, so a long scan neither holds the range in
+ * memory nor keeps other clients from the store's readers. Only the parts of the range that the caller may read are
+ * scanned.
  *
  * <p><b>Threads:</b> any; one page at a time.
  */
@@ -45,26 +43,30 @@ public final class PagedScan<T> {
     private final KeyRange range;
     private final Need need;
     private final Deque<KeyRange> remaining = new ArrayDeque<>();
+    private Freshness freshness = Freshness.LINEARIZABLE;
     private long revision;
     private boolean isAuthorized;
+
+    /** For a scan of the server: its options for each page. */
+    private @Nullable RangeRequest options;
 
     /**
      * A part of the range.
      *
      * @param items the entries that were not skipped; may be empty although more follow
-     * @param revision the revision of the scan
+     * @param revision the revision of the scan; 0 if each page is read at the newest
      * @param isLast whether the scan is complete
      */
     public record Page<T>(List<T> items, long revision, boolean isLast) {}
 
     /**
-     * Prepares a scan.
+     * Prepares a scan at one revision, whose first page is linearizable.
      *
      * @param need {@link Need#listing} for a list, or {@link Need#reading} for the keys of one object
      * @param revision 0 for the current one
      * @param decoder returns nothing to skip an entry
      */
-    PagedScan(
+    public PagedScan(
             Replica replica,
             Caller caller,
             KeyRange range,
@@ -79,23 +81,47 @@ public final class PagedScan<T> {
         this.decoder = decoder;
     }
 
-    /** Reads the next page. The first is linearizable, and applies the caller's permissions to the whole scan. */
+    /**
+     * Prepares a scan for the server itself.
+     *
+     * @param range a bounded range, which may ask for keys only, and whose limit applies to each page. Without a
+     *     revision, each page is read at the newest, so a compaction does not end a slow scan
+     * @param freshness that of the first page
+     */
+    public static <T> PagedScan<T> ofServer(
+            Replica replica, RangeRequest.Builder range, Freshness freshness, Function<KeyValue, Optional<T>> decoder) {
+        KeyRange keys = KeyRange.between(
+                range.getKey().toByteArray(), range.getRangeEnd().toByteArray());
+        PagedScan<T> scan =
+                new PagedScan<>(replica, Caller.SERVER, keys, any -> Need.NOTHING, range.getRevision(), decoder);
+        scan.freshness = freshness;
+        scan.options = range.build();
+        return scan;
+    }
+
+    /** Reads the next page. The first applies the caller's permissions to the whole scan. */
     public CompletionStage<Page<T>> next() {
         return isAuthorized
                 ? replica.read(WritePlan.counted(caller), Need.NOTHING, Freshness.LOCAL, Length.LONG, this::read)
-                : replica.read(caller, need, Freshness.LINEARIZABLE, Length.LONG, this::read);
+                : replica.read(caller, need, freshness, Length.LONG, this::read);
+    }
+
+    /** Handles all remaining pages, each when the one before is done, and returns the revision. */
+    public CompletionStage<Long> forEachPage(Function<Page<T>, CompletionStage<?>> handler) {
+        return next().thenCompose(page -> handler.apply(page)
+                .thenCompose(done -> page.isLast ? completedFuture(page.revision) : forEachPage(handler)));
     }
 
     /** Passes all remaining items to a visitor, and returns the revision. */
-    CompletionStage<Long> forEach(Consumer<T> visitor) {
-        return next().thenCompose(page -> {
+    public CompletionStage<Long> forEach(Consumer<T> visitor) {
+        return forEachPage(page -> {
             page.items.forEach(visitor);
-            return page.isLast ? CompletableFuture.completedFuture(page.revision) : forEach(visitor);
+            return completedFuture(true);
         });
     }
 
     /** Reads all remaining items as one page, within the limit for a response that is built in memory. */
-    CompletionStage<Page<T>> collect(ToLongFunction<T> heapBytes) {
+    public CompletionStage<Page<T>> collect(ToLongFunction<T> heapBytes) {
         List<T> items = new ArrayList<>();
         MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.RESPONSES);
         return forEach(item -> {
@@ -112,13 +138,15 @@ public final class PagedScan<T> {
         if (!isAuthorized) {
             isAuthorized = true;
             remaining.addAll(replica.rights(caller).readable(range));
-            revision = revision > 0 ? revision : Math.max(1, store.currentRevision());
+            revision = revision > 0 || options != null ? revision : Math.max(1, store.currentRevision());
         }
         List<T> items = new ArrayList<>();
         long bytes = 0;
         for (int i = 0; i < RANGES_PER_PAGE && bytes < PAGE_BYTES && !remaining.isEmpty(); i++) {
             KeyRange part = remaining.remove();
-            List<KeyValue> entries = entries(store, request(part).setRevision(revision));
+            RangeRequest.Builder request =
+                    options == null ? request(part) : options.toBuilder().setKey(ByteString.copyFrom(part.from()));
+            List<KeyValue> entries = entries(store, request.setRevision(revision));
             for (KeyValue entry : entries) {
                 bytes += entry.getSerializedSize();
                 decoder.apply(entry).ifPresent(items::add);
@@ -136,7 +164,7 @@ public final class PagedScan<T> {
     }
 
     /** Returns the first entry of a range, without its value. Call only on a thread that allows long reads. */
-    static Optional<KeyValue> firstKey(KvStore store, KeyRange range, long revision) {
+    public static Optional<KeyValue> firstKey(KvStore store, KeyRange range, long revision) {
         return range.isEmpty()
                 ? Optional.empty()
                 : entries(
@@ -157,7 +185,7 @@ public final class PagedScan<T> {
     }
 
     /** Reads the first entries of a range. Call only on a thread that allows long reads. */
-    static List<KeyValue> entries(KvStore store, RangeRequest.Builder range) {
+    public static List<KeyValue> entries(KvStore store, RangeRequest.Builder range) {
         return RefusedException.throwIfError(store.page(range.build(), PAGE_BYTES))
                 .toMessage(ResponseHeader.getDefaultInstance(), RangeResponse.parser())
                 .getKvsList();
