@@ -101,6 +101,14 @@ groups:
         annotations:
           summary: "{{ if $labels.service_name }}The service {{ $labels.service_name }} in {{ $labels.service_namespace }}{{ else }}A service{{ end }} has no available instance"
           description: Its callers find no instance. Run 'kvctl service list --all-namespaces --unhealthy', or open the console.
+      - alert: FairleadLeaderJobFailing
+        # The last success alone proves nothing: it is old on followers, after an election, and for a long interval.
+        expr: fairlead_leader_job_stalled_seconds{job="fairlead"} > 60
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The job {{ $labels.name }} on {{ $labels.instance }} has not succeeded for {{ $value | humanizeDuration }}"
+          description: Its work is not being done. Run 'kvctl explain' for the cause, or search the member's log for 'leader job keeps failing'.
       - alert: FairleadRefusesClients
         expr: sum by (job, instance, reason) (rate(fairlead_refused_requests_total{job="fairlead",reason=~"no_room|overloaded|no_leader"}[5m])) > 1
         for: 5m

@@ -200,3 +200,21 @@ tests:
             exp_annotations:
               summary: The cluster was created empty, but there are backups of another cluster
               description: If that cluster lost its data, restore its newest backup with --initial-backup-file. Otherwise move its backups out of --backup-dir.
+  - name: FairleadLeaderJobFailing fires only for a job that stays stalled
+    interval: 1m
+    input_series:
+      - {series: 'fairlead_leader_job_stalled_seconds{job="fairlead",instance="n1",name="api-token-leases"}', values: '0x10 60+60x10 0x10'}
+      - {series: 'fairlead_leader_job_stalled_seconds{job="fairlead",instance="n1",name="node-health"}', values: '0x4 10 70 0x25'}
+      - {series: 'fairlead_leader_job_stalled_seconds{job="fairlead",instance="n2",name="api-token-leases"}', values: '0x32'}
+      - {series: 'fairlead_leader_job_last_success_timestamp_seconds{job="fairlead",instance="n2",name="api-token-leases"}', values: '0x32'}
+    alert_rule_test:
+      - {eval_time: 6m, alertname: FairleadLeaderJobFailing}
+      - {eval_time: 7m, alertname: FairleadLeaderJobFailing}
+      - eval_time: 20m
+        alertname: FairleadLeaderJobFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, job: fairlead, instance: n1, name: api-token-leases}
+            exp_annotations:
+              summary: The job api-token-leases on n1 has not succeeded for 10m 0s
+              description: Its work is not being done. Run 'kvctl explain' for the cause, or search the member's log for 'leader job keeps failing'.
+      - {eval_time: 23m, alertname: FairleadLeaderJobFailing}

@@ -57,6 +57,7 @@ final class AdapterWiring {
         Clock clock = Clock.systemUTC();
         MemberStats stats = new MemberStats(
                 replica,
+                storeServices.jobs(),
                 consensus.store()::dbSizeBytes,
                 storeServices.backups()::otherHistoryFiles,
                 config.dataDirectory(),
@@ -91,6 +92,7 @@ final class AdapterWiring {
                     configCenter,
                     keyFile,
                     registryServices.worker(),
+                    storeServices.jobs(),
                     clock,
                     peers,
                     peerHandler,

@@ -16,6 +16,7 @@ import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.auth.PasswordHasher;
 import io.fairlead.server.observability.metrics.CallMetrics;
 import io.fairlead.server.observability.metrics.ExpiryMetrics;
+import io.fairlead.server.observability.metrics.JobMetrics;
 import io.fairlead.server.observability.metrics.LimitMetrics;
 import io.fairlead.server.observability.metrics.OpenTelemetryTracer;
 import io.fairlead.server.observability.metrics.RegistryMetrics;
@@ -104,6 +105,7 @@ public record ClientEndpoints(
         ExpiryMetrics.register(registry, tls.clients(), tls.peers());
         ExpiryMetrics.register(registry, consensus.store(), Clock.systemUTC());
         StaleReadMetrics.register(registry, replica.staleReads());
+        JobMetrics.register(registry, storeServices.jobs());
         CallMetrics.register(registry, rpcs);
         LimitMetrics.register(registry, AllLimits.GROUPS, replica.memory());
         LimitMetrics.register(registry, replica.indexes());

@@ -20,6 +20,7 @@ import io.fairlead.server.members.MembershipCoordinator;
 import io.fairlead.server.members.MembershipPolicy;
 import io.fairlead.server.members.VoterHealth;
 import io.fairlead.server.replica.Audit;
+import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.SlowCalls;
 import io.fairlead.server.replica.TokenMonitor;
@@ -43,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 public record StoreServices(
         StoreMaintenance maintenance,
         Replica replica,
+        LeaderJobs jobs,
         Tokens tokens,
         SelfPreservation selfPreservation,
         BackupScheduler backups,
@@ -96,6 +98,8 @@ public record StoreServices(
         replica.staleReads()
                 .setApiTokenMaxAge(AdapterContext.optionsOf(config).duration(RestModule.TOKEN_MAX_STALENESS));
         startup.addBackgroundTask(new DataAgeTracker(consensus, replica)::close);
+        LeaderJobs jobs = new LeaderJobs(replica, consensus.workers().start("leader-jobs"), Clock.systemUTC());
+        startup.addBackgroundTask(jobs::close);
         startup.addBackgroundTask(
                 new TokenMonitor(replica, consensus.workers().start("api-tokens"), Clock.systemUTC())::close);
         BackupScheduler backups = new BackupScheduler(
@@ -109,6 +113,7 @@ public record StoreServices(
         return new StoreServices(
                 maintenance,
                 replica,
+                jobs,
                 tokens,
                 selfPreservation,
                 backups,

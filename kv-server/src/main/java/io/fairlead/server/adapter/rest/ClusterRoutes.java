@@ -150,6 +150,7 @@ public final class ClusterRoutes {
                             .orElse(0);
                     // The peer port has no authentication, so its address is not shown to anonymous callers.
                     boolean isAnonymous = replica.rights(request.caller()).isAnonymous();
+                    boolean isRoot = replica.rights(request.caller()).isRoot();
                     return perMember(responses, (member, one) -> {
                                 one.put("isSelf", member.getID() == replica.memberId());
                                 one.put("isLearner", member.getIsLearner());
@@ -157,6 +158,9 @@ public final class ClusterRoutes {
                                 one.set(
                                         "peerURLs",
                                         Json.MAPPER.valueToTree(isAnonymous ? List.of() : member.getPeerURLsList()));
+                                if (!isRoot) { // A cause can name the keys of any team.
+                                    one.path("failingJobs").forEach(job -> ((ObjectNode) job).remove("cause"));
+                                }
                                 if (one.path("answers").asBoolean()) {
                                     one.put(
                                             "behind",

@@ -8,6 +8,7 @@ import io.fairlead.server.members.PeerFanOut;
 import io.fairlead.server.members.PeerHttpHandler;
 import io.fairlead.server.observability.diagnostics.MemberStats;
 import io.fairlead.server.replica.Authenticator;
+import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Rpcs;
 import io.fairlead.server.service.configcenter.ConfigCenter;
@@ -26,6 +27,7 @@ import java.time.Clock;
  * @param configCenter the configuration documents
  * @param keyFile the keys for encrypted values in documents
  * @param worker the thread for timers and notifications that the registry and the adapters share; it must not block
+ * @param jobs runs periodic work on the leader
  * @param clock the wall clock
  * @param peers sends requests to all members
  * @param peerHandler responds to such requests
@@ -43,6 +45,7 @@ public record AdapterContext(
         ConfigCenter configCenter,
         KeyFile keyFile,
         Worker worker,
+        LeaderJobs jobs,
         Clock clock,
         PeerFanOut peers,
         PeerHttpHandler peerHandler,

@@ -50,6 +50,7 @@ public final class ClusterDiagnostics {
         checkup.checkLeader(state.path("members"));
         checkup.checkAlarms();
         checkup.checkBackups(state.path("members"));
+        checkup.checkJobs(state.path("members"));
         checkup.checkQuota();
         checkup.checkLag();
         checkup.checkLatency();
@@ -221,6 +222,19 @@ public final class ClusterDiagnostics {
                     "if that cluster lost its data, stop all members, move their data directories away, and start"
                             + " them with --initial-backup-file (their logs name the newest backup); otherwise move"
                             + " those backups out of --backup-dir");
+        }
+    }
+
+    private void checkJobs(JsonNode states) {
+        for (JsonNode member : states) {
+            for (JsonNode job : member.path("failingJobs")) {
+                addFinding(
+                        "The job " + job.path("name").asText() + " has been failing on "
+                                + member.path("name").asText()
+                                + " for " + job.path("seconds").asLong() + " s: "
+                                + job.path("cause").asText("only the root role sees the cause"),
+                        "the job is retried automatically, so remove the cause; if it persists, restart that member");
+            }
         }
     }
 

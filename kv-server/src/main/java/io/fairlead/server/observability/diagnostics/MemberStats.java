@@ -1,6 +1,7 @@
 package io.fairlead.server.observability.diagnostics;
 
 import io.fairlead.raft.spi.Worker;
+import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.Replica;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.util.function.LongSupplier;
  * <p><b>Threads:</b> any.
  */
 public final class MemberStats implements AutoCloseable {
+    private final LeaderJobs jobs;
     private final LongSupplier storeBytes;
     private final IntSupplier otherHistoryBackups;
     private final Path directory;
@@ -34,6 +36,7 @@ public final class MemberStats implements AutoCloseable {
      */
     public MemberStats(
             Replica replica,
+            LeaderJobs jobs,
             LongSupplier storeBytes,
             IntSupplier otherHistoryBackups,
             Path directory,
@@ -41,6 +44,7 @@ public final class MemberStats implements AutoCloseable {
             LatencyTracker latencyTracker,
             Clock clock,
             Worker worker) {
+        this.jobs = jobs;
         this.storeBytes = storeBytes;
         this.otherHistoryBackups = otherHistoryBackups;
         this.directory = directory;
@@ -49,6 +53,10 @@ public final class MemberStats implements AutoCloseable {
         this.history = new StatsHistory(replica, storeBytes, latencyTracker, clock, worker);
         this.worker = worker;
         history.start();
+    }
+
+    LeaderJobs jobs() {
+        return jobs;
     }
 
     StatsHistory history() {

@@ -7,6 +7,7 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.members.PeerHttpHandler;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Standing;
 import io.fairlead.server.service.configcenter.ClientVersionTracker;
@@ -64,6 +65,14 @@ public final class PeerDiagnosticsEndpoints {
         Standing standing = replica.standing();
         ArrayNode alarms = JsonNodeFactory.instance.arrayNode();
         replica.alarms().forEach(alarm -> alarms.add(alarm.name()));
+        ArrayNode failingJobs = JsonNodeFactory.instance.arrayNode();
+        stats.jobs().statuses().stream()
+                .filter(LeaderJobs.Status::isFailing)
+                .forEach(job -> failingJobs
+                        .addObject()
+                        .put("name", job.name())
+                        .put("seconds", job.stalled().toSeconds())
+                        .put("cause", job.cause()));
         return JsonNodeFactory.instance
                 .objectNode()
                 .put("leader", Long.toHexString(standing.leader()))
@@ -77,7 +86,8 @@ public final class PeerDiagnosticsEndpoints {
                 .put("version", stats.version())
                 .put("startedMillis", stats.startedMillis())
                 .put("clockMillis", System.currentTimeMillis())
-                .set("alarms", alarms);
+                .<ObjectNode>set("alarms", alarms)
+                .set("failingJobs", failingJobs);
     }
 
     private CompletionStage<String> slowCalls() {

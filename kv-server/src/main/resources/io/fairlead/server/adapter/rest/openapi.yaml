@@ -5094,6 +5094,25 @@ components:
           items:
             type: string
           description: The active alarms.
+        failingJobs:
+          type: array
+          items:
+            $ref: '#/components/schemas/FailingJob'
+          description: The leader jobs that keep failing or hang on this member.
+    FailingJob:
+      type: object
+      description: A leader job that keeps failing or hangs.
+      properties:
+        name:
+          type: string
+          description: The name of the job.
+        seconds:
+          type: integer
+          format: int64
+          description: For how long it has been failing.
+        cause:
+          type: string
+          description: The latest failure. Absent unless the caller has the root role.
     MemberSamples:
       type: object
       description: Recent statistics of a member.
