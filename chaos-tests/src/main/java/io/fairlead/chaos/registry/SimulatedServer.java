@@ -25,9 +25,11 @@ import io.fairlead.server.eureka.EurekaRules;
 import io.fairlead.server.members.Members;
 import io.fairlead.server.replica.Audit;
 import io.fairlead.server.replica.Authenticator;
+import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.ReplicaEnvironment;
 import io.fairlead.server.replica.SlowCalls;
+import io.fairlead.server.replica.TokenMonitor;
 import io.fairlead.server.rpc.Rpcs;
 import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.healthcheck.ProbeResult;
@@ -64,6 +66,7 @@ final class SimulatedServer {
     private final WebRoutes routes = new WebRoutes();
     private final Worker eventLoop;
     private final Replica replica;
+    private final LeaderJobs jobs;
     private boolean isLeaving;
 
     SimulatedServer(RunContext run, SimMember<KvResult> member, ObservedStore store, InstanceTracker instanceTracker) {
@@ -101,6 +104,8 @@ final class SimulatedServer {
                 new SlowCalls(Duration.ZERO, began -> "", clock),
                 new ReplicaEnvironment(
                         member.clock()::nanoTime, random::next, Optional.of(startWorker("readers")::execute)));
+        jobs = new LeaderJobs(replica, startWorker("leader-jobs"), clock);
+        new TokenMonitor(replica, jobs, clock);
         RegistryServices services = new RegistryServices(
                 replica,
                 this::startWorker,
@@ -158,6 +163,10 @@ final class SimulatedServer {
 
     Replica replica() {
         return replica;
+    }
+
+    LeaderJobs jobs() {
+        return jobs;
     }
 
     WebRoutes routes() {

@@ -100,8 +100,7 @@ public record StoreServices(
         startup.addBackgroundTask(new DataAgeTracker(consensus, replica)::close);
         LeaderJobs jobs = new LeaderJobs(replica, consensus.workers().start("leader-jobs"), Clock.systemUTC());
         startup.addBackgroundTask(jobs::close);
-        startup.addBackgroundTask(
-                new TokenMonitor(replica, consensus.workers().start("api-tokens"), Clock.systemUTC())::close);
+        startup.addBackgroundTask(new TokenMonitor(replica, jobs, Clock.systemUTC())::close);
         BackupScheduler backups = new BackupScheduler(
                 config.rules().backups(),
                 config.name(),

@@ -123,10 +123,14 @@ public final class TokenLeases {
         return !result.isError();
     }
 
-    /** Ends the leases, from an ID on, whose holders are all revoked or expired. Returns their number. */
-    CompletionStage<Integer> sweep(long from) {
+    /**
+     * Ends the leases, from an ID on, whose holders are all revoked or expired. Returns their number. The command has no
+     * term, and needs none: any member may end such a lease, and the store keeps one that has gained a holder.
+     */
+    CompletionStage<Integer> sweep(JobRun run, long from) {
         return ServerReads.read(replica, Freshness.LINEARIZABLE, Length.LONG, any -> new Page(from))
                 .thenCompose(page -> {
+                    run.checkpoint();
                     CompletionStage<Integer> ended = completedFuture(0);
                     for (LeaseHoldersRequest request : page.requests) {
                         ended = ended.thenCombine(
@@ -137,7 +141,7 @@ public final class TokenLeases {
                     Long next = page.next;
                     return next == null
                             ? ended
-                            : ended.thenCompose(count -> sweep(next).thenApply(more -> count + more));
+                            : ended.thenCompose(count -> sweep(run, next).thenApply(more -> count + more));
                 });
     }
 

@@ -9,7 +9,6 @@ import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.proto.ApiToken;
 import io.fairlead.kv.proto.TokenUsesRequest;
 import io.fairlead.kv.proto.User;
-import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.auth.ApiTokens;
 import java.time.Clock;
 import java.time.Duration;
@@ -17,7 +16,6 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -29,17 +27,16 @@ import org.slf4j.LoggerFactory;
  * The background work for API tokens. Every member replicates their last uses. The leader warns of their expiry, and
  * ends the leases of those that are revoked or expired.
  *
- * <p><b>Threads:</b> its own worker; any for {@link #close}, which blocks.
+ * <p><b>Threads:</b> the worker of the leader jobs; any for {@link #close}, which blocks.
  */
 public final class TokenMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(TokenMonitor.class);
-    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long SAVE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+    private static final Duration SAVE_INTERVAL = Duration.ofSeconds(5);
     private static final long CLOSE_MILLIS = 500;
     private static final Duration USE_RESOLUTION = Duration.ofMinutes(1);
 
     private final Replica replica;
-    private final Worker worker;
     private final Clock clock;
     private Set<Warning> logged = Set.of();
 
@@ -52,48 +49,23 @@ public final class TokenMonitor {
     /** The days are negative after the expiry. */
     private record Warning(ByteString token, long daysLeft) {}
 
-    /** Starts the work on {@code worker}, which is closed with this object. */
-    public TokenMonitor(Replica replica, Worker worker, Clock clock) {
+    /** Starts the work. */
+    public TokenMonitor(Replica replica, LeaderJobs jobs, Clock clock) {
         this.replica = replica;
-        this.worker = worker;
         this.clock = clock;
-        worker.schedule(CHECK_NANOS, this::check);
-        worker.schedule(SAVE_NANOS, this::saveRegularly);
+        jobs.every(CHECK_INTERVAL, "api-token-leases", this::check);
+        jobs.everyOnAllMembers(SAVE_INTERVAL, "api-token-uses", run -> save(USE_RESOLUTION));
     }
 
-    private void saveRegularly() {
-        var unused = save(USE_RESOLUTION).thenRun(() -> worker.schedule(SAVE_NANOS, this::saveRegularly));
+    private CompletionStage<?> save(Duration minAge) {
+        TokenUsesRequest due = replica.tokenUses().due(replica.accounts(), minAge);
+        return due.getUsesCount() > 0 && replica.supports(Feature.TOKEN_TRACKING)
+                ? replica.submit(Caller.SERVER, KvCommand.Kind.TOKEN_USES, due)
+                        .thenApply(RefusedException::throwIfError)
+                : completedFuture(null);
     }
 
-    private CompletableFuture<Boolean> save(Duration minAge) {
-        return completedFuture(replica.tokenUses())
-                .thenCompose(uses -> {
-                    TokenUsesRequest due = uses.due(replica.accounts(), minAge);
-                    return due.getUsesCount() > 0
-                                    && replica.supports(Feature.TOKEN_TRACKING)
-                                    && replica.standing().hasLeader()
-                            ? replica.submit(Caller.SERVER, KvCommand.Kind.TOKEN_USES, due)
-                                    .thenApply(any -> true)
-                            : completedFuture(false);
-                })
-                .exceptionally(failure -> {
-                    LOG.debug("cannot record the last use of API tokens", failure);
-                    return false;
-                });
-    }
-
-    private void check() {
-        var unused = completedFuture(replica.leaderTerm())
-                .thenCompose(term -> term == 0 ? completedFuture(null) : checkAsLeader(term))
-                .whenComplete((none, failure) -> {
-                    if (failure != null) {
-                        LOG.debug("cannot end the leases of revoked or expired API tokens; will retry", failure);
-                    }
-                    worker.schedule(CHECK_NANOS, this::check);
-                });
-    }
-
-    private CompletionStage<Void> checkAsLeader(long term) {
+    private CompletionStage<?> check(JobRun run) {
         Accounts accounts = replica.accounts();
         List<User> tokens = accounts.users().stream().filter(User::hasApiToken).toList();
         warnOfExpiries(tokens);
@@ -102,14 +74,14 @@ public final class TokenMonitor {
                 .map(record -> record.getApiToken().getHash())
                 .collect(Collectors.toSet());
         State state = new State(
-                term,
+                run.term(),
                 accounts.removedApiTokens(),
                 expired,
                 expired.isEmpty() ? 0 : TimeUnit.MILLISECONDS.toMinutes(clock.millis()));
         if (state.equals(swept) || accounts.users().isEmpty() || !replica.supports(Feature.TOKEN_TRACKING)) {
             return completedFuture(null);
         }
-        return replica.tokenLeases().sweep(Long.MIN_VALUE).thenAccept(ended -> {
+        return replica.tokenLeases().sweep(run, Long.MIN_VALUE).thenAccept(ended -> {
             swept = state;
             if (ended > 0) {
                 LOG.warn(
@@ -145,10 +117,15 @@ public final class TokenMonitor {
         logged = current;
     }
 
-    /** Stops the work, and saves the remaining uses if a quorum responds quickly. */
+    /** Saves the remaining uses if a quorum responds quickly. */
     public void close() {
-        worker.close();
-        save(Duration.ZERO)
+        completedFuture(replica.standing().hasLeader())
+                .thenCompose(
+                        hasLeader -> hasLeader ? save(Duration.ZERO).thenApply(any -> true) : completedFuture(false))
+                .exceptionally(failure -> {
+                    LOG.debug("cannot record the last use of API tokens", failure);
+                    return false;
+                })
                 .completeOnTimeout(false, CLOSE_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
     }
