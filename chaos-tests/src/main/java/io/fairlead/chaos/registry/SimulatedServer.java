@@ -121,7 +121,9 @@ final class SimulatedServer {
     private void addRoutes(Registry registry, Worker worker, Tokens tokens, Clock clock) {
         new RegistryRoutes(registry, replica).addTo(routes);
         new EurekaRoutes(replica, registry, clock, EurekaRules.DEFAULTS).addTo(routes);
-        new ConsulRoutes(registry, replica, worker, ConsulRules.DEFAULTS).addTo(routes);
+        ConsulRoutes consul = new ConsulRoutes(registry, replica, worker, ConsulRules.DEFAULTS);
+        consul.addTo(routes);
+        consul.startJobs(jobs);
         new NacosAdapter(replica, registry, new ConfigCenter(replica, false), worker)
                 .addTo(
                         KeyFile.NONE,

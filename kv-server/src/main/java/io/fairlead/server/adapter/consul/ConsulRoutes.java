@@ -4,6 +4,7 @@ import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.adapter.shared.Datacenter;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.consul.ConsulRules;
+import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.registry.Registry;
 
@@ -35,6 +36,11 @@ public final class ConsulRoutes {
         this.invalidator = new SessionInvalidator(replica, registry, sessions, worker);
     }
 
+    /** Starts the background work for sessions and locks. */
+    public void startJobs(LeaderJobs jobs) {
+        new LockDelayTimer(replica, layout).start(jobs);
+    }
+
     /** Starts to end the sessions whose checks fail. */
     void startInvalidatingSessions() {
         invalidator.start();
@@ -46,7 +52,6 @@ public final class ConsulRoutes {
     }
 
     void addTo(ConsulRouter routes) {
-        new LockDelayTimer(replica, layout, worker).start();
         BlockingQueries blockingQueries = new BlockingQueries(replica, worker);
         CallingHosts hosts = new CallingHosts(registry);
         ConsulNamespaces namespaces = new ConsulNamespaces(replica);

@@ -12,15 +12,15 @@ import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
-import io.fairlead.raft.spi.Worker;
-import io.fairlead.server.replica.AtomicWrites;
-import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.JobRun;
+import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.RangeCursor;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.replica.StoreOps;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,25 +29,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * On the leader, ends the lock delays of expired sessions. Their {@link KvLayout#LOCK_DELAY} records have no lease, and
  * are deleted one whole delay after this leader has first seen them without a holder. A lease would have to start
  * before the release, and a new leader can extend the session's lease by more than that one.
  *
- * <p><b>Threads:</b> one sweep at a time, which starts on the worker and reads on the store's readers.
+ * <p><b>Threads:</b> one sweep at a time, which starts as a leader job and reads on the store's readers.
  */
 final class LockDelayTimer {
-    private static final Logger LOG = LoggerFactory.getLogger(LockDelayTimer.class);
-    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final Duration INTERVAL = Duration.ofMillis(250);
     private static final int BATCH_BYTES = 32 << 10;
     private static final Pattern VALUE = Pattern.compile("\\S+ (\\d{1,5})");
 
     private final Replica replica;
     private final KvLayout layout;
-    private final Worker worker;
 
     /** When each running delay ends, by the value of its records. */
     private volatile Map<ByteString, Long> deadlines = Map.of();
@@ -57,10 +53,9 @@ final class LockDelayTimer {
 
     private record State(long term, boolean isSupported, long endedLeases) {}
 
-    LockDelayTimer(Replica replica, KvLayout layout, Worker worker) {
+    LockDelayTimer(Replica replica, KvLayout layout) {
         this.replica = replica;
         this.layout = layout;
-        this.worker = worker;
     }
 
     /** Writes the record that delays a key after the expiry of the session that holds it. */
@@ -68,31 +63,26 @@ final class LockDelayTimer {
         return StoreOps.put(LOCK_DELAY + key, KvLayout.bytes(holder.id() + " " + holder.lockDelayMillis()), 0);
     }
 
-    void start() {
-        worker.schedule(INTERVAL_NANOS, () -> {
-            if (replica.leaderTerm() == 0) {
-                start();
-                return;
-            }
-            var unused = ServerReads.localShort(replica, this::state)
-                    .thenCompose(state -> !state.isSupported
-                                    || (state.equals(swept)
-                                            && deadlines.values().stream().noneMatch(this::hasPassed))
-                            ? completedFuture(state)
-                            : sweep().thenApply(any -> state))
-                    .whenComplete((state, failure) -> {
-                        swept = state;
-                        if (failure != null) {
-                            LOG.debug("cannot end Consul lock delays; will retry", failure);
-                        }
-                        start();
-                    });
-        });
+    void start(LeaderJobs jobs) {
+        jobs.every(
+                INTERVAL,
+                "consul-lock-delays",
+                run -> ServerReads.localShort(replica, store -> state(run, store))
+                        .thenCompose(state -> sweepIfDue(run, state)));
     }
 
-    private State state(KvStore store) {
+    private CompletionStage<Void> sweepIfDue(JobRun run, State state) {
+        if (!state.isSupported
+                || (state.equals(swept) && deadlines.values().stream().noneMatch(this::hasPassed))) {
+            return completedFuture(null);
+        }
+        swept = null;
+        return sweep(run).thenRun(() -> swept = state);
+    }
+
+    private State state(JobRun run, KvStore store) {
         return new State(
-                replica.leaderTerm(),
+                run.term(),
                 replica.supports(Feature.CONSUL_TIMED_LOCK_DELAYS),
                 store.counters().get(StoreCounters.Kind.LEASES_ENDED));
     }
@@ -102,7 +92,8 @@ final class LockDelayTimer {
     }
 
     /** The read is linearizable because a lease is counted as ended before its deletions can be read. */
-    private CompletionStage<Boolean> sweep() {
+    private CompletionStage<Boolean> sweep(JobRun run) {
+        run.checkpoint();
         return ServerReads.read(
                         replica,
                         Freshness.LINEARIZABLE,
@@ -110,14 +101,8 @@ final class LockDelayTimer {
                         store -> ConsulKvSnapshot.atNewest(store, layout, empty -> scan(store, empty)))
                 .thenCompose(txn -> txn.getSuccessCount() == 0
                         ? completedFuture(true)
-                        : AtomicWrites.execute(
-                                        replica,
-                                        Caller.SERVER,
-                                        AtomicWriteRequest.newBuilder()
-                                                .setTxn(txn)
-                                                .setIgnoresQuota(true)
-                                                .build())
-                                .thenCompose(any -> sweep()));
+                        : run.write(AtomicWriteRequest.newBuilder().setTxn(txn).setIgnoresQuota(true))
+                                .thenCompose(any -> sweep(run)));
     }
 
     /** Updates the deadlines, and returns the next batch of writes. */
