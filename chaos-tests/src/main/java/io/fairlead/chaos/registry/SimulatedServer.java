@@ -123,7 +123,7 @@ final class SimulatedServer {
         new EurekaRoutes(replica, registry, clock, EurekaRules.DEFAULTS).addTo(routes);
         ConsulRoutes consul = new ConsulRoutes(registry, replica, worker, ConsulRules.DEFAULTS);
         consul.addTo(routes);
-        consul.startJobs(jobs);
+        consul.startJobs(jobs, clock);
         new NacosAdapter(replica, registry, new ConfigCenter(replica, false), worker)
                 .addTo(
                         KeyFile.NONE,

@@ -63,11 +63,9 @@ public final class ConsulModule implements AdapterModule {
                 context.config().adapterOptions().containsKey(Datacenter.OPTION.label()));
         ConsulRoutes consul = new ConsulRoutes(context.registry(), context.replica(), context.worker(), rules);
         consul.addTo(routes);
-        consul.startJobs(context.jobs());
+        consul.startJobs(context.jobs(), context.clock());
         consul.startInvalidatingSessions();
         new AutopilotRoutes(context.replica(), context.peers()).addTo(routes);
-        new SessionReaper(context.replica(), new KvLayout(rules.keyPrefix()), context.worker(), context.clock())
-                .start();
         context.replica().checkDirectWrites(KvLayout.CONSUL_PREFIX, new ConsulWriteCheck());
         context.host().serveOnly(rules.port(), ConsulRoutes.BASE);
     }

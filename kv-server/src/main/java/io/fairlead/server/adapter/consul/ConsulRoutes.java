@@ -7,6 +7,7 @@ import io.fairlead.server.consul.ConsulRules;
 import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.registry.Registry;
+import java.time.Clock;
 
 /** Registers the routes of the Consul HTTP API under {@code /v1}. */
 public final class ConsulRoutes {
@@ -37,7 +38,8 @@ public final class ConsulRoutes {
     }
 
     /** Starts the background work for sessions and locks. */
-    public void startJobs(LeaderJobs jobs) {
+    public void startJobs(LeaderJobs jobs, Clock clock) {
+        new SessionReaper(replica, layout, clock).start(jobs);
         new LockDelayTimer(replica, layout).start(jobs);
     }
 

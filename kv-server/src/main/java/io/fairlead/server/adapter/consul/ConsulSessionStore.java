@@ -246,13 +246,18 @@ final class ConsulSessionStore {
 
     /** Ends a session and releases its locks. The result is always true, also for an unknown session. */
     CompletionStage<Boolean> destroy(Caller caller, String id) {
+        return destroy(caller, id, 0);
+    }
+
+    /** Only the first write is fenced by the term, because a session that has begun to end must end. */
+    private CompletionStage<Boolean> destroy(Caller caller, String id, long term) {
         return read(
                         caller,
                         id,
                         Length.LONG,
                         (store, snapshot) -> access.mayDestroy(store, snapshot, id, replica.rights(caller))
                                 ? scanLocks(store, snapshot, id)
-                                        .map(scan -> destroy(caller, scan))
+                                        .map(scan -> destroy(caller, scan, term))
                                         .orElseGet(() -> completedFuture(true))
                                 : auditRefusal(caller, id))
                 .thenCompose(done -> done);
@@ -270,7 +275,8 @@ final class ConsulSessionStore {
         return PagedScan.ofServer(replica, range.setKeysOnly(true).setLimit(SESSIONS_PER_READ), freshness, Optional::of)
                 .forEachPage(page -> sessionsOf(page.items())
                         .thenCompose(found -> found.isEmpty() ? completedFuture(found) : selector.apply(found))
-                        .thenCompose(this::destroyEach))
+                        .thenCompose(ending -> destroyEach(
+                                ending.stream().map(ConsulSession::id).toList(), 0)))
                 .thenApply(revision -> true);
     }
 
@@ -289,32 +295,33 @@ final class ConsulSessionStore {
                                 .toList()));
     }
 
-    private CompletionStage<Boolean> destroyEach(List<ConsulSession> ending) {
+    /** Ends sessions as the server. {@code term} is that of the leader that has decided it; 0 if any member may. */
+    CompletionStage<Boolean> destroyEach(List<String> ids, long term) {
         CompletionStage<Boolean> done = completedFuture(true);
-        for (ConsulSession session : ending) {
-            done = done.thenCompose(any -> destroy(Caller.SERVER, session.id()));
+        for (String id : ids) {
+            done = done.thenCompose(any -> destroy(Caller.SERVER, id, term));
         }
         return done;
     }
 
-    private CompletionStage<Boolean> destroy(Caller caller, LockScan scan) {
+    private CompletionStage<Boolean> destroy(Caller caller, LockScan scan, long term) {
         ConsulSession session = scan.session;
         List<String> locks = scan.keys;
         if (session.isEnding()) {
             return releaseAll(caller, session, locks, scan.isComplete);
         }
         if (!scan.isComplete || scan.scanned > MAX_COMPARED_LOCKS || batchSize(locks) < locks.size()) {
-            return destroyInBatches(caller, session);
+            return destroyInBatches(caller, session, term);
         }
-        AtomicWriteRequest.Builder write = releaseRequest(session, locks, true);
+        AtomicWriteRequest.Builder write = releaseRequest(session, locks, true).setTerm(term);
         write.getTxnBuilder().addCompare(unchangedSince(KvLayout.prefixRange(KvLayout.LOCK_HOLDER), scan.revision));
         return execute(caller, session, write)
                 .thenCompose(response ->
-                        response.getSucceeded() ? completedFuture(true) : destroyInBatches(caller, session));
+                        response.getSucceeded() ? completedFuture(true) : destroyInBatches(caller, session, term));
     }
 
-    private CompletionStage<Boolean> destroyInBatches(Caller caller, ConsulSession session) {
-        AtomicWriteRequest.Builder mark = AtomicWriteRequest.newBuilder();
+    private CompletionStage<Boolean> destroyInBatches(Caller caller, ConsulSession session, long term) {
+        AtomicWriteRequest.Builder mark = AtomicWriteRequest.newBuilder().setTerm(term);
         mark.getTxnBuilder()
                 .addCompare(exists(session.storeKey()))
                 .addSuccess(put(session.storeKey(), session.asEnding().toStoredValue(), session.lease()));

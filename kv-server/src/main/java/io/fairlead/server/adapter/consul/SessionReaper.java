@@ -3,51 +3,43 @@ package io.fairlead.server.adapter.consul;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fairlead.kv.KvStore;
+import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.KeyValue;
-import io.fairlead.kv.proto.RangeRequest;
-import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.auth.ApiTokens;
-import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.JobRun;
+import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.Owner;
-import io.fairlead.server.replica.RangeCursor;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
-import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.replica.StoreOps;
 import java.time.Clock;
-import java.util.HashSet;
-import java.util.Objects;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * On the leader, destroys the sessions whose owner no longer exists, may no longer have sessions, or may no longer change
  * a key that the session holds. It reads the sessions only after permissions or the leader have changed.
  *
- * <p><b>Threads:</b> one sweep at a time, which starts on the worker and reads on the store's readers.
+ * <p><b>Threads:</b> one sweep at a time, which starts as a leader job and reads on the store's readers.
  */
 final class SessionReaper {
-    private static final Logger LOG = LoggerFactory.getLogger(SessionReaper.class);
-    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final Duration INTERVAL = Duration.ofMillis(500);
     private static final int RECORDS_PER_READ = 500;
 
     private final Replica replica;
     private final KvLayout layout;
     private final SessionAccess access;
     private final ConsulSessionStore sessions;
-    private final Worker worker;
     private final Clock clock;
 
     /** What the last complete sweep was based on. */
-    private volatile Optional<State> swept = Optional.empty();
+    private volatile @Nullable State swept;
 
     /** A token expires without a new auth revision. */
     private record State(long term, long authRevision, long expiredTokens) {}
@@ -57,71 +49,52 @@ final class SessionReaper {
         Optional<ConsulSession> apply(KvStore store, ConsulKvSnapshot empty, KeyValue record);
     }
 
-    private record Page(Set<String> ending, @Nullable KeyValue next) {}
-
-    SessionReaper(Replica replica, KvLayout layout, Worker worker, Clock clock) {
+    SessionReaper(Replica replica, KvLayout layout, Clock clock) {
         this.replica = replica;
         this.layout = layout;
         this.access = new SessionAccess(layout);
         this.sessions = new ConsulSessionStore(replica, layout);
-        this.worker = worker;
         this.clock = clock;
     }
 
-    void start() {
-        worker.schedule(INTERVAL_NANOS, () -> {
-            var unused = ServerReads.localShort(replica, this::state)
-                    .thenCompose(state -> state.isEmpty() || state.equals(swept)
-                            ? completedFuture(state)
-                            : sweep(StoreOps.prefix(KvLayout.SESSIONS), this::checkSession)
-                                    .thenCompose(any -> sweep(StoreOps.prefix(KvLayout.LOCK_HOLDER), this::checkLock))
-                                    .thenApply(any -> state))
-                    .whenComplete((state, failure) -> {
-                        if (failure == null) {
-                            swept = state;
-                        } else {
-                            LOG.debug("cannot end the Consul sessions of users without permissions", failure);
-                        }
-                        start();
-                    });
-        });
+    void start(LeaderJobs jobs) {
+        jobs.every(INTERVAL, "consul-session-owners", this::sweepIfDue);
     }
 
-    /** Empty if there is nothing to do on this member. */
-    private Optional<State> state(KvStore store) {
-        long term = replica.leaderTerm();
-        if (term == 0 || !store.accounts().isEnabled()) {
-            return Optional.empty();
+    private CompletionStage<?> sweepIfDue(JobRun run) {
+        Accounts accounts = replica.accounts();
+        if (!accounts.isEnabled()) {
+            return completedFuture(null);
         }
         long now = clock.millis();
-        long expired = store.accounts().users().stream()
+        long expired = accounts.users().stream()
                 .filter(user -> ApiTokens.hasExpired(user.getApiToken(), now))
                 .count();
-        return Optional.of(new State(term, store.accounts().state().getRevision(), expired));
+        State state = new State(run.term(), accounts.state().getRevision(), expired);
+        return state.equals(swept)
+                ? completedFuture(null)
+                : sweep(run, KvLayout.SESSIONS, this::checkSession)
+                        .thenCompose(any -> sweep(run, KvLayout.LOCK_HOLDER, this::checkLock))
+                        .thenRun(() -> swept = state);
     }
 
-    private CompletionStage<Boolean> sweep(RangeRequest.Builder rest, Check check) {
-        return ServerReads.read(
-                        replica,
-                        Freshness.LINEARIZABLE,
-                        Length.LONG,
-                        store -> ConsulKvSnapshot.atNewest(store, layout, empty -> {
-                            RangeCursor cursor = new RangeCursor(store, rest, empty.revision());
-                            Set<String> ending = new HashSet<>();
-                            for (int i = 0; i < RECORDS_PER_READ && cursor.peek() != null; i++) {
-                                check.apply(store, empty, Objects.requireNonNull(cursor.next()))
-                                        .ifPresent(session -> ending.add(session.id()));
-                            }
-                            return new Page(ending, cursor.peek());
-                        }))
-                .thenCompose(page -> {
-                    CompletionStage<Boolean> done = completedFuture(true);
-                    for (String id : page.ending) {
-                        done = done.thenCompose(any -> sessions.destroy(Caller.SERVER, id));
-                    }
-                    KeyValue next = page.next;
-                    return next == null ? done : done.thenCompose(any -> sweep(rest.setKey(next.getKey()), check));
-                });
+    private CompletionStage<?> sweep(JobRun run, String prefix, Check check) {
+        return run.scan(
+                StoreOps.prefix(prefix).setLimit(RECORDS_PER_READ),
+                Freshness.LINEARIZABLE,
+                page -> ServerReads.localLong(replica, store -> ending(store, page, check))
+                        .thenCompose(ids -> sessions.destroyEach(ids, run.term())));
+    }
+
+    private List<String> ending(KvStore store, List<KeyValue> page, Check check) {
+        return ConsulKvSnapshot.atNewest(
+                store,
+                layout,
+                empty -> page.stream()
+                        .flatMap(record -> check.apply(store, empty, record).stream())
+                        .map(ConsulSession::id)
+                        .distinct()
+                        .toList());
     }
 
     private Optional<ConsulSession> checkSession(KvStore store, ConsulKvSnapshot empty, KeyValue record) {
