@@ -64,7 +64,6 @@ public final class ConsulModule implements AdapterModule {
         ConsulRoutes consul = new ConsulRoutes(context.registry(), context.replica(), context.worker(), rules);
         consul.addTo(routes);
         consul.startJobs(context.jobs(), context.clock());
-        consul.startInvalidatingSessions();
         new AutopilotRoutes(context.replica(), context.peers()).addTo(routes);
         context.replica().checkDirectWrites(KvLayout.CONSUL_PREFIX, new ConsulWriteCheck());
         context.host().serveOnly(rules.port(), ConsulRoutes.BASE);

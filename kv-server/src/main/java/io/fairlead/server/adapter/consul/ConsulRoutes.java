@@ -41,11 +41,7 @@ public final class ConsulRoutes {
     public void startJobs(LeaderJobs jobs, Clock clock) {
         new SessionReaper(replica, layout, clock).start(jobs);
         new LockDelayTimer(replica, layout).start(jobs);
-    }
-
-    /** Starts to end the sessions whose checks fail. */
-    void startInvalidatingSessions() {
-        invalidator.start();
+        invalidator.start(jobs);
     }
 
     /** Adds the routes, for a datacenter with the default name. */

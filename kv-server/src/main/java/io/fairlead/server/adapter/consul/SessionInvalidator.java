@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.fairlead.kv.KvStore;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.RangeCursor;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
@@ -18,15 +19,16 @@ import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.RegistryEvent;
 import io.fairlead.server.service.registry.RegistrySnapshot;
+import java.time.Duration;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ends the sessions whose check has become critical or was removed, or whose node was removed. Every member does this,
@@ -35,8 +37,7 @@ import org.slf4j.LoggerFactory;
  * <p><b>Threads:</b> any. One round runs at a time; the monitor guards the work that waits for the next.
  */
 final class SessionInvalidator {
-    private static final Logger LOG = LoggerFactory.getLogger(SessionInvalidator.class);
-    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
     /** When more records fail at once, it is cheaper to review all bindings. */
     private static final int MAX_PREFIXES = 256;
@@ -52,6 +53,9 @@ final class SessionInvalidator {
     /** Completes after the last round that has been planned. It never fails. */
     private CompletionStage<?> lastRound = completedFuture(true);
 
+    /** Why a round has failed since the last retry began. */
+    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+
     SessionInvalidator(Replica replica, Registry registry, ConsulSessionStore sessions, Worker worker) {
         this.replica = replica;
         this.registry = registry;
@@ -59,10 +63,21 @@ final class SessionInvalidator {
         this.worker = worker;
     }
 
-    void start() {
+    void start(LeaderJobs jobs) {
         registry.addListener(this::onEvents);
         registry.addNodeListener(this::onEvents);
         review(KvLayout.BINDINGS);
+        jobs.everyOnAllMembers(RETRY_INTERVAL, "consul-session-checks", run -> retry());
+    }
+
+    private CompletionStage<?> retry() {
+        if (failure.getAndSet(null) != null) {
+            review(KvLayout.BINDINGS);
+        }
+        return lastRound().thenCompose(any -> {
+            Throwable cause = failure.get();
+            return cause == null ? completedFuture(true) : CompletableFuture.<Boolean>failedFuture(cause);
+        });
     }
 
     private void onEvents(List<RegistryEvent> events) {
@@ -120,9 +135,8 @@ final class SessionInvalidator {
         // Most clusters have no such sessions, and one read then replaces one for each instance that has left.
         CompletionStage<Boolean> done = ServerReads.localLong(replica, SessionInvalidator::hasBindings)
                 .thenCompose(hasBindings -> destroyFailed(hasBindings ? prefixes : List.of()));
-        return done.exceptionally(failure -> {
-            LOG.debug("cannot end the Consul sessions of failed checks; will retry", failure);
-            worker.schedule(RETRY_NANOS, () -> review(KvLayout.BINDINGS));
+        return done.exceptionally(cause -> {
+            failure.set(cause);
             return false;
         });
     }
