@@ -109,6 +109,7 @@ final class SimulatedServer {
         RegistryServices services = new RegistryServices(
                 replica,
                 this::startWorker,
+                jobs,
                 clock,
                 MIN_TTL_SECONDS,
                 rules,

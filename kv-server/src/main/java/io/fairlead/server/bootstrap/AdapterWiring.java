@@ -71,6 +71,7 @@ final class AdapterWiring {
         RegistryServices registryServices = new RegistryServices(
                 replica,
                 workers,
+                storeServices.jobs(),
                 clock,
                 config.minTtlSeconds(),
                 config.registry(),

@@ -3,6 +3,7 @@ package io.fairlead.server.service.healthcheck;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.raft.spi.Workers;
 import io.fairlead.server.RegistryRules;
+import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.catalog.NodeFollower;
 import io.fairlead.server.service.registry.RegisteredInstance;
@@ -33,6 +34,7 @@ public final class RegistryServices implements AutoCloseable {
     public RegistryServices(
             Replica replica,
             Workers workers,
+            LeaderJobs jobs,
             Clock clock,
             long minTtlSeconds,
             RegistryRules rules,
@@ -42,7 +44,7 @@ public final class RegistryServices implements AutoCloseable {
         this.probe = probe;
         worker = workers.start("registry");
         checksWorker = workers.start("checks");
-        registry = new Registry(replica, clock, worker, minTtlSeconds, rules, selfPreservation);
+        registry = new Registry(replica, clock, worker, jobs, minTtlSeconds, rules, selfPreservation);
         new NodeFollower(replica, registry, worker).start();
         ProbeTasks probes = new ProbeTasks(replica, registry, selfPreservation, checksWorker, probe, probeStatistics);
         probes.start();

@@ -19,6 +19,7 @@ import io.fairlead.server.consul.ConsulRules;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
@@ -52,7 +53,14 @@ class BlockingQueryTimeoutTest {
                         store -> new SelfPreservation(rules, new SystemClock(), store))
                 .toCompletableFuture()
                 .join();
-        Registry registry = new Registry(replica, Clock.systemUTC(), new QueueingWorker(), 2, rules, selfPreservation);
+        Registry registry = new Registry(
+                replica,
+                Clock.systemUTC(),
+                new QueueingWorker(),
+                new LeaderJobs(replica, new QueueingWorker(), Clock.systemUTC()),
+                2,
+                rules,
+                selfPreservation);
         new ConsulRoutes(registry, replica, worker, ConsulRules.DEFAULTS).addTo(routes);
         eventually(() -> assertThat(
                         invokeGetRoute("/v1/catalog/services", Map.of()).join().status())

@@ -10,6 +10,7 @@ import io.fairlead.server.HttpTester;
 import io.fairlead.server.RegistryRules;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.StoreOps;
 import java.io.IOException;
 import java.time.Clock;
@@ -57,7 +58,8 @@ class OverrideRetentionTest {
         }
         deleteInstanceRecord("missing");
         deleteInstanceRecord("returning");
-        new OverrideRetention(member.replica(), cache, new SweepWorker(), RETENTION, nanos::get).start();
+        new OverrideRetention(cache, RETENTION, nanos::get)
+                .start(new LeaderJobs(member.replica(), new SweepWorker(), Clock.systemUTC()));
         advanceTimeAndSweep(0);
 
         // This instance registers and disappears between two sweeps, which restarts its retention.
@@ -99,7 +101,7 @@ class OverrideRetentionTest {
                 .toList();
     }
 
-    /** Runs tasks at once, and queues timers for the test to run. */
+    /** Runs tasks at once, and queues the timers of sweeps for the test to run. */
     private final class SweepWorker implements Worker {
         @Override
         public void execute(Runnable task) {
@@ -108,7 +110,9 @@ class OverrideRetentionTest {
 
         @Override
         public Timer schedule(long delayNanos, Runnable task) {
-            scheduledSweeps.add(task);
+            if (delayNanos == RETENTION.toNanos() / 10) {
+                scheduledSweeps.add(task);
+            }
             return () -> {};
         }
 

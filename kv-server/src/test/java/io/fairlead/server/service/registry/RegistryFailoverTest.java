@@ -9,6 +9,7 @@ import io.fairlead.server.RegistryRules;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.embedded.KvCluster;
+import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.Replica;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -167,7 +168,13 @@ class RegistryFailoverTest {
         ManualWorker worker = new ManualWorker();
         RegistryRules rules = RegistryRules.DEFAULTS;
         Registry registry = new Registry(
-                replica, Clock.systemUTC(), worker, 2, rules, new SelfPreservation(rules, worker, lease -> null));
+                replica,
+                Clock.systemUTC(),
+                worker,
+                new LeaderJobs(replica, worker, Clock.systemUTC()),
+                2,
+                rules,
+                new SelfPreservation(rules, worker, lease -> null));
         InstanceKey key = InstanceKey.of("judged", "a");
         long first = client.sendExpectingOk("PUT", "judged/instances/a", "{'host':'h','ttlSeconds':0}")
                 .json()

@@ -14,6 +14,7 @@ import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.embedded.KvCluster;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
@@ -62,8 +63,14 @@ class RegistryLoadingTest {
         InstanceKey b = InstanceKey.of("orders", "b");
         KeyRange orders = ServiceKey.of(a).range();
         blockWatches();
-        Registry registry =
-                new Registry(replica, Clock.systemUTC(), worker, 2, RegistryRules.DEFAULTS, selfPreservation);
+        Registry registry = new Registry(
+                replica,
+                Clock.systemUTC(),
+                worker,
+                new LeaderJobs(replica, worker, Clock.systemUTC()),
+                2,
+                RegistryRules.DEFAULTS,
+                selfPreservation);
 
         assertThat(awaitInstanceIds(registry.snapshot(Caller.SERVER, orders, Freshness.LINEARIZABLE)))
                 .containsExactly("a", "b");
