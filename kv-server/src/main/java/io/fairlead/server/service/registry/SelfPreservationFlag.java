@@ -10,13 +10,16 @@ import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
-import io.fairlead.raft.spi.Worker;
+import io.fairlead.kv.proto.TxnResponse;
 import io.fairlead.server.limits.MalformedRecords;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.JobRun;
+import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.service.registry.SelfPreservationState.Hold;
 import java.time.Duration;
@@ -29,19 +32,18 @@ import org.slf4j.LoggerFactory;
  * Publishes the leader's {@link SelfPreservation} state in a key that exists while it is active. Deleting the key ends it
  * everywhere, and marking a namespace ends it there. A new leader continues from the key.
  *
- * <p><b>Threads:</b> its worker.
+ * <p><b>Threads:</b> the worker of the leader jobs.
  */
 final class SelfPreservationFlag {
     private static final String KEY = "@sys/registry/brake";
     private static final KeyRange REGISTRY = StoreOps.range("@sys/registry/");
     private static final Logger LOG = LoggerFactory.getLogger(SelfPreservationFlag.class);
-    private static final long TICK_NANOS = 1_000_000_000;
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private static final long MAX_PRECISION_SECONDS = 10;
 
     private final Replica replica;
     private final SelfPreservation selfPreservation;
-    private final Worker worker;
 
     /** The stored duration is rounded down to this, which limits how often the key is written. */
     private final long precisionSeconds;
@@ -50,41 +52,31 @@ final class SelfPreservationFlag {
     private boolean isPublished;
     private SelfPreservationState logged = SelfPreservationState.INACTIVE;
 
-    SelfPreservationFlag(Replica replica, SelfPreservation selfPreservation, Worker worker, Duration maxDuration) {
+    SelfPreservationFlag(Replica replica, SelfPreservation selfPreservation, Duration maxDuration) {
         precisionSeconds = Math.max(1, Math.min(maxDuration.toSeconds() / 60, MAX_PRECISION_SECONDS));
         this.replica = replica;
         this.selfPreservation = selfPreservation;
-        this.worker = worker;
     }
 
-    /** Updates the key once a second. */
-    void start() {
-        worker.schedule(TICK_NANOS, () -> {
-            var unused = tick().whenComplete((done, failure) -> {
-                if (failure != null) {
-                    LOG.debug("cannot publish the self-preservation state", failure);
-                }
-                worker.execute(this::start);
-            });
-        });
+    void start(LeaderJobs jobs) {
+        jobs.every(
+                INTERVAL,
+                "self-preservation",
+                run -> ServerReads.read(
+                                replica,
+                                run.term() == term ? Freshness.LOCAL : Freshness.LINEARIZABLE,
+                                Length.SHORT,
+                                SelfPreservationFlag::find)
+                        .thenComposeAsync(flag -> update(run, flag), run.worker()));
     }
 
-    private CompletionStage<?> tick() {
-        long leaderTerm = replica.leaderTerm();
-        if (leaderTerm == 0) {
-            return completedFuture(true);
-        }
-        return read(replica, Caller.SERVER, Need.NOTHING, leaderTerm == term ? Freshness.LOCAL : Freshness.LINEARIZABLE)
-                .thenComposeAsync(flag -> update(leaderTerm, flag), worker::execute);
-    }
-
-    private CompletionStage<Boolean> update(long leaderTerm, Optional<KeyValue> flag) {
-        SelfPreservationState inherited = selfPreservation.inheritedIn(leaderTerm);
+    private CompletionStage<Boolean> update(JobRun run, Optional<KeyValue> flag) {
+        SelfPreservationState inherited = selfPreservation.inheritedIn(run.term());
         if (inherited == null) {
             return completedFuture(true);
         }
-        if (leaderTerm != term) {
-            term = leaderTerm;
+        if (run.term() != term) {
+            term = run.term();
             isPublished = !inherited.holds().isEmpty();
             logged = inherited;
         }
@@ -97,10 +89,12 @@ final class SelfPreservationFlag {
         SelfPreservationState state = selfPreservation.state();
         logChanges(state);
         if (!state.holds().isEmpty()) {
-            return publish(state, flag);
+            return publish(run, state, flag);
         }
         isPublished = false;
-        return flag.isEmpty() ? completedFuture(true) : write(flag, StoreOps.delete(KEY));
+        return flag.isEmpty()
+                ? completedFuture(true)
+                : run.write(replacing(flag, StoreOps.delete(KEY))).thenApply(TxnResponse::getSucceeded);
     }
 
     private void logChanges(SelfPreservationState state) {
@@ -124,34 +118,27 @@ final class SelfPreservationFlag {
                 .orElse(SelfPreservationState.INACTIVE);
     }
 
-    private CompletionStage<Boolean> publish(SelfPreservationState state, Optional<KeyValue> flag) {
+    private CompletionStage<Boolean> publish(JobRun run, SelfPreservationState state, Optional<KeyValue> flag) {
         ByteString value = ByteString.copyFromUtf8(state.toJson(precisionSeconds));
         if (flag.isPresent() && flag.get().getValue().equals(value)) {
             isPublished = true;
             return completedFuture(true);
         }
 
-        return write(flag, StoreOps.put(KEY, value, 0))
-                .thenApplyAsync(isWritten -> isPublished |= isWritten, worker::execute);
+        return run.write(replacing(flag, StoreOps.put(KEY, value, 0)))
+                .thenApplyAsync(response -> isPublished |= response.getSucceeded(), run.worker());
     }
 
-    private CompletionStage<Boolean> write(Optional<KeyValue> flag, RequestOp operation) {
-        return write(replica, Caller.SERVER, AtomicWriteRequest.newBuilder().setTerm(term), flag, operation);
-    }
-
-    private static CompletionStage<Boolean> write(
-            Replica replica,
-            Caller caller,
-            AtomicWriteRequest.Builder write,
-            Optional<KeyValue> flag,
-            RequestOp operation) {
+    /** A write that has no effect if the key has changed since it was read. */
+    private static AtomicWriteRequest.Builder replacing(Optional<KeyValue> flag, RequestOp operation) {
+        AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder();
         write.setIgnoresQuota(true)
                 .setChangesHealth(true)
                 .getTxnBuilder()
                 .addCompare(StoreOps.unchanged(
                         KEY, flag.map(KeyValue::getModRevision).orElse(0L)))
                 .addSuccess(operation);
-        return AtomicWrites.execute(replica, caller, write.build()).thenApply(response -> response.getSucceeded());
+        return write;
     }
 
     private static CompletionStage<Optional<KeyValue>> read(
@@ -195,11 +182,13 @@ final class SelfPreservationFlag {
                     }
                     ByteString value =
                             ByteString.copyFromUtf8(state.withEnded(namespace).toJson(1));
-                    AtomicWriteRequest.Builder write =
-                            AtomicWriteRequest.newBuilder().addPermissionKeys(ByteString.copyFrom(instances.from()));
-                    return write(replica, caller, write, flag, StoreOps.put(KEY, value, 0))
-                            .thenCompose(isWritten ->
-                                    isWritten ? completedFuture(null) : release(replica, caller, namespace));
+                    AtomicWriteRequest write = replacing(flag, StoreOps.put(KEY, value, 0))
+                            .addPermissionKeys(ByteString.copyFrom(instances.from()))
+                            .build();
+                    return AtomicWrites.execute(replica, caller, write)
+                            .thenCompose(response -> response.getSucceeded()
+                                    ? completedFuture(null)
+                                    : release(replica, caller, namespace));
                 });
     }
 
