@@ -1,6 +1,9 @@
 package io.fairlead.server.service.catalog;
 
-import io.fairlead.raft.spi.Worker;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.fairlead.server.replica.JobRun;
+import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.registry.FencingToken;
 import io.fairlead.server.service.registry.Instance;
@@ -9,9 +12,11 @@ import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.RegistryEvent;
 import io.fairlead.server.service.registry.RegistrySnapshot;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -21,10 +26,10 @@ import java.util.stream.Stream;
  * therefore sees a node's failure as a change of the instances that it watches. A new leader completes what the
  * previous one has left.
  *
- * <p><b>Threads:</b> its worker; changes are noted on the store's watch thread.
+ * <p><b>Threads:</b> the worker of the leader jobs; changes are noted on the store's watch thread.
  */
 public final class NodeFollower {
-    private static final long TICK_NANOS = 250_000_000;
+    private static final Duration INTERVAL = Duration.ofMillis(250);
     private static final int MAX_WRITES_IN_FLIGHT = 128;
 
     /** With more changed nodes than this, all instances are visited instead. */
@@ -32,32 +37,23 @@ public final class NodeFollower {
 
     private final Replica replica;
     private final Registry registry;
-
-    private final Worker worker;
+    private final LeaderJobs.Job job;
     private final Set<String> changedNodes = new ConcurrentSkipListSet<>();
     private final AtomicBoolean needsScan = new AtomicBoolean();
-    private long term;
-    private boolean isWriting;
-
-    /** Creates a follower, which does nothing until it is started. */
-    public NodeFollower(Replica replica, Registry registry, Worker worker) {
-        this.replica = replica;
-        this.registry = registry;
-
-        this.worker = worker;
-    }
 
     /** Starts to follow the nodes. */
-    public void start() {
+    public NodeFollower(Replica replica, Registry registry, LeaderJobs jobs) {
+        this.replica = replica;
+        this.registry = registry;
+        job = jobs.every(INTERVAL, "node-health", this::update);
         registry.addListener(this::onEvents);
         registry.addNodeListener(this::onNodeEvents);
-        worker.execute(this::tick);
     }
 
     private void onNodeEvents(List<RegistryEvent> events) {
         if (replica.leaderTerm() != 0) {
             events.forEach(event -> note(Node.of(event.instance()).name()));
-            worker.execute(this::update);
+            job.runSoon();
         }
     }
 
@@ -74,7 +70,7 @@ public final class NodeFollower {
             }
         }
         if (isRelevant) {
-            worker.execute(this::update);
+            job.runSoon();
         }
     }
 
@@ -86,56 +82,41 @@ public final class NodeFollower {
         }
     }
 
-    private void tick() {
-        worker.schedule(TICK_NANOS, this::tick);
-        update();
-    }
-
-    private void update() {
-        long leaderTerm = replica.leaderTerm();
-        needsScan.compareAndSet(false, leaderTerm != term);
-        term = leaderTerm;
-        if (isWriting || leaderTerm == 0 || (!needsScan.get() && changedNodes.isEmpty())) {
-            return;
-        }
+    private CompletionStage<?> update(JobRun run) {
         // Taken before the snapshot, so that a change in between is noted again.
-        boolean scans = needsScan.getAndSet(false);
+        boolean scans = needsScan.getAndSet(false) || run.isFirstInTerm();
         List<String> nodes = List.copyOf(changedNodes);
         nodes.forEach(changedNodes::remove);
         RegistrySnapshot snapshot = registry.localSnapshot();
         Stream<RegisteredInstance> candidates =
                 scans ? snapshot.instances() : nodes.stream().flatMap(snapshot::instancesOn);
-        CompletableFuture<?>[] writes = candidates
+        List<RegisteredInstance> outdated = candidates
                 .filter(snapshot.nodes()::isOutdated)
                 .limit(MAX_WRITES_IN_FLIGHT)
-                .map(one -> write(one, snapshot))
-                .toArray(CompletableFuture[]::new);
-        if (writes.length == 0) {
-            return;
+                .toList();
+        if (outdated.isEmpty()) {
+            return completedFuture(null);
         }
-        isWriting = true;
         needsScan.compareAndSet(false, scans);
         nodes.forEach(this::note);
-        var unused = CompletableFuture.allOf(writes)
-                .whenCompleteAsync(
-                        (any, failure) -> {
-                            isWriting = false;
-                            // Without progress, the next tick tries again.
-                            if (failure == null && registry.localSnapshot().revision() > snapshot.revision()) {
-                                update();
-                            }
-                        },
-                        worker::execute);
+        CompletableFuture<?>[] writes =
+                outdated.stream().map(one -> write(run, one, snapshot)).toArray(CompletableFuture[]::new);
+        return CompletableFuture.allOf(writes).thenRun(() -> {
+            // Without progress, the next attempt waits for the interval.
+            if (registry.localSnapshot().revision() > snapshot.revision()) {
+                job.runSoon();
+            }
+        });
     }
 
-    private CompletableFuture<?> write(RegisteredInstance registered, RegistrySnapshot snapshot) {
+    private CompletableFuture<?> write(JobRun run, RegisteredInstance registered, RegistrySnapshot snapshot) {
         Instance instance = registered.instance();
         Instance followed = snapshot.nodes().applyTo(instance);
         String what = followed.nodeDown() == instance.nodeDown()
                 ? "has a new address"
                 : followed.nodeDown() ? "is down" : "is up";
         return registry.change(
-                        FencingToken.of(registered, term),
+                        FencingToken.of(registered, run.term()),
                         instance.key(),
                         "node '" + instance.nodeName() + "' " + what,
                         same -> followed)

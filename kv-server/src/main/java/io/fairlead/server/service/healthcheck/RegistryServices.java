@@ -45,7 +45,7 @@ public final class RegistryServices implements AutoCloseable {
         worker = workers.start("registry");
         checksWorker = workers.start("checks");
         registry = new Registry(replica, clock, worker, jobs, minTtlSeconds, rules, selfPreservation);
-        new NodeFollower(replica, registry, worker).start();
+        new NodeFollower(replica, registry, jobs);
         ProbeTasks probes = new ProbeTasks(replica, registry, selfPreservation, checksWorker, probe, probeStatistics);
         probes.start();
         TaskQueue monitors =
