@@ -31,7 +31,7 @@ final class OidcRoutes {
         bodies = new RequestBodies(context.replica());
         configured = context.options().text(SsoOption.ISSUER).isEmpty()
                 ? null
-                : new SingleSignOn(context.options(), context.replica(), context.clock());
+                : new SingleSignOn(context.options(), context.replica(), context.jobs(), context.clock());
         if (configured != null) {
             context.host().beforeShutdown(configured::close);
         }

@@ -9,6 +9,7 @@ import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
@@ -43,7 +44,7 @@ public final class SingleSignOn implements AutoCloseable {
     public record Poll(String user, String pending) {}
 
     /** Checks the configured files. It does not contact the provider, so a member starts without it. */
-    public SingleSignOn(OptionValues options, Replica replica, Clock clock) {
+    public SingleSignOn(OptionValues options, Replica replica, LeaderJobs jobs, Clock clock) {
         SsoOption.CLIENT_SECRET_FILE.secretIn(options);
         SsoOption.DEVICE_CLIENT_SECRET_FILE.secretIn(options);
         this.options = options;
@@ -51,7 +52,7 @@ public final class SingleSignOn implements AutoCloseable {
         users = new ExternalUsers(replica);
         provider = new Provider(options);
         refresher = new UserRefresher(options, provider, replica, clock);
-        refresher.start();
+        refresher.start(jobs);
     }
 
     /** Returns where a browser signs in. {@code secret} is random, and known only to the browser's tab. */

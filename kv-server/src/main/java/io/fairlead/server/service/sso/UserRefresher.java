@@ -1,5 +1,7 @@
 package io.fairlead.server.service.sso;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.nimbusds.oauth2.sdk.RefreshTokenGrant;
 import com.nimbusds.oauth2.sdk.TokenResponse;
 import com.nimbusds.oauth2.sdk.token.RefreshToken;
@@ -12,16 +14,21 @@ import io.fairlead.kv.proto.User;
 import io.fairlead.server.auth.ApiTokens;
 import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.limits.WorkerPools;
+import io.fairlead.server.replica.JobRun;
+import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.access.ExternalUsers;
 import io.fairlead.server.service.sso.Provider.Flow;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,17 +38,19 @@ import org.slf4j.LoggerFactory;
  * Uses refresh tokens to notice removed groups and disabled people. A refresh token may be valid only once, so only one
  * member uses it: the leader, or for a public client the member that can decrypt it.
  *
- * <p><b>Threads:</b> its own; {@link #identityOf} on any.
+ * <p><b>Threads:</b> its own, because the calls to the provider block; {@link #identityOf} on any.
  */
 final class UserRefresher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(UserRefresher.class);
+    private static final String JOB = "sso-refresh";
+    private static final long SAVE_RETRY_MILLIS = 1_000;
 
     private final Provider provider;
     private final Replica replica;
     private final Clock clock;
     private final ExternalUsers users;
     private final RefreshTokenCipher cipher;
-    private final long intervalMillis;
+    private final Duration interval;
     private final long ttlMillis;
     private final ExecutorService thread = WorkerPools.single("sso-refresh");
     /** A result that the cluster has not yet accepted. It may have the only valid refresh token. */
@@ -55,7 +64,7 @@ final class UserRefresher implements AutoCloseable {
         this.clock = clock;
         users = new ExternalUsers(replica);
         cipher = new RefreshTokenCipher(options);
-        intervalMillis = options.duration(SsoOption.REFRESH_INTERVAL).toMillis();
+        interval = options.duration(SsoOption.REFRESH_INTERVAL);
         ttlMillis = options.duration(SsoOption.CONFIRMATION_TTL).toMillis();
     }
 
@@ -73,27 +82,28 @@ final class UserRefresher implements AutoCloseable {
                 .build();
     }
 
-    void start() {
-        thread.execute(this::run);
-    }
-
-    private void run() {
-        while (!thread.isShutdown()) {
-            try {
-                // A new leader waits for a whole interval, in which the old one can store its last result.
-                long term = replica.leaderTerm();
-                Thread.sleep(unsaved == null ? intervalMillis : 1000);
-                save();
-                refreshAll(() -> !cipher.isShared() || (term != 0 && term == replica.leaderTerm()));
-            } catch (InterruptedException e) {
-                return;
-            } catch (ExecutionException | RuntimeException e) {
-                LOG.warn("cannot check single sign-on users; they keep their groups: cause={}", e.getMessage());
-            }
+    void start(LeaderJobs jobs) {
+        if (cipher.isShared()) {
+            // A new leader waits for a whole interval, in which the old one can store its last result.
+            jobs.every(interval, JOB, run -> run.isFirstInTerm() ? completedFuture(null) : submit(run));
+        } else {
+            jobs.everyOnAllMembers(interval, JOB, this::submit);
         }
     }
 
-    private void refreshAll(BooleanSupplier isResponsible) throws InterruptedException, ExecutionException {
+    private CompletionStage<?> submit(JobRun run) {
+        return CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        refreshAll(run);
+                    } catch (InterruptedException | ExecutionException e) {
+                        throw new CompletionException(Objects.requireNonNullElse(e.getCause(), e));
+                    }
+                },
+                thread);
+    }
+
+    private void refreshAll(JobRun run) throws InterruptedException, ExecutionException {
         Accounts accounts = replica.accounts();
         List<String> active = Stream.concat(accounts.sessions().stream(), accounts.users().stream())
                 .map(User::getApiToken)
@@ -102,15 +112,13 @@ final class UserRefresher implements AutoCloseable {
                 .distinct()
                 .filter(name -> isRefreshable(accounts.user(name)))
                 .toList();
-        if (active.isEmpty() || !isResponsible.getAsBoolean()) {
+        if (active.isEmpty()) {
             return;
         }
         provider.discover();
         for (String name : active) {
             replica.confirmQuorum().toCompletableFuture().get();
-            if (!isResponsible.getAsBoolean()) {
-                return;
-            }
+            run.checkpoint();
             User user = replica.accounts().user(name);
             if (user != null && isRefreshable(user)) {
                 try {
@@ -174,26 +182,31 @@ final class UserRefresher implements AutoCloseable {
         }
     }
 
-    private void save() throws InterruptedException, ExecutionException {
-        Update update = unsaved;
-        if (update == null) {
-            return;
-        }
-        String name = update.user().getName().toStringUtf8();
-        try {
-            users.confirm(name, update.identity(), update.user().getExternal().getEncryptedRefreshToken())
-                    .toCompletableFuture()
-                    .get();
-        } catch (ExecutionException e) {
-            if (!(e.getCause() instanceof RefusedException refused)) {
-                throw e;
+    /** Retries even after the term has ended, because no other member has the result. */
+    private void save() throws InterruptedException {
+        for (Update update = unsaved; update != null; update = unsaved) {
+            String name = update.user().getName().toStringUtf8();
+            try {
+                users.confirm(
+                                name,
+                                update.identity(),
+                                update.user().getExternal().getEncryptedRefreshToken())
+                        .toCompletableFuture()
+                        .get();
+                unsaved = null;
+            } catch (ExecutionException | RuntimeException e) {
+                if (e.getCause() instanceof RefusedException refused) {
+                    unsaved = null;
+                    // USER_NOT_FOUND means that the person has signed in again or was deleted.
+                    if (refused.reason() != KvError.USER_NOT_FOUND) {
+                        LOG.warn("cannot update a single sign-on user: user={} cause={}", name, refused.getMessage());
+                    }
+                } else {
+                    LOG.warn("cannot check single sign-on users; they keep their groups: cause={}", e.getMessage());
+                    Thread.sleep(SAVE_RETRY_MILLIS);
+                }
             }
-            // USER_NOT_FOUND means that the person has signed in again or was deleted.
-            if (refused.reason() != KvError.USER_NOT_FOUND) {
-                LOG.warn("cannot update a single sign-on user: user={} cause={}", name, refused.getMessage());
-            }
         }
-        unsaved = null;
     }
 
     @Override
