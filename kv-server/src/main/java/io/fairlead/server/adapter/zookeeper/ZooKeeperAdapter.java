@@ -1,5 +1,7 @@
 package io.fairlead.server.adapter.zookeeper;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.fairlead.kv.lease.QuorumClock;
 import io.fairlead.kv.proto.TreeOp;
 import io.fairlead.kv.proto.Znode;
@@ -9,6 +11,7 @@ import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.replica.Authenticator;
 import io.fairlead.server.replica.FloodGate;
+import io.fairlead.server.replica.JobRun;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.zookeeper.ZooKeeperRules;
@@ -18,7 +21,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -36,8 +38,8 @@ import org.slf4j.LoggerFactory;
 public final class ZooKeeperAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperAdapter.class);
     private static final int TICK_MILLIS = 200;
-    private static final int TICKS_PER_SWEEP = 5;
-    private static final Duration MAX_SWEEP_GAP = Duration.ofMillis(3L * TICK_MILLIS * TICKS_PER_SWEEP / 2);
+    private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration MAX_SWEEP_GAP = SWEEP_INTERVAL.multipliedBy(3).dividedBy(2);
 
     /** The time that one tick may spend on checking sessions after a change of permissions. */
     private static final long OWNER_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -53,11 +55,6 @@ public final class ZooKeeperAdapter {
     private final BasicAuthenticator authenticator;
     private final Authenticator saslAuthenticator;
     private volatile boolean haveServicesChanged = true;
-    private boolean isLeaderTaskRunning;
-    private long ticks;
-
-    /** What the last sweep has found, until the next tick. */
-    private List<TreeOp> expired = List.of();
 
     /** Creates an adapter that serves all connections on {@code eventLoop} until that executor shuts down. */
     ZooKeeperAdapter(AdapterContext context, ZooKeeperOptions options, ScheduledExecutorService eventLoop) {
@@ -100,6 +97,16 @@ public final class ZooKeeperAdapter {
         registry.addListener(any -> haveServicesChanged = true);
         var unused =
                 eventLoop.scheduleWithFixedDelay(() -> loop.execute(this::tick), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        context.jobs()
+                .everyOnAllMembers(
+                        SWEEP_INTERVAL,
+                        "zookeeper-node-expiry",
+                        run -> completedFuture(run).thenComposeAsync(this::sweep, loop));
+        context.jobs()
+                .every(
+                        Duration.ofMillis(TICK_MILLIS),
+                        "zookeeper-registry-sync",
+                        run -> completedFuture(run).thenComposeAsync(this::reconcile, loop));
     }
 
     /** Serves the tree over HTTP as well. */
@@ -131,28 +138,26 @@ public final class ZooKeeperAdapter {
         shared.chroots().tick();
         List.copyOf(connections).forEach(ZooKeeperConnection::tick);
         checkSessionOwners();
-        long term = shared.replica().leaderTerm();
-        if (++ticks % TICKS_PER_SWEEP == 0) {
-            sweep();
-        }
-        if (term == 0) {
-            haveServicesChanged = true; // reconcile on becoming leader
+        if (shared.replica().leaderTerm() == 0) {
             bridge.forget();
-        } else if (!isLeaderTaskRunning) {
-            runLeaderTasks(term);
         }
-        expired = List.of();
     }
 
-    /** Runs the timers of nodes only with a quorum, because no client can write a TTL node again without one. */
-    private void sweep() {
+    /**
+     * Runs the timers of nodes, and on the leader deletes the expired ones. The timers run only with a quorum, because
+     * no client can write a TTL node again without one.
+     */
+    private CompletionStage<?> sweep(JobRun run) {
         CompletionStage<?> quorum = shared.treeCache().tree().expirable().isEmpty()
-                ? CompletableFuture.completedFuture(true)
+                ? completedFuture(true)
                 : shared.replica().confirmQuorum();
-        var unused = quorum.thenRunAsync(
-                () -> {
+        return quorum.thenComposeAsync(
+                confirmed -> {
                     nodeClock.confirm();
-                    expired = reaper.collectDeletions(shared.treeCache().tree());
+                    List<TreeOp> expired =
+                            reaper.collectDeletions(shared.treeCache().tree());
+                    boolean isLeader = shared.replica().leaderTerm() == run.term();
+                    return shared.treeCache().writeEach(run.term(), isLeader ? expired : List.of());
                 },
                 shared.loop());
     }
@@ -167,26 +172,16 @@ public final class ZooKeeperAdapter {
         }
     }
 
-    private void runLeaderTasks(long term) {
-        CompletionStage<?> work;
-        if (!expired.isEmpty()) {
-            work = shared.treeCache().writeEach(term, expired);
-        } else if (haveServicesChanged || bridge.hasWorkDue()) {
-            haveServicesChanged = false;
-            work = bridge.reconcile(term);
-        } else {
-            return;
+    private CompletionStage<?> reconcile(JobRun run) {
+        if (!run.isFirstInTerm() && !haveServicesChanged && !bridge.hasWorkDue()) {
+            return completedFuture(true);
         }
-        isLeaderTaskRunning = true;
-        var unused = work.whenCompleteAsync(
-                (any, failure) -> {
-                    isLeaderTaskRunning = false;
-                    if (failure != null) {
-                        LOG.debug("ZooKeeper tree maintenance failed and will be retried", failure);
-                        haveServicesChanged = true;
-                    }
-                },
-                shared.loop());
+        haveServicesChanged = false;
+        return completedFuture(run.term()).thenCompose(bridge::reconcile).whenComplete((any, failure) -> {
+            if (failure != null) {
+                haveServicesChanged = true;
+            }
+        });
     }
 
     private final class TreeObserver implements DataTree.Observer {
