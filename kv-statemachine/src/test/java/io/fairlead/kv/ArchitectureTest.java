@@ -12,6 +12,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.fairlead.kv.keys.SystemKeys;
 
 /** Checks the allowed dependencies between the packages of this module. */
 @AnalyzeClasses(packages = "io.fairlead.kv", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -51,7 +52,8 @@ class ArchitectureTest {
                     LeaseChange.class,
                     RestoredRevisions.class,
                     Revision.class,
-                    StoreCounters.class)
+                    StoreCounters.class,
+                    SystemKeys.class)
             .or(resideInAnyPackage(PROTO, WIRE, "java..", "org.jspecify..", "org.slf4j..", "com.google.protobuf.."));
 
     @ArchTest

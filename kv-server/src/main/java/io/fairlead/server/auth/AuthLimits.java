@@ -2,6 +2,7 @@ package io.fairlead.server.auth;
 
 import io.fairlead.kv.apply.SelfServiceLimits;
 import io.fairlead.kv.auth.Accounts;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.server.limits.Limit;
 import io.fairlead.server.limits.LimitGroup;
 
@@ -64,7 +65,7 @@ public final class AuthLimits {
     static final Limit SELF_SERVICE = GROUP.variable(
             "self_service_share",
             "Users, roles and permissions in the cluster, for self-service",
-            "75% of each total in `@sys/limits/auth`",
+            "75% of each total in `" + SystemKeys.AUTH_LIMIT + "`",
             ROOT_ONLY);
     static final Limit HOST_PASSWORD_CHECKS =
             GROUP.number("queued_password_checks_per_host", "Number of queued password checks from one host", 1000, "");

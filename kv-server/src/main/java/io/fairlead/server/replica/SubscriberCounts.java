@@ -1,14 +1,15 @@
 package io.fairlead.server.replica;
 
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.keys.SystemKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts the clients' watches, listeners and long polls on documents and on services, in all protocols. <b>Threads:</b> any. */
 public final class SubscriberCounts {
-    private static final byte[] DOCUMENTS = "@sys/config/".getBytes(StandardCharsets.UTF_8);
-    private static final byte[] SERVICES = "@sys/registry/".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] DOCUMENTS = SystemKeys.CONFIG.getBytes(StandardCharsets.UTF_8);
+    private static final byte[] SERVICES = SystemKeys.REGISTRY_ROOT.getBytes(StandardCharsets.UTF_8);
 
     private final LongAdder documents = new LongAdder();
     private final LongAdder services = new LongAdder();

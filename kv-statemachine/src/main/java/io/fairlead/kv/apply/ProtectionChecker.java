@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.Feature;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.limit.DefaultLimit;
 import io.fairlead.kv.proto.AddRequest;
 import io.fairlead.kv.proto.AtomicWriteRequest;
@@ -30,15 +31,12 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> the applier thread only.
  */
 public final class ProtectionChecker {
-    /** The prefix of the records of protection and review. */
-    public static final String RECORDS = "@sys/review/";
-
     /** A key with this prefix protects all keys that start with its value. The rest of the key is the namespace. */
-    public static final String PROTECTIONS = RECORDS + "protected/";
+    public static final String PROTECTIONS = SystemKeys.REVIEW_PROTECTIONS;
 
-    private static final ByteString RECORDS_PREFIX = ByteString.copyFromUtf8(RECORDS);
+    private static final ByteString RECORDS_PREFIX = ByteString.copyFromUtf8(SystemKeys.REVIEW_ROOT);
     private static final KeyRange RECORDS_RANGE = KeyRange.ofPrefix(RECORDS_PREFIX.toByteArray());
-    private static final String RECORDS_REFUSAL = "the keys below " + RECORDS
+    private static final String RECORDS_REFUSAL = "the keys below " + SystemKeys.REVIEW_ROOT
             + " can be changed only through /config/v1/change-requests and /config/v1/protection";
 
     private final StoreWriter store;

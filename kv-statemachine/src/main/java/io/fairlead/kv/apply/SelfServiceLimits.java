@@ -6,6 +6,7 @@ import io.fairlead.kv.apply.AuthExecutor.RejectedChangeException;
 import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Delegation;
 import io.fairlead.kv.auth.Rights;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.limit.DefaultLimit;
 import io.fairlead.kv.limit.Limit.Kind;
 import io.fairlead.kv.proto.MapGroup;
@@ -111,8 +112,8 @@ public record SelfServiceLimits(StoreWriter store) {
         check(
                 used + 1,
                 limit - limit / 4,
-                kind.name().toLowerCase(Locale.ROOT)
-                        + " in the cluster without the root role; root can raise @sys/limits/auth");
+                kind.name().toLowerCase(Locale.ROOT) + " in the cluster without the root role; root can raise "
+                        + SystemKeys.AUTH_LIMIT);
     }
 
     private static void check(long value, long limit, String what) {

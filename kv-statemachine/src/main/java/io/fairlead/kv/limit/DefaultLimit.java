@@ -1,5 +1,6 @@
 package io.fairlead.kv.limit;
 
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.limit.Limit.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -12,36 +13,38 @@ import org.jspecify.annotations.Nullable;
  */
 public enum DefaultLimit {
     /** Registered service instances. */
-    INSTANCES("prefix/@sys/registry/instances/", "item=128KiB keys=2000000 bytes=1GiB"),
+    INSTANCES(SystemKeys.PREFIX_LIMITS + SystemKeys.INSTANCES, "item=128KiB keys=2000000 bytes=1GiB"),
     /** Operator overrides that are retained for deregistered instances. */
-    INSTANCE_OVERRIDES("prefix/@sys/registry/overrides/", "item=128KiB keys=2000000 bytes=256MiB"),
+    INSTANCE_OVERRIDES(
+            SystemKeys.PREFIX_LIMITS + SystemKeys.INSTANCE_OVERRIDES, "item=128KiB keys=2000000 bytes=256MiB"),
     /** The connection counts that instances report. */
-    INSTANCE_LOADS("prefix/@sys/registry/loads/", "item=64KiB keys=2000000 bytes=256MiB"),
+    INSTANCE_LOADS(SystemKeys.PREFIX_LIMITS + SystemKeys.INSTANCE_LOADS, "item=64KiB keys=2000000 bytes=256MiB"),
     /** The headers and bodies of the health checks of instances. */
-    INSTANCE_SECRETS("prefix/@sys/registry/secrets/", "item=128KiB keys=2000000 bytes=256MiB"),
+    INSTANCE_SECRETS(SystemKeys.PREFIX_LIMITS + SystemKeys.CHECK_SECRETS, "item=128KiB keys=2000000 bytes=256MiB"),
     /** Limits ZooKeeper nodes. The item size allows for the largest configurable ZooKeeper request, plus an ACL. */
-    ZNODES("prefix/@sys/zookeeper/tree", "item=17MiB keys=2000000 bytes=512MiB"),
+    ZNODES(SystemKeys.PREFIX_LIMITS + SystemKeys.ZOOKEEPER_NODES, "item=17MiB keys=2000000 bytes=512MiB"),
     /**
      * Limits the records that hold the child counts of ZooKeeper nodes. Only direct writes to them are checked;
      * otherwise the limit on nodes bounds them.
      */
-    ZNODE_CHILD_COUNTS("prefix/@sys/zookeeper/children", "item=64KiB keys=2000000 bytes=128MiB"),
+    ZNODE_CHILD_COUNTS(
+            SystemKeys.PREFIX_LIMITS + SystemKeys.ZOOKEEPER_CHILD_COUNTS, "item=64KiB keys=2000000 bytes=128MiB"),
     /** ZooKeeper sessions. */
-    ZOOKEEPER_SESSIONS("prefix/@sys/zookeeper/sessions/", "item=1KiB keys=500000 bytes=64MiB"),
+    ZOOKEEPER_SESSIONS(SystemKeys.PREFIX_LIMITS + SystemKeys.ZOOKEEPER_SESSIONS, "item=1KiB keys=500000 bytes=64MiB"),
     /** Consul sessions. */
-    CONSUL_SESSIONS("prefix/@sys/consul/sessions/", "item=64KiB keys=200000 bytes=64MiB"),
+    CONSUL_SESSIONS(SystemKeys.PREFIX_LIMITS + SystemKeys.CONSUL_SESSIONS, "item=64KiB keys=200000 bytes=64MiB"),
     /** The names and descriptions of Nacos namespaces. */
-    NACOS_NAMESPACES("prefix/@sys/nacos/namespaces/", "item=16KiB keys=10000 bytes=4MiB"),
+    NACOS_NAMESPACES(SystemKeys.PREFIX_LIMITS + SystemKeys.NACOS_NAMESPACES, "item=16KiB keys=10000 bytes=4MiB"),
     /** The metadata of Nacos services. */
-    NACOS_SERVICES("prefix/@sys/nacos/services/", "item=128KiB keys=200000 bytes=64MiB"),
+    NACOS_SERVICES(SystemKeys.PREFIX_LIMITS + SystemKeys.NACOS_SERVICES, "item=128KiB keys=200000 bytes=64MiB"),
     /** Config documents and their versions. Their contents stay on disk, where the store's quota bounds them. */
-    CONFIG_RECORDS("prefix/@sys/config/", "keys=5000000"),
+    CONFIG_RECORDS(SystemKeys.PREFIX_LIMITS + SystemKeys.CONFIG, "keys=5000000"),
     /** The stored limits themselves. */
-    STORED_LIMITS("prefix/@sys/limits/", "item=4KiB keys=50000 bytes=4MiB"),
+    STORED_LIMITS(SystemKeys.PREFIX_LIMITS + SystemKeys.LIMITS_ROOT, "item=4KiB keys=50000 bytes=4MiB"),
     /** Users and roles. An item is one user or one role with its permissions. */
-    AUTH("auth", "item=1MiB users=50000 roles=50000 permissions=200000 bytes=16MiB"),
+    AUTH(SystemKeys.AUTH_LIMIT, "item=1MiB users=50000 roles=50000 permissions=200000 bytes=16MiB"),
     /** Leases, whose expiry times the leader keeps in memory. */
-    CLUSTER("cluster", "leases=4000000");
+    CLUSTER(SystemKeys.CLUSTER_LIMIT, "leases=4000000");
 
     private static final DefaultLimit[] ALL = values();
 
@@ -50,8 +53,8 @@ public enum DefaultLimit {
     @SuppressWarnings("ImmutableEnumChecker") // Limit is immutable, but not annotated.
     private final Limit builtIn;
 
-    DefaultLimit(String name, String text) {
-        this.key = "@sys/limits/" + name;
+    DefaultLimit(String key, String text) {
+        this.key = key;
         this.builtIn = Limits.parse(key.getBytes(StandardCharsets.UTF_8), text.getBytes(StandardCharsets.UTF_8));
     }
 

@@ -5,6 +5,7 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvResult.ExceededLimit;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.limit.Limit.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -28,21 +29,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Limits {
     /** The prefix of the server's own keys. Only they have default limits. */
-    public static final ByteString SYSTEM_PREFIX = ByteString.copyFromUtf8("@sys/");
+    public static final ByteString SYSTEM_PREFIX = ByteString.copyFromUtf8(SystemKeys.ROOT);
 
     /** How much a status update may add to an item that is at its size limit. */
     public static final int STATUS_BYTES = 64 << 10;
 
     /** The key of a namespace's quota is this prefix and the name. */
-    public static final String QUOTA_PREFIX = "@sys/limits/namespace/";
+    public static final String QUOTA_PREFIX = SystemKeys.NAMESPACE_LIMITS;
 
     private static final byte[] NAMESPACE = toUtf8(QUOTA_PREFIX);
-    private static final byte[] ALL = toUtf8("@sys/limits/");
+    private static final byte[] ALL = toUtf8(SystemKeys.LIMITS_ROOT);
     private static final ByteString ALL_BYTES = ByteString.copyFrom(ALL);
-    private static final byte[] PREFIX = toUtf8("@sys/limits/prefix/");
-    private static final byte[] USER = toUtf8("@sys/limits/user/");
-    private static final byte[] AUTH = toUtf8("@sys/limits/auth");
-    private static final byte[] CLUSTER = toUtf8("@sys/limits/cluster");
+    private static final byte[] PREFIX = toUtf8(SystemKeys.PREFIX_LIMITS);
+    private static final byte[] USER = toUtf8(SystemKeys.USER_LIMITS);
+    private static final byte[] AUTH = toUtf8(SystemKeys.AUTH_LIMIT);
+    private static final byte[] CLUSTER = toUtf8(SystemKeys.CLUSTER_LIMIT);
 
     private final ConcurrentNavigableMap<byte[], Limit> limits = new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
     /** The lengths of the limited prefixes. Finding the limits of a key takes one lookup per length. */
@@ -112,8 +113,9 @@ public final class Limits {
         if (Arrays.equals(key, CLUSTER)) {
             return Limit.ofCluster(text);
         }
-        throw new IllegalArgumentException("the key must be @sys/limits/prefix/PREFIX, @sys/limits/user/NAME, "
-                + QUOTA_PREFIX + "NAME, " + DefaultLimit.AUTH.key() + " or " + DefaultLimit.CLUSTER.key());
+        throw new IllegalArgumentException(
+                "the key must be " + SystemKeys.PREFIX_LIMITS + "PREFIX, " + SystemKeys.USER_LIMITS + "NAME, "
+                        + QUOTA_PREFIX + "NAME, " + DefaultLimit.AUTH.key() + " or " + DefaultLimit.CLUSTER.key());
     }
 
     /** Sets a limit. Returns the previous limit, or null if there was none. */
@@ -223,7 +225,8 @@ public final class Limits {
                 : Optional.of(capacityExceeded(
                         "user_lease_share",
                         share + " leases of user " + user
-                                + ", which is 75% of all; to allow more, set 'leases=NUMBER' in the key @sys/limits/user/"
+                                + ", which is 75% of all; to allow more, set 'leases=NUMBER' in the key "
+                                + SystemKeys.USER_LIMITS
                                 + user));
     }
 

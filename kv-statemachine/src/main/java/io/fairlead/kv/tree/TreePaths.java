@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.proto.ZnodeChildren;
 import java.util.Arrays;
@@ -13,19 +14,19 @@ import org.jspecify.annotations.Nullable;
 /** Converts between the paths of ZooKeeper nodes and their keys in the store. */
 public final class TreePaths {
     /** The prefix of all keys that store ZooKeeper data. */
-    public static final String ROOT = "@sys/zookeeper/";
+    public static final String ROOT = SystemKeys.ZOOKEEPER_ROOT;
 
     /** The key prefix of nodes. The node's path follows it. */
-    public static final String NODES = ROOT + "tree";
+    public static final String NODES = SystemKeys.ZOOKEEPER_NODES;
 
     /** The key prefix of child counts. The parent's path follows it. */
-    public static final String CHILDREN = ROOT + "children";
+    public static final String CHILDREN = SystemKeys.ZOOKEEPER_CHILD_COUNTS;
 
     /** The key prefix of sessions. The session ID follows it, in hexadecimal. */
-    public static final String SESSIONS = ROOT + "sessions/";
+    public static final String SESSIONS = SystemKeys.ZOOKEEPER_SESSIONS;
 
     /** The key prefix of the lists of session owners. The session ID follows it. */
-    public static final String OWNERS = ROOT + "owners/";
+    public static final String OWNERS = SystemKeys.ZOOKEEPER_OWNERS;
 
     /** The node in which ZooKeeper publishes its membership. */
     public static final String CONFIG = "/zookeeper/config";

@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.consul;
 
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.server.adapter.shared.Datacenter;
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterModule;
@@ -65,7 +66,7 @@ public final class ConsulModule implements AdapterModule {
         consul.addTo(routes);
         consul.startJobs(context.jobs(), context.clock());
         new AutopilotRoutes(context.replica(), context.peers()).addTo(routes);
-        context.replica().checkDirectWrites(KvLayout.CONSUL_PREFIX, new ConsulWriteCheck());
+        context.replica().checkDirectWrites(SystemKeys.CONSUL_ROOT, new ConsulWriteCheck());
         context.host().serveOnly(rules.port(), ConsulRoutes.BASE);
     }
 }

@@ -2,6 +2,7 @@ package io.fairlead.server.adapter.consul;
 
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Rights;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.server.replica.DirectWriteCheck;
 import java.util.Optional;
@@ -12,7 +13,7 @@ import java.util.Optional;
  */
 final class ConsulWriteCheck implements DirectWriteCheck {
     private static final Optional<String> REFUSAL = Optional.of("only the root role may change keys below "
-            + KvLayout.CONSUL_PREFIX + " through the etcd API; use the Consul API");
+            + SystemKeys.CONSUL_ROOT + " through the etcd API; use the Consul API");
 
     /** No key is empty, so no permission starts with the empty key. */
     @Override

@@ -3,6 +3,7 @@ package io.fairlead.server.adapter.consul;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Rights;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.service.registry.InstanceKey;
 import java.nio.charset.StandardCharsets;
@@ -17,41 +18,38 @@ import java.util.stream.Stream;
  * @param keyPrefix the prefix of the values
  */
 record KvLayout(String keyPrefix) {
-    private static final String SYSTEM_PREFIX = "@sys/";
-    static final String CONSUL_PREFIX = SYSTEM_PREFIX + "consul/";
-
     /** Companion record: {@link ConsulKvSnapshot.LockCount}. */
-    static final String LOCK_COUNT = CONSUL_PREFIX + "marks/";
+    static final String LOCK_COUNT = SystemKeys.CONSUL_LOCK_COUNTS;
 
     /** Companion record: {@link ConsulKvSnapshot.LastWrite}. Written from feature level 2 on. */
-    static final String LAST_WRITE = CONSUL_PREFIX + "last-write/";
+    static final String LAST_WRITE = SystemKeys.CONSUL_LAST_WRITES;
 
     /** Companion record: the id of the session that holds the lock. It is attached to that session's lease. */
-    static final String LOCK_HOLDER = CONSUL_PREFIX + "held/";
+    static final String LOCK_HOLDER = SystemKeys.CONSUL_LOCK_HOLDERS;
 
     /** Companion record that outlives {@link #LOCK_HOLDER} by the lock delay if the session ends. */
-    static final String LOCK_DELAY = CONSUL_PREFIX + "resting/";
+    static final String LOCK_DELAY = SystemKeys.CONSUL_LOCK_DELAYS;
 
     static final List<String> COMPANIONS = List.of(LOCK_COUNT, LAST_WRITE, LOCK_HOLDER, LOCK_DELAY);
 
-    static final String SESSIONS = CONSUL_PREFIX + "sessions/";
+    static final String SESSIONS = SystemKeys.CONSUL_SESSIONS;
 
     /**
      * Followed by the key of a record of the registry and the id of a session that depends on it. The empty record is
      * attached to that session's lease. Written from feature level 2 on.
      */
-    static final String BINDINGS = CONSUL_PREFIX + "bindings/";
+    static final String BINDINGS = SystemKeys.CONSUL_BINDINGS;
 
     /**
      * An empty record on each lease of a session that has an owner. An etcd client may renew or revoke a lease if it may
      * write all of its keys, so this one is outside the prefix that roles of the previous release cover.
      */
-    static final String LEASE_GUARDS = SYSTEM_PREFIX + "leases/consul/";
+    static final String LEASE_GUARDS = SystemKeys.CONSUL_LEASE_GUARDS;
 
     String storeKey(String key) {
         String name = keyPrefix + key;
-        if (name.startsWith(SYSTEM_PREFIX)) {
-            throw new WebException(400, "keys that begin with " + SYSTEM_PREFIX + " are reserved for the server");
+        if (name.startsWith(SystemKeys.ROOT)) {
+            throw new WebException(400, "keys that begin with " + SystemKeys.ROOT + " are reserved for the server");
         }
         return name;
     }
@@ -80,10 +78,10 @@ record KvLayout(String keyPrefix) {
             return List.of(single(name));
         }
         KeyRange all = prefixRange(name);
-        if (!SYSTEM_PREFIX.startsWith(name)) {
+        if (!SystemKeys.ROOT.startsWith(name)) {
             return List.of(all);
         }
-        KeyRange system = prefixRange(SYSTEM_PREFIX);
+        KeyRange system = prefixRange(SystemKeys.ROOT);
         return List.of(
                 // No key is empty, so no permission starts with the empty key.
                 KeyRange.between(name.isEmpty() ? new byte[1] : all.from(), system.from()),

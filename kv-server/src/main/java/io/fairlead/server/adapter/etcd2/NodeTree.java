@@ -7,6 +7,7 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.server.adapter.etcd2.KeysException.Kind;
@@ -31,10 +32,10 @@ record NodeTree(KvStore store, long revision, Rights viewer, MemoryBudget memory
      * The prefix of the markers for implicitly created directories. They are hidden from other clients, and keep a
      * directory in existence after its last file is deleted.
      */
-    static final String DIRECTORY_MARKERS = "@sys/v2/directories";
+    static final String DIRECTORY_MARKERS = SystemKeys.ETCD2_DIRECTORIES;
 
     /** The key that every mutation writes. Its value is the etcd v2 action, a space, and the affected key. */
-    static final String ACTION_KEY = "@sys/v2/action";
+    static final String ACTION_KEY = SystemKeys.ETCD2_ACTION;
 
     /** A value is also part of a transaction or of its result, and of the response. */
     private static final int VALUE_COPIES = 3;

@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.Compare;
 import io.fairlead.kv.proto.KeyValue;
@@ -50,7 +51,7 @@ import java.util.stream.Collectors;
  * instance. A record is authorized by the permission on what it describes.
  */
 final class ServiceMetadataStore {
-    private static final String SERVICES = "@sys/nacos/services/";
+    private static final String SERVICES = SystemKeys.NACOS_SERVICES;
 
     private static final int MAX_FIELDS = 32;
 

@@ -1,5 +1,6 @@
 package io.fairlead.server.observability.metrics;
 
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.server.limits.IndexAllowance;
 import io.fairlead.server.limits.LimitGroup;
 import io.fairlead.server.limits.MalformedRecords;
@@ -27,8 +28,8 @@ public final class LimitMetrics {
                 .register(registry);
         CounterWithCallback.builder()
                 .name("fairlead_malformed_records")
-                .help(
-                        "Number of keys below @sys/ that were skipped because they could not be read. The log names them.")
+                .help("Number of keys below " + SystemKeys.ROOT
+                        + " that were skipped because they could not be read. The log names them.")
                 .callback(callback -> callback.call((double) MalformedRecords.count()))
                 .register(registry);
         GaugeWithCallback.builder()

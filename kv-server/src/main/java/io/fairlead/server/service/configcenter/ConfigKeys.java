@@ -2,6 +2,7 @@ package io.fairlead.server.service.configcenter;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.RangeRequest;
 import java.util.List;
 import java.util.Locale;
@@ -22,7 +23,7 @@ import java.util.stream.Collectors;
  * {@code %25}.
  */
 final class ConfigKeys {
-    static final ByteString ROOT = ByteString.copyFromUtf8("@sys/config/");
+    static final ByteString ROOT = ByteString.copyFromUtf8(SystemKeys.CONFIG);
 
     /** No key of a document or version is longer: a character of a name takes at most three bytes. */
     private static final int MAX_KEY_BYTES = 9 * ConfigLimits.NAME.maxInt() + 64;

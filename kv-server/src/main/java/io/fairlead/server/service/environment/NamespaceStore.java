@@ -12,6 +12,7 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RangeRequest;
@@ -72,7 +73,7 @@ import org.jspecify.annotations.Nullable;
  * @param center has the documents
  */
 public record NamespaceStore(Replica replica, ConfigCenter center) {
-    private static final String DESCRIPTIONS = "@sys/nacos/namespaces/";
+    private static final String DESCRIPTIONS = SystemKeys.NACOS_NAMESPACES;
 
     /** The namespaces that one read looks into before it lets other reads run. */
     private static final int NAMESPACES_PER_READ = 50;

@@ -5,6 +5,7 @@ import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.limit.Limit;
 import io.fairlead.kv.limit.Limit.Kind;
 import io.fairlead.kv.limit.Limits;
@@ -47,7 +48,7 @@ public record QuotaStore(Replica replica) {
     /** Returns one namespace, or up to {@code max} if {@code namespace} is empty. */
     public CompletionStage<List<Row>> list(Caller caller, String namespace, int max) {
         return replica.read(
-                caller, Need.listing(StoreOps.range("@sys/")), Freshness.LINEARIZABLE, Length.LONG, store -> {
+                caller, Need.listing(StoreOps.range(SystemKeys.ROOT)), Freshness.LINEARIZABLE, Length.LONG, store -> {
                     requireFeature();
                     Rights rights = replica.rights(caller);
                     if (!namespace.isEmpty() && !NamespaceStore.isVisible(namespace, rights)) {

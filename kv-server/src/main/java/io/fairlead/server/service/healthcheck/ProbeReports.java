@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.TxnRequest;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> the worker of the roster.
  */
 final class ProbeReports {
-    private static final String KEY_PREFIX = "@sys/registry/probes/";
+    private static final String KEY_PREFIX = SystemKeys.PROBE_REPORTS;
     private static final String SUBSTITUTE = "substitute";
     private static final int PAGE_SIZE = 120;
 

@@ -2,6 +2,7 @@ package io.fairlead.server.service.healthcheck;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.Feature;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.Member;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> its worker.
  */
 final class ProberRoster {
-    private static final String KEY_PREFIX = "@sys/registry/probers/";
+    private static final String KEY_PREFIX = SystemKeys.PROBERS;
 
     private static final Pattern MEMBER_ID = Pattern.compile("[0-9a-f]{1,16}");
 

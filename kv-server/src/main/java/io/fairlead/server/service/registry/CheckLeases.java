@@ -3,6 +3,7 @@ package io.fairlead.server.service.registry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.server.replica.StoreOps;
 import java.nio.ByteBuffer;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CheckLeases {
     /** Each lease has one empty key here, because any user may renew or revoke a lease without keys. */
-    private static final String KEY_PREFIX = "@sys/registry/timers/";
+    private static final String KEY_PREFIX = SystemKeys.CHECK_TIMERS;
 
     /** A lease outlasts its check's TTL, and ends by itself only if the instance has expired. */
     private static final long MARGIN_SECONDS = 60;

@@ -2,6 +2,7 @@ package io.fairlead.server.service.registry;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvStore;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.MalformedRecords;
 import io.fairlead.server.replica.StoreOps;
@@ -20,7 +21,6 @@ import java.util.TreeMap;
  */
 public record CheckSecrets(Map<String, Request> requests) {
     static final CheckSecrets NONE = new CheckSecrets(Map.of());
-    private static final String KEY_PREFIX = "@sys/registry/secrets/";
 
     /** The confidential parts of one check. */
     record Request(Map<String, List<String>> headers, String body) {
@@ -41,7 +41,7 @@ public record CheckSecrets(Map<String, Request> requests) {
     }
 
     static String keyOf(InstanceKey key) {
-        return KEY_PREFIX + key.path();
+        return SystemKeys.CHECK_SECRETS + key.path();
     }
 
     /** Reads those of an instance. This is a short read. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.KeyValue;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p><b>Threads:</b> any.
  */
 final class ConnectionCountStore implements WatchListener {
-    static final String KEY_PREFIX = "@sys/registry/loads/";
+    static final String KEY_PREFIX = SystemKeys.INSTANCE_LOADS;
     private static final KeyRange ALL = KeyRange.ofPrefix(KEY_PREFIX.getBytes(StandardCharsets.UTF_8));
 
     private static final int LOAD_BYTES = 96;

@@ -2,6 +2,7 @@ package io.fairlead.server.service.registry;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.keys.SystemKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -27,7 +28,7 @@ public record InstanceKey(String namespace, String group, String service, String
     /**
      * The prefix of all instance keys. Slashes and percent signs in names are escaped as {@code %2F} and {@code %25}.
      */
-    static final String KEY_PREFIX = "@sys/registry/instances/";
+    static final String KEY_PREFIX = SystemKeys.INSTANCES;
 
     /** The namespace and the group of the records of nodes. */
     private static final String NODES = "@nodes";

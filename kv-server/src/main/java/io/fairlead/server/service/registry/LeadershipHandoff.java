@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvStore;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.raft.message.FollowerStatus;
@@ -32,7 +33,6 @@ import org.slf4j.LoggerFactory;
  */
 final class LeadershipHandoff {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipHandoff.class);
-    private static final String MARKER_PREFIX = "@sys/registry/dropped/";
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -99,7 +99,7 @@ final class LeadershipHandoff {
     }
 
     private static String markerOf(long member) {
-        return MARKER_PREFIX + Long.toHexString(member);
+        return SystemKeys.MEMBERS_WITHOUT_REGISTRY + Long.toHexString(member);
     }
 
     private static boolean hasMarker(KvStore store, long member) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.Event;
 import io.fairlead.server.replica.AtomicWrites;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class LostServices {
     private static final Logger LOG = LoggerFactory.getLogger(LostServices.class);
 
-    static final String DISMISSED_PREFIX = "@sys/registry/dismissed/";
+    static final String DISMISSED_PREFIX = SystemKeys.DISMISSED_SERVICES;
 
     /** Bounds the work after a restart. */
     private static final long MAX_SCANNED_REVISIONS = 100_000;

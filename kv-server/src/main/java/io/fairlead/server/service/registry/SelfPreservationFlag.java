@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RequestOp;
@@ -35,8 +36,8 @@ import org.slf4j.LoggerFactory;
  * <p><b>Threads:</b> the worker of the leader jobs.
  */
 final class SelfPreservationFlag {
-    private static final String KEY = "@sys/registry/brake";
-    private static final KeyRange REGISTRY = StoreOps.range("@sys/registry/");
+    private static final String KEY = SystemKeys.SELF_PRESERVATION;
+    private static final KeyRange REGISTRY = StoreOps.range(SystemKeys.REGISTRY_ROOT);
     private static final Logger LOG = LoggerFactory.getLogger(SelfPreservationFlag.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 

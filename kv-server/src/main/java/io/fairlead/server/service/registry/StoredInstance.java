@@ -2,6 +2,7 @@ package io.fairlead.server.service.registry;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvStore;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RangeResponse;
 import io.fairlead.server.replica.StoreOps;
@@ -28,7 +29,7 @@ record StoredInstance(
         long retainedRevision,
         CheckSecrets secrets) {
     /** The prefix of the keys of retained overrides. */
-    static final String OVERRIDES_PREFIX = "@sys/registry/overrides/";
+    static final String OVERRIDES_PREFIX = SystemKeys.INSTANCE_OVERRIDES;
 
     /** Reads both keys. They can be of different revisions; a write compares both. */
     static StoredInstance read(KvStore store, InstanceKey key) {

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.server.limits.MemoryBudget;
@@ -56,7 +57,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ChangeRequests {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeRequests.class);
-    private static final Need LISTING = Need.listing(StoreOps.range("@sys/config/"));
+    private static final Need LISTING = Need.listing(StoreOps.range(SystemKeys.CONFIG));
 
     private final Replica replica;
     private final ConfigCenter center;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvStore;
-import io.fairlead.kv.apply.ProtectionChecker;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
@@ -41,9 +41,9 @@ import java.util.stream.Stream;
  * request has their digest. Use the methods that read only on a thread that allows long reads.
  */
 final class RequestRecords {
-    private static final String LAST_ID = ProtectionChecker.RECORDS + "last-id";
-    private static final String IDS = ProtectionChecker.RECORDS + "ids/";
-    private static final String REQUESTS = ProtectionChecker.RECORDS + "requests/";
+    private static final String LAST_ID = SystemKeys.REVIEW_LAST_ID;
+    private static final String IDS = SystemKeys.REVIEW_IDS;
+    private static final String REQUESTS = SystemKeys.REVIEW_REQUESTS;
     private static final ObjectMapper JSON = Json.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();

@@ -2,10 +2,11 @@ package io.fairlead.cli.kvctl.command;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.cli.kvctl.output.Terminal;
+import io.fairlead.kv.keys.SystemKeys;
 
 /** Leaves the records of protection and change requests out of a copy, because no cluster lets a client put them. */
 final class ReviewRecordFilter {
-    private static final ByteString PREFIX = ByteString.copyFromUtf8("@sys/review/");
+    private static final ByteString PREFIX = ByteString.copyFromUtf8(SystemKeys.REVIEW_ROOT);
 
     private boolean hasWarned;
 
