@@ -31,11 +31,14 @@ final class HttpCalls {
     private final RunContext run;
     private final Servers servers;
     private final Randomness random;
+    private final String token;
     private int pending;
     private long responseCount;
     private long unknownOutcomeCount;
 
-    HttpCalls(RunContext run, Servers servers) {
+    /** {@code token} authenticates all requests; it may be empty. */
+    HttpCalls(RunContext run, Servers servers, String token) {
+        this.token = token;
         this.run = run;
         this.servers = servers;
         random = run.newRandomStream("http");
@@ -138,6 +141,11 @@ final class HttpCalls {
                 run.reportViolation(Rule.R0, request + " got " + response);
             }
             callback.accept(response);
+        }
+
+        @Override
+        public String token() {
+            return token;
         }
 
         @Override

@@ -12,6 +12,7 @@ import io.fairlead.chaos.faults.FaultPlan;
 import io.fairlead.chaos.sim.Randomness;
 import io.fairlead.chaos.workload.Subject;
 import io.fairlead.raft.RaftConfig;
+import io.fairlead.server.RegistryRules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -127,7 +128,7 @@ public final class RegistrySimulation {
 
     /** Runs a {@linkplain #generateScenario scenario}; {@code echo} prints everything that happens. */
     public static SimulationResult run(Scenario scenario, boolean echo) {
-        try (Servers servers = new Servers(scenario.seed())) {
+        try (Servers servers = new Servers(scenario.seed(), RegistryRules.DEFAULTS.overrideRetention())) {
             return Simulation.run(
                     scenario,
                     new Subject<>(

@@ -43,7 +43,8 @@ final class RegistryWorkload implements Workload<KvResult> {
         run = new RunContext(cluster, scenario.maxDrift());
         random = run.newRandomStream("registry workload");
         StabilityTracker stability = new StabilityTracker(run, scenario.plan().faults());
-        clients = new ClientContext(run, new HttpCalls(run, servers), new InstanceTracker(run, stability), stability);
+        clients =
+                new ClientContext(run, new HttpCalls(run, servers, ""), new InstanceTracker(run, stability), stability);
         operator = new SelfPreservationOperator(clients);
         featureLevel = random.chance(0.2) ? FeatureLevel.ATOMIC_WRITES : FeatureLevel.SUPPORTED;
         locks = new LockContenders(clients);

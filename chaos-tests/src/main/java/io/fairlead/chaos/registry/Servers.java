@@ -7,6 +7,7 @@ import io.fairlead.chaos.kv.StoreFiles;
 import io.fairlead.chaos.sim.Randomness;
 import io.fairlead.kv.KvResult;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,11 +23,13 @@ final class Servers implements AutoCloseable {
 
     private final StoreFiles files = new StoreFiles();
     private final StoreFiles.Loss loss;
+    private final Duration overrideRetention;
     private final Map<Long, SimulatedServer> servers = new TreeMap<>();
     private @Nullable RunContext run;
     private @Nullable InstanceTracker instanceTracker;
 
-    Servers(long seed) throws IOException {
+    Servers(long seed, Duration overrideRetention) throws IOException {
+        this.overrideRetention = overrideRetention;
         loss = Randomness.of(seed, "stores").chance(LOSES_UNFLUSHED)
                 ? StoreFiles.Loss.UNFLUSHED
                 : StoreFiles.Loss.NOTHING;
@@ -47,7 +50,7 @@ final class Servers implements AutoCloseable {
         SimMember<KvResult> member = context.cluster().member(id);
         context.schedule(0, () -> {
             if (member.machine() == store && !store.isClosed()) {
-                servers.put(id, new SimulatedServer(context, member, store, observer));
+                servers.put(id, new SimulatedServer(context, member, store, observer, overrideRetention));
             }
         });
         return store;

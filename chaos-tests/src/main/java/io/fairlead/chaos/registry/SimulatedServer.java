@@ -69,7 +69,12 @@ final class SimulatedServer {
     private final LeaderJobs jobs;
     private boolean isLeaving;
 
-    SimulatedServer(RunContext run, SimMember<KvResult> member, ObservedStore store, InstanceTracker instanceTracker) {
+    SimulatedServer(
+            RunContext run,
+            SimMember<KvResult> member,
+            ObservedStore store,
+            InstanceTracker instanceTracker,
+            Duration overrideRetention) {
         this.member = member;
         this.store = store;
         this.instanceTracker = instanceTracker;
@@ -88,7 +93,7 @@ final class SimulatedServer {
                 LossTracker.TOLERATED_LOSSES,
                 Duration.ofNanos(LossTracker.WINDOW),
                 Duration.ofNanos(LossTracker.MAX_DURATION),
-                RegistryRules.DEFAULTS.overrideRetention());
+                overrideRetention);
         SelfPreservation selfPreservation = new SelfPreservation(rules, member.clock(), kv);
         Tokens tokens = Tokens.of("simple", TOKEN_TTL, clock);
         replica = new Replica(

@@ -22,14 +22,14 @@ import org.junit.jupiter.api.Test;
 class LaggingMemberTest {
     @Test
     void weight_that_is_set_after_the_upgrade_survives_a_re_registration() throws IOException {
-        try (Servers servers = new Servers(1)) {
+        try (Servers servers = new Servers(1, Duration.ofMinutes(10))) {
             RaftConfig config =
                     RaftConfig.builder().electionTimeout(Duration.ofSeconds(1)).build();
             SimCluster<KvResult> cluster = new SimCluster<>(1, config, 3, 0, 0, servers::openStoreAndScheduleServer);
             RunContext run = new RunContext(cluster, 0);
             StabilityTracker stability = new StabilityTracker(run, List.of());
             ClientContext clients =
-                    new ClientContext(run, new HttpCalls(run, servers), new InstanceTracker(run, stability), stability);
+                    new ClientContext(run, new HttpCalls(run, servers, ""), new InstanceTracker(run, stability), stability);
             Api.Identity identity = Api.NATIVE.createInstanceIdentity("orders", 1, "10.0.0.1", 80);
             OperatorSettings unchecked = new OperatorSettings(clients, identity);
             unchecked.onDeregistrationSent(false);
