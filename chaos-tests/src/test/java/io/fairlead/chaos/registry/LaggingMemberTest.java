@@ -28,8 +28,8 @@ class LaggingMemberTest {
             SimCluster<KvResult> cluster = new SimCluster<>(1, config, 3, 0, 0, servers::openStoreAndScheduleServer);
             RunContext run = new RunContext(cluster, 0);
             StabilityTracker stability = new StabilityTracker(run, List.of());
-            ClientContext clients =
-                    new ClientContext(run, new HttpCalls(run, servers, ""), new InstanceTracker(run, stability), stability);
+            ClientContext clients = new ClientContext(
+                    run, new HttpCalls(run, servers, ""), new InstanceTracker(run, stability), stability);
             Api.Identity identity = Api.NATIVE.createInstanceIdentity("orders", 1, "10.0.0.1", 80);
             OperatorSettings unchecked = new OperatorSettings(clients, identity);
             unchecked.onDeregistrationSent(false);
