@@ -14,8 +14,6 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersEncoder;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.vertx.core.http.HttpConnection;
-import io.vertx.core.net.impl.ConnectionBase;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,12 +53,9 @@ final class GrpcConnection extends Http2FrameListenerDecorator {
         this.outboundBuffer = dispatcher.memory().responses().open(this::close);
     }
 
-    /** Takes over the gRPC calls of a connection if it uses HTTP/2. Must be called before the first request. */
-    static void install(HttpConnection connection, GrpcDispatcher dispatcher) {
-        if (connection instanceof ConnectionBase base
-                && base.channelHandlerContext().handler() instanceof Http2ConnectionHandler http2
-                && http2.encoder().configuration().headersConfiguration() instanceof Http2HeadersEncoder encoder) {
-            ChannelHandlerContext context = base.channelHandlerContext();
+    /** Takes over the gRPC calls of a connection. Must be called before the first request. */
+    static void install(ChannelHandlerContext context, Http2ConnectionHandler http2, GrpcDispatcher dispatcher) {
+        if (http2.encoder().configuration().headersConfiguration() instanceof Http2HeadersEncoder encoder) {
             GrpcLoopContext loop = dispatcher.loop(context.channel().eventLoop());
             GrpcConnection served = new GrpcConnection(http2, context, encoder, dispatcher, loop);
             http2.decoder().frameListener(served);

@@ -12,7 +12,6 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.Duration;
 import java.util.HashMap;
@@ -73,11 +72,6 @@ public final class GrpcDispatcher {
 
     Admission admission() {
         return admission;
-    }
-
-    /** Takes over the gRPC calls of a connection. Must be called before the first request. */
-    public void install(HttpConnection connection) {
-        GrpcConnection.install(connection, this);
     }
 
     /** Ends all streaming calls. Unary calls are allowed to complete. */

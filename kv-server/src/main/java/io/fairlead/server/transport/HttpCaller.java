@@ -7,7 +7,6 @@ import io.fairlead.server.replica.BuiltInCaller;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Protocol;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -47,8 +46,7 @@ final class HttpCaller implements BuiltInCaller {
         this.origin = TrustedProxies.originOf(request);
         String parent = request.getHeader("traceparent");
         this.traceParent = parent == null ? "" : parent;
-        this.commonName =
-                request.connection() instanceof ConnectionBase base ? ClientCertificate.commonName(base.channel()) : "";
+        this.commonName = ClientCertificate.commonName(VertxInternals.channel(request));
         String authorization = authorization(request);
         this.token =
                 authorization == null || BasicAuthenticator.isBasic(authorization) ? "" : Caller.tokenIn(authorization);

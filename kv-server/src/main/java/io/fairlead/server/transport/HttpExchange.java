@@ -30,7 +30,6 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.internal.ContextInternal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -215,7 +214,7 @@ final class HttpExchange {
                     next.accept(result);
                 }
             };
-            if (((ContextInternal) context).nettyEventLoop().inEventLoop()) {
+            if (VertxInternals.eventLoop(context).inEventLoop()) {
                 continuation.run();
             } else {
                 context.runOnContext(now -> continuation.run());

@@ -17,7 +17,6 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.internal.buffer.BufferInternal;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -89,7 +88,7 @@ final class HttpResponseWriter {
 
     /** Ends the response abruptly. <b>Threads:</b> any. */
     void disconnect() {
-        ConnectionLimiter.close(RequestHeads.channel(request));
+        ConnectionLimiter.close(VertxInternals.channel(request));
     }
 
     static void writeHead(HttpServerResponse response, WebResponse webResponse) {
@@ -264,7 +263,7 @@ final class HttpResponseWriter {
     }
 
     private static Buffer wrap(byte[] bytes, int offset, int length) {
-        return BufferInternal.buffer(Unpooled.wrappedBuffer(bytes, offset, length)); // never modified, so not copied
+        return VertxInternals.wrap(Unpooled.wrappedBuffer(bytes, offset, length)); // never modified, so not copied
     }
 
     private void watchForStall() {

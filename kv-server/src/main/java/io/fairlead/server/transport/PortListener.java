@@ -3,6 +3,7 @@ package io.fairlead.server.transport;
 import io.fairlead.server.ClientRules;
 import io.fairlead.server.ServerConfig.HostPortUrl;
 import io.fairlead.server.limits.MemoryBudget;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
@@ -17,7 +18,6 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,13 +115,7 @@ final class PortListener implements Deployable {
     private Future<HttpServer> listen(
             Vertx vertx, HostPortUrl address, Handler<HttpServerRequest> handler, boolean servesGrpc) {
         HttpServer server = vertx.createHttpServer(options(address))
-                .connectionHandler(connection -> {
-                    initConnection(connection);
-                    if (servesGrpc) {
-                        grpc.install(connection);
-                    }
-                    installGuards((ConnectionBase) connection, address);
-                })
+                .connectionHandler(connection -> initConnection(connection, address, servesGrpc))
                 .exceptionHandler(PortListener::onClientError)
                 .invalidRequestHandler(RequestHeads::rejectInvalid)
                 .requestHandler(new RequestHeads(grpc.memory().budget(), handler));
@@ -141,18 +135,6 @@ final class PortListener implements Deployable {
                         servesGrpc ? "clients" : "metrics");
             }
         });
-    }
-
-    private void installGuards(ConnectionBase connection, HostPortUrl address) {
-        MemoryBudget budget = grpc.memory().budget();
-        ConnectionGuard guard = ConnectionGuard.of(connection.channel(), budget);
-        ChannelHandlerContext context = connection.channelHandlerContext();
-        if (context.handler() instanceof Http2ConnectionHandler http2) {
-            QueueingFlowController.install(http2.connection());
-            Http2Guard.install(context, http2, guard, budget);
-        } else {
-            guard.observeHttp1(!address.isSecure());
-        }
     }
 
     /**
@@ -181,26 +163,36 @@ final class PortListener implements Deployable {
         return options;
     }
 
-    /** Sets up error handling, certificate authentication and keep-alive on a new connection. */
-    private void initConnection(HttpConnection connection) {
+    /** Sets up error handling, certificate authentication, keep-alive, gRPC and the guards on a new connection. */
+    private void initConnection(HttpConnection connection, HostPortUrl address, boolean servesGrpc) {
         connection.exceptionHandler(PortListener::onClientError);
-        if (connection instanceof ConnectionBase base) {
-            proxies.initConnection(base.channel());
-            tls.ifPresent(own -> own.initConnection(base.channel()));
-            // A connection that is reset during its first headers is reported when it is already closed.
-            if (base.channel().isOpen()) {
-                base.channel().config().setOption(EpollChannelOption.TCP_KEEPIDLE, TCP_PROBE_SECONDS);
-                base.channel().config().setOption(EpollChannelOption.TCP_KEEPINTVL, TCP_PROBE_SECONDS);
-            }
-            if (base.channelHandlerContext().handler() instanceof Http2ConnectionHandler http2
-                    && !rules.keepAliveInterval().isZero()) {
-                KeepAliveHandler.install(
-                        base.channelHandlerContext(),
-                        http2,
-                        atLeastASecond(rules.keepAliveInterval()),
-                        atLeastASecond(rules.keepAliveTimeout()));
-            }
+        ChannelHandlerContext context = VertxInternals.handlerContext(connection);
+        Channel channel = context.channel();
+        proxies.initConnection(channel);
+        tls.ifPresent(own -> own.initConnection(channel));
+        // A connection that is reset during its first headers is reported when it is already closed.
+        if (channel.isOpen()) {
+            channel.config().setOption(EpollChannelOption.TCP_KEEPIDLE, TCP_PROBE_SECONDS);
+            channel.config().setOption(EpollChannelOption.TCP_KEEPINTVL, TCP_PROBE_SECONDS);
         }
+        MemoryBudget budget = grpc.memory().budget();
+        ConnectionGuard guard = ConnectionGuard.of(channel, budget);
+        if (!(context.handler() instanceof Http2ConnectionHandler http2)) {
+            guard.observeHttp1(!address.isSecure());
+            return;
+        }
+        if (!rules.keepAliveInterval().isZero()) {
+            KeepAliveHandler.install(
+                    context,
+                    http2,
+                    atLeastASecond(rules.keepAliveInterval()),
+                    atLeastASecond(rules.keepAliveTimeout()));
+        }
+        if (servesGrpc) {
+            GrpcConnection.install(context, http2, grpc);
+        }
+        QueueingFlowController.install(http2.connection());
+        Http2Guard.install(context, http2, guard, budget); // Last, so that it sees the frames first.
     }
 
     private static Duration atLeastASecond(Duration duration) {

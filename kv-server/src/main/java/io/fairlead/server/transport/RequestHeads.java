@@ -13,7 +13,6 @@ import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.net.impl.ConnectionBase;
 
 /**
  * The first handler of every HTTP request on every port. It rejects a request whose URL or headers cannot be used, and
@@ -33,10 +32,6 @@ final class RequestHeads implements Handler<HttpServerRequest> {
     RequestHeads(MemoryBudget budget, Handler<HttpServerRequest> next) {
         this.budget = budget;
         this.next = next;
-    }
-
-    static Channel channel(HttpServerRequest request) {
-        return ((ConnectionBase) request.connection()).channel();
     }
 
     /** The heap that the URL and the headers of a request take. */
@@ -66,7 +61,7 @@ final class RequestHeads implements Handler<HttpServerRequest> {
     }
 
     private boolean admitHttp1(HttpServerRequest request) {
-        Channel channel = channel(request);
+        Channel channel = VertxInternals.channel(request);
         ConnectionGuard guard = ConnectionGuard.of(channel, budget);
         guard.onRequestStarted();
         long cost = cost(request);

@@ -4,6 +4,7 @@ import io.fairlead.server.ClientRules;
 import io.fairlead.server.ServerConfig;
 import io.fairlead.server.ServerConfig.HostPortUrl;
 import io.fairlead.server.StartException;
+import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.tls.TlsPort;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -11,7 +12,6 @@ import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.internal.VertxInternal;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -109,9 +109,10 @@ public final class TransportServer implements AutoCloseable {
             Handler<HttpServerRequest> httpHandler,
             DedicatedPorts metrics,
             DedicatedPorts... adapterPorts) {
+        MemoryBudget budget = grpcDispatcher.memory().budget();
         Vertx vertx = Vertx.builder()
                 .with(new VertxOptions().setPreferNativeTransport(true).setEventLoopPoolSize(loops))
-                .withTransport(AcceptHandler.transport(grpcDispatcher.memory().budget()))
+                .withTransport(VertxInternals.transport(options -> AcceptHandler.forHttp(options, budget)))
                 .build();
         TransportServer server = new TransportServer(vertx, grpcDispatcher);
         Handler<HttpServerRequest> http = browsers.protect(request -> dispatch(request, grpcDispatcher, httpHandler));
@@ -183,7 +184,7 @@ public final class TransportServer implements AutoCloseable {
 
     /** Blocks all event loops to simulate a process pause: connections stay open, but get no responses. */
     public void stall(CompletableFuture<?> until) {
-        ((VertxInternal) vertx).nettyEventLoopGroup().forEach(loop -> loop.execute(until::join));
+        VertxInternals.eventLoops(vertx).forEach(loop -> loop.execute(until::join));
     }
 
     /** Closes all connections immediately. */

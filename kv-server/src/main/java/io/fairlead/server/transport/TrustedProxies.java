@@ -6,7 +6,6 @@ import io.netty.util.AttributeKey;
 import io.netty.util.NetUtil;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -70,9 +69,7 @@ public final class TrustedProxies {
     public static Origin originOf(HttpServerRequest request) {
         SocketAddress remote = request.remoteAddress();
         String peer = remote == null || remote.isDomainSocket() ? UNIX_SOCKET_CLIENT : remote.toString();
-        return request.connection() instanceof ConnectionBase base
-                ? originOf(base.channel(), peer, request.headers()::getAll)
-                : new Origin(peer, false);
+        return originOf(VertxInternals.channel(request), peer, request.headers()::getAll);
     }
 
     /**

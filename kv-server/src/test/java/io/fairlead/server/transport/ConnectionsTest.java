@@ -24,7 +24,6 @@ import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -228,7 +227,7 @@ class ConnectionsTest {
     private static int startServerWithKeepAlive(Duration interval, Duration timeout, Vertx vertx) throws Exception {
         return awaitResult(vertx.createHttpServer()
                         .connectionHandler(connection -> {
-                            ChannelHandlerContext context = ((ConnectionBase) connection).channelHandlerContext();
+                            ChannelHandlerContext context = VertxInternals.handlerContext(connection);
                             KeepAliveHandler.install(
                                     context, (Http2ConnectionHandler) context.handler(), interval, timeout);
                         })

@@ -82,7 +82,7 @@ class UpgradedRequestTest {
     void connection_is_not_replaceable_until_the_request_ends() throws Exception {
         sendUpgrade("Content-Length: 0");
         ConnectionLimiter.Connection connection =
-                ConnectionLimiter.of(RequestHeads.channel(received.get(60, TimeUnit.SECONDS)));
+                ConnectionLimiter.of(VertxInternals.channel(received.get(60, TimeUnit.SECONDS)));
 
         assertThat(connection).extracting("isUsed", "isIdle").containsExactly(true, false);
 

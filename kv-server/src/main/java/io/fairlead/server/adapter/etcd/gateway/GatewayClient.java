@@ -7,12 +7,12 @@ import io.fairlead.server.transport.ClientMemory;
 import io.fairlead.server.transport.ConnectionLimiter;
 import io.fairlead.server.transport.TrustedProxies;
 import io.fairlead.server.transport.UnreadResponses;
+import io.fairlead.server.transport.VertxInternals;
 import io.fairlead.server.transport.WaitAccount;
 import io.netty.channel.Channel;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.core.streams.ReadStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +48,7 @@ abstract class GatewayClient implements BuiltInCaller {
      */
     GatewayClient(String call, HttpServerRequest request) {
         this.call = call;
-        this.channel = ((ConnectionBase) request.connection()).channel();
+        this.channel = VertxInternals.channel(request);
         this.address = TrustedProxies.originOf(request).address();
         String parent = request.getHeader("traceparent");
         this.traceParent = parent == null ? "" : parent;
