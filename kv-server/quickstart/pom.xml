@@ -24,8 +24,8 @@
   <dependencies>
     <dependency><groupId>io.fairlead</groupId><artifactId>kv-statemachine</artifactId></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>kv-server</artifactId></dependency>
+    <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-cli</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
-    <dependency><groupId>io.vertx</groupId><artifactId>vertx-grpc-client</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
 
     <dependency><groupId>io.fairlead</groupId><artifactId>kv-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

@@ -1,6 +1,8 @@
 package io.fairlead.quickstart;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.cli.kvctl.client.HttpApiClient;
+import io.fairlead.server.common.Json;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
@@ -11,11 +13,11 @@ import java.util.concurrent.ThreadLocalRandom;
 final class EurekaRegistryClient implements RegistryClient {
     private static final String APPS = "/eureka/apps/";
 
-    private final FailoverHttpClient members;
+    private final HttpApiClient members;
     private final String service;
     private final String id;
 
-    EurekaRegistryClient(FailoverHttpClient members, String service, String id) {
+    EurekaRegistryClient(HttpApiClient members, String service, String id) {
         this.members = members;
         this.service = service;
         this.id = id;
@@ -31,29 +33,29 @@ final class EurekaRegistryClient implements RegistryClient {
                 {"instance": {"instanceId": "%s", "app": "%s", "hostName": "127.0.0.1", "ipAddr": "127.0.0.1",
                   "port": {"$": %d, "@enabled": "true"}, "status": "UP", "leaseInfo": {"durationInSecs": %d},
                   "dataCenterInfo": {"name": "MyOwn"}}}""";
-        members.requestWithRetry("POST", APPS + service, json.formatted(id, service, port, ttlSeconds));
+        members.send("POST", APPS + service, Json.MAPPER.readTree(json.formatted(id, service, port, ttlSeconds)));
     }
 
     @Override
-    public boolean renew() throws IOException {
-        return members.requestWithRetry("PUT", instancePath(), "").status() != 404;
+    public boolean renew() {
+        return RegistryClient.sendHeartbeat(members, "PUT", instancePath());
     }
 
     @Override
-    public void drain() throws IOException {
-        members.requestWithRetry("PUT", instancePath() + "/status?value=OUT_OF_SERVICE", "");
+    public void drain() {
+        members.send("PUT", instancePath() + "/status?value=OUT_OF_SERVICE", null);
     }
 
     @Override
-    public void deregister() throws IOException {
-        members.requestWithRetry("DELETE", instancePath(), "");
+    public void deregister() {
+        members.send("DELETE", instancePath(), null);
     }
 
     @Override
     public URI resolveInstance(String targetService) throws IOException {
-        FailoverHttpClient.Response response = members.request("GET", APPS + targetService, "");
+        JsonNode response = members.send("GET", APPS + targetService, null);
         List<URI> up = new ArrayList<>();
-        for (JsonNode each : response.body().path("application").path("instance")) {
+        for (JsonNode each : response.path("application").path("instance")) {
             if (each.path("status").asText().equals("UP")) {
                 up.add(URI.create("http://" + each.path("ipAddr").asText() + ":"
                         + each.path("port").path("$").asInt()));

@@ -1,5 +1,7 @@
 package io.fairlead.quickstart;
 
+import io.fairlead.cli.kvctl.client.ClientStream;
+import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.WatchResponse;
 import java.io.IOException;
@@ -9,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -18,17 +21,17 @@ import java.util.function.BooleanSupplier;
 final class LeaseDemo {
     private static final long TIMEOUT_SECONDS = 30;
     private static final long GRACE_SECONDS = 2;
+    private static final long RETRY_NANOS = 50_000_000;
 
     private final LocalCluster cluster;
     private final PrintStream out;
     /**
-     * The service addresses that the watcher has seen, by name. Updated on its event loop while holding this object's
+     * The service addresses that the watcher has seen, by name. Updated on its thread while holding this object's
      * lock.
      */
     private final Map<String, String> discovered = new ConcurrentHashMap<>();
 
     private long nextRevision;
-    private int watchedMember;
 
     LeaseDemo(LocalCluster cluster, PrintStream out) {
         this.cluster = cluster;
@@ -37,9 +40,9 @@ final class LeaseDemo {
 
     void run(int leader) {
         List<Process> services = new ArrayList<>();
-        watchedMember = leader;
-        try (ResumingWatcher watching = new ResumingWatcher()) {
-            watching.watch();
+        Thread watcher = new Thread(() -> watchUntilInterrupted(leader), "watcher");
+        watcher.start();
+        try {
             services.add(startService("orders", "127.0.0.1:8081"));
             services.add(startService("payments", "127.0.0.1:8082"));
             await("both services to register", () -> discovered.size() == 2);
@@ -62,6 +65,7 @@ final class LeaseDemo {
         } catch (IOException e) {
             throw new LocalCluster.ClusterException("cannot start a demo service: " + e.getMessage());
         } finally {
+            watcher.interrupt();
             services.forEach(Process::destroyForcibly);
         }
         cluster.startMember(leader);
@@ -70,9 +74,7 @@ final class LeaseDemo {
 
     private static Process startService(String name, String address) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(name, address));
-        for (int member = 1; member <= LocalCluster.SIZE; member++) {
-            arguments.add(String.valueOf(LocalCluster.clientPort(member)));
-        }
+        arguments.addAll(LocalCluster.clientUrls());
         return ServiceLauncher.start(LeaseDemoService.class, arguments);
     }
 
@@ -117,30 +119,20 @@ final class LeaseDemo {
         notifyAll();
     }
 
-    /** A watcher that resumes at the next member when its member fails, without missing events. */
-    private final class ResumingWatcher implements AutoCloseable {
-        private EtcdClient client = new EtcdClient(LocalCluster.clientPort(watchedMember), 1000);
-        private boolean closed;
-
-        void watch() {
-            client.watchPrefix(
-                    LeaseDemoService.PREFIX, nextRevision, LeaseDemo.this::onWatchResponse, this::resumeOnNextMember);
-        }
-
-        private synchronized void resumeOnNextMember() {
-            if (closed) {
-                return;
+    /** Starts at the given member, and resumes at the next one when it fails, without missing events. */
+    private void watchUntilInterrupted(int firstMember) {
+        for (int member = firstMember;
+                !Thread.currentThread().isInterrupted();
+                member = member % LocalCluster.SIZE + 1) {
+            try (EtcdClient client = new EtcdClient(LocalCluster.clientPort(member), 1000)) {
+                ClientStream<WatchResponse> watch = client.watchPrefix(LeaseDemoService.PREFIX, nextRevision);
+                WatchResponse response;
+                while ((response = watch.awaitNextResponse()) != null) {
+                    onWatchResponse(response);
+                }
+            } catch (CommandException e) {
+                LockSupport.parkNanos(RETRY_NANOS);
             }
-            client.close();
-            watchedMember = watchedMember % LocalCluster.SIZE + 1;
-            client = new EtcdClient(LocalCluster.clientPort(watchedMember), 1000);
-            watch();
-        }
-
-        @Override
-        public synchronized void close() {
-            closed = true;
-            client.close();
         }
     }
 }

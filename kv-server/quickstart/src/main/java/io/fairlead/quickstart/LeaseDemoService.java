@@ -1,7 +1,7 @@
 package io.fairlead.quickstart;
 
-import java.util.Arrays;
-import java.util.concurrent.CountDownLatch;
+import io.fairlead.cli.kvctl.client.CallException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -15,42 +15,26 @@ public final class LeaseDemoService {
     static final long TTL_SECONDS = 3;
 
     private static final long CALL_MILLIS = 1000;
+    private static final long RETRY_MILLIS = 50;
 
-    private final String name;
-    private final String serviceAddress;
-    private final int[] ports;
-    private int member;
-    private long lease;
+    private LeaseDemoService() {}
 
-    private LeaseDemoService(String name, String serviceAddress, int[] ports) {
-        this.name = name;
-        this.serviceAddress = serviceAddress;
-        this.ports = ports;
-    }
-
-    /** {@code NAME ADDRESS PORT...}: registers with the members at these client ports, and runs until it is killed. */
+    /** {@code NAME ADDRESS URL...}: registers with the members at these client URLs, and runs until it is killed. */
     public static void main(String[] arguments) throws InterruptedException {
-        int[] ports =
-                Arrays.stream(arguments).skip(2).mapToInt(Integer::parseInt).toArray();
-        new LeaseDemoService(arguments[0], arguments[1], ports).run();
-    }
-
-    private void run() throws InterruptedException {
-        CountDownLatch forever = new CountDownLatch(1);
-        do {
-            try (EtcdClient client = new EtcdClient(ports[member], CALL_MILLIS)) {
-                while (true) {
+        try (EtcdClient client = new EtcdClient(List.of(arguments).subList(2, arguments.length), CALL_MILLIS)) {
+            long lease = 0;
+            while (true) {
+                try {
                     if (lease == 0 || !client.keepAlive(lease)) {
-                        lease = client.grantLease(TTL_SECONDS);
-                        client.put(PREFIX + name, serviceAddress, lease);
+                        long granted = client.grantLease(TTL_SECONDS);
+                        client.put(PREFIX + arguments[0], arguments[1], granted);
+                        lease = granted;
                     }
-                    if (forever.await(TTL_SECONDS * 1000 / 3, TimeUnit.MILLISECONDS)) {
-                        return;
-                    }
+                    TimeUnit.MILLISECONDS.sleep(TTL_SECONDS * 1000 / 3);
+                } catch (CallException e) {
+                    TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
                 }
-            } catch (EtcdClient.CallFailedException e) {
-                member = (member + 1) % ports.length;
             }
-        } while (!forever.await(50, TimeUnit.MILLISECONDS));
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.fairlead.quickstart;
 
+import io.fairlead.cli.kvctl.client.CallException;
 import io.fairlead.kv.proto.StatusResponse;
 import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.embedded.process.MemberFlags;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster of three members on this machine, each in its own process. */
@@ -60,6 +62,10 @@ final class LocalCluster implements AutoCloseable {
 
     static String clientUrl(int member) {
         return "http://127.0.0.1:" + clientPort(member);
+    }
+
+    static List<String> clientUrls() {
+        return IntStream.rangeClosed(1, SIZE).mapToObj(LocalCluster::clientUrl).toList();
     }
 
     private static String peerUrl(int member) {
@@ -132,7 +138,7 @@ final class LocalCluster implements AutoCloseable {
                 try {
                     client.getPrefix("/");
                     return;
-                } catch (EtcdClient.CallFailedException e) {
+                } catch (CallException e) {
                     if (System.nanoTime() > deadline) {
                         throw new ClusterException("member n" + member + " did not respond within " + START_SECONDS
                                 + " s: " + e.getMessage() + "; see " + logFileOf(member));

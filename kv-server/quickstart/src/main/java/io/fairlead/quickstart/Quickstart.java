@@ -1,13 +1,12 @@
 package io.fairlead.quickstart;
 
+import io.fairlead.cli.kvctl.client.CallException;
+import io.fairlead.kv.rocks.Directories;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs three members on this machine until it is interrupted. With {@code --demo}, it runs a demo instead. */
@@ -24,7 +23,7 @@ public final class Quickstart {
                     Path.of(arguments[0]),
                     Path.of(arguments[1]),
                     QuickstartOptions.parse(List.of(arguments).subList(2, arguments.length)));
-        } catch (LocalCluster.ClusterException | EtcdClient.CallFailedException | IOException e) {
+        } catch (LocalCluster.ClusterException | CallException | IOException e) {
             System.err.println("quickstart: " + e.getMessage());
             System.exit(1);
         } catch (InterruptedException e) {
@@ -36,7 +35,7 @@ public final class Quickstart {
     private static void run(Path home, Path data, QuickstartOptions options) throws IOException, InterruptedException {
         LocalCluster cluster = new LocalCluster(home, data);
         if (options.isClean()) {
-            deleteRecursively(data);
+            Directories.delete(data);
         }
         CountDownLatch interrupted = new CountDownLatch(1);
         Runtime.getRuntime()
@@ -78,17 +77,6 @@ public final class Quickstart {
                 System.err.println("quickstart: " + failure);
             }
             reported = failure;
-        }
-    }
-
-    private static void deleteRecursively(Path data) throws IOException {
-        if (!Files.exists(data)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(data)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
         }
     }
 }

@@ -1,16 +1,16 @@
 package io.fairlead.quickstart;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.cli.kvctl.client.CallException;
+import io.fairlead.cli.kvctl.client.HttpApiClient;
 import io.fairlead.server.embedded.process.MemberProcess;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
 
 /**
  * The registry demo: services that are registered through two different APIs call each other, and no call fails during
@@ -23,11 +23,7 @@ final class RegistryDemo {
 
     private final LocalCluster cluster;
     private final PrintStream out;
-    private final List<String> urls = IntStream.rangeClosed(1, LocalCluster.SIZE)
-            .mapToObj(LocalCluster::clientUrl)
-            .toList();
-    private final FailoverHttpClient members =
-            new FailoverHttpClient(urls.stream().map(URI::create).toList());
+    private final HttpApiClient members = RegistryClient.connect(LocalCluster.clientUrls());
     private final List<Process> services = new ArrayList<>();
 
     RegistryDemo(LocalCluster cluster, PrintStream out) {
@@ -50,7 +46,7 @@ final class RegistryDemo {
             upgradeServiceUnderTraffic(orders);
             killServiceAndAwaitExpiry(payments);
             printDeregistrations(begin);
-        } catch (IOException e) {
+        } catch (IOException | CallException e) {
             throw new LocalCluster.ClusterException("the demo failed: " + e.getMessage());
         } finally {
             MemberProcess.stopAll(services, LocalCluster.STOP_TIMEOUT);
@@ -102,7 +98,7 @@ final class RegistryDemo {
                 secondsSince(killed), RegistryDemoService.TTL_SECONDS);
     }
 
-    private void printDeregistrations(long begin) throws IOException {
+    private void printDeregistrations(long begin) {
         out.println("deregistrations in the registry's event history (time, instance, reason):");
         for (JsonNode event : fetchJson("/registry/v1/events?from=" + begin).path("events")) {
             if (event.path("kind").asText().equals("left")) {
@@ -117,25 +113,19 @@ final class RegistryDemo {
 
     private Process startService(String protocol, String service, String id) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(protocol, service, id));
-        arguments.addAll(urls);
+        arguments.addAll(LocalCluster.clientUrls());
         Process process = ServiceLauncher.start(RegistryDemoService.class, arguments);
         services.add(process);
         return process;
     }
 
-    private JsonNode fetchJson(String path) throws IOException {
-        return members.requestWithRetry("GET", path, "").body();
+    private JsonNode fetchJson(String path) {
+        return members.send("GET", path, null);
     }
 
     /** Returns the number of registered instances of a service. */
     private int instanceCount(String service) {
-        try {
-            return fetchJson("/registry/v1/services/" + service)
-                    .path("instances")
-                    .size();
-        } catch (IOException e) {
-            throw new LocalCluster.ClusterException("no member responded: " + e.getMessage());
-        }
+        return fetchJson("/registry/v1/services/" + service).path("instances").size();
     }
 
     private static double secondsSince(long nanos) {

@@ -2,12 +2,13 @@ package io.fairlead.quickstart;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.fairlead.cli.kvctl.client.CallException;
+import io.fairlead.cli.kvctl.client.HttpApiClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -53,8 +54,7 @@ public final class RegistryDemoService implements AutoCloseable {
      * process exits.
      */
     public static void main(String[] arguments) throws IOException {
-        FailoverHttpClient members = new FailoverHttpClient(
-                Arrays.stream(arguments).skip(3).map(URI::create).toList());
+        HttpApiClient members = RegistryClient.connect(List.of(arguments).subList(3, arguments.length));
         RegistryClient registry = arguments[0].equals("eureka")
                 ? new EurekaRegistryClient(members, arguments[1], arguments[2])
                 : new RestRegistryClient(members, arguments[1], arguments[2]);
@@ -71,7 +71,7 @@ public final class RegistryDemoService implements AutoCloseable {
         if (!targetService.isEmpty()) {
             try {
                 text = calls.get(registry.resolveInstance(targetService));
-            } catch (IOException e) {
+            } catch (IOException | CallException e) {
                 status = 502;
                 text = id + " cannot call " + targetService + ": " + e;
             }
@@ -88,7 +88,7 @@ public final class RegistryDemoService implements AutoCloseable {
             if (!registry.renew() && !isLeaving) {
                 registry.register(server.getAddress().getPort(), TTL_SECONDS);
             }
-        } catch (IOException e) {
+        } catch (IOException | CallException e) {
             // No member responded. The next heartbeat tries again.
         }
     }
@@ -101,7 +101,7 @@ public final class RegistryDemoService implements AutoCloseable {
             TimeUnit.MILLISECONDS.sleep(DRAIN_GRACE_MILLIS);
             server.stop(MAX_CALL_SECONDS);
             registry.deregister();
-        } catch (IOException e) {
+        } catch (CallException e) {
             System.err.println(id + " cannot deregister and will expire instead: " + e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -113,7 +113,7 @@ public final class RegistryDemoService implements AutoCloseable {
     }
 
     /** Drains the instance, and keeps later heartbeats from registering it again. */
-    private synchronized void drain() throws IOException {
+    private synchronized void drain() {
         isLeaving = true;
         registry.drain();
     }

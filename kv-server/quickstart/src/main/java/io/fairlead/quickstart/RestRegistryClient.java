@@ -1,6 +1,8 @@
 package io.fairlead.quickstart;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.cli.kvctl.client.HttpApiClient;
+import io.fairlead.server.common.Json;
 import java.io.IOException;
 import java.net.URI;
 
@@ -8,33 +10,37 @@ import java.net.URI;
 final class RestRegistryClient implements RegistryClient {
     private static final String SERVICES = "/registry/v1/services/";
 
-    private final FailoverHttpClient members;
+    private final HttpApiClient members;
     private final String instance;
 
-    RestRegistryClient(FailoverHttpClient members, String service, String id) {
+    RestRegistryClient(HttpApiClient members, String service, String id) {
         this.members = members;
         this.instance = SERVICES + service + "/instances/" + id;
     }
 
     @Override
-    public void register(int port, int ttlSeconds) throws IOException {
-        String json = "{\"host\": \"127.0.0.1\", \"port\": %d, \"ttlSeconds\": %d}";
-        members.requestWithRetry("PUT", instance, json.formatted(port, ttlSeconds));
+    public void register(int port, int ttlSeconds) {
+        JsonNode body = Json.MAPPER
+                .createObjectNode()
+                .put("host", "127.0.0.1")
+                .put("port", port)
+                .put("ttlSeconds", ttlSeconds);
+        members.send("PUT", instance, body);
     }
 
     @Override
-    public boolean renew() throws IOException {
-        return members.requestWithRetry("POST", instance + "/heartbeat", "").status() != 404;
+    public boolean renew() {
+        return RegistryClient.sendHeartbeat(members, "POST", instance + "/heartbeat");
     }
 
     @Override
-    public void drain() throws IOException {
-        members.requestWithRetry("POST", instance + "/drain", "");
+    public void drain() {
+        members.send("POST", instance + "/drain", null);
     }
 
     @Override
-    public void deregister() throws IOException {
-        members.requestWithRetry("DELETE", instance + "?why=upgraded", "");
+    public void deregister() {
+        members.send("DELETE", instance + "?why=upgraded", null);
     }
 
     @Override
@@ -43,9 +49,9 @@ final class RestRegistryClient implements RegistryClient {
     }
 
     /** Returns the address of the instance that the registry selects for a service. */
-    static URI resolve(FailoverHttpClient members, String service) throws IOException {
-        FailoverHttpClient.Response response = members.request("GET", SERVICES + service + "/resolve", "");
-        JsonNode chosen = response.body().path("instances").path(0);
+    static URI resolve(HttpApiClient members, String service) throws IOException {
+        JsonNode response = members.send("GET", SERVICES + service + "/resolve", null);
+        JsonNode chosen = response.path("instances").path(0);
         if (chosen.isMissingNode()) {
             throw new IOException("no available instance of " + service + ": " + response);
         }

@@ -45,7 +45,7 @@ public final class ServerCdsTraining {
     public static void main(String[] arguments) throws IOException, InterruptedException {
         int port = Integer.parseInt(arguments[0]);
         try (EtcdClient client = new EtcdClient(port, TIMEOUT_MILLIS)) {
-            client.watchPrefix("a", 0, event -> {}, () -> {});
+            client.watchPrefix("a", 0).awaitNextResponse();
             long lease = client.grantLease(60);
             client.put("a", "1", lease);
             client.keepAlive(lease);

@@ -1,5 +1,7 @@
 package io.fairlead.quickstart;
 
+import io.fairlead.cli.kvctl.client.CallException;
+import io.fairlead.cli.kvctl.client.HttpApiClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 final class TrafficGenerator {
     private static final long PAUSE_NANOS = 10_000_000;
 
-    private final FailoverHttpClient members;
+    private final HttpApiClient members;
     private final String caller;
     private final String callee;
     private final ServiceCaller calls = new ServiceCaller();
@@ -26,7 +28,7 @@ final class TrafficGenerator {
     private long slowestNanos;
     private volatile boolean isStopped;
 
-    TrafficGenerator(FailoverHttpClient members, String caller, String callee) {
+    TrafficGenerator(HttpApiClient members, String caller, String callee) {
         this.members = members;
         this.caller = caller;
         this.callee = callee;
@@ -49,7 +51,7 @@ final class TrafficGenerator {
             long begin = System.nanoTime();
             try {
                 recordSuccess(callServiceOnce(), System.nanoTime() - begin);
-            } catch (IOException e) {
+            } catch (IOException | CallException e) {
                 recordFailure(e.toString());
             }
             LockSupport.parkNanos(PAUSE_NANOS);

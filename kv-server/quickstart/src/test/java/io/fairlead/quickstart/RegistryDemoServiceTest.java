@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.cli.kvctl.client.HttpApiClient;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
 import java.net.URI;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class RegistryDemoServiceTest {
     private final List<RegistryDemoService> services = new ArrayList<>();
     private TestMember member;
-    private FailoverHttpClient members;
+    private HttpApiClient members;
     private volatile Runnable afterDrain = () -> {};
 
     /** Registers with a TTL that no pause of the machine exceeds, and lets the test wait after an instance drains. */
@@ -35,18 +36,18 @@ class RegistryDemoServiceTest {
         }
 
         @Override
-        public boolean renew() throws IOException {
+        public boolean renew() {
             return delegate.renew();
         }
 
         @Override
-        public void drain() throws IOException {
+        public void drain() {
             delegate.drain();
             afterDrain.run();
         }
 
         @Override
-        public void deregister() throws IOException {
+        public void deregister() {
             delegate.deregister();
         }
 
@@ -59,8 +60,7 @@ class RegistryDemoServiceTest {
     @BeforeEach
     void start() throws IOException {
         member = new TestMember();
-        members = new FailoverHttpClient(
-                List.of(URI.create("http://127.0.0.1:" + member.port())), Duration.ofSeconds(60));
+        members = new HttpApiClient(EtcdClient.config(List.of("127.0.0.1:" + member.port()), Duration.ofSeconds(60)));
     }
 
     @AfterEach
@@ -91,6 +91,16 @@ class RegistryDemoServiceTest {
     }
 
     @Test
+    void heartbeat_of_an_unknown_instance_asks_for_a_registration() throws IOException {
+        for (RegistryClient client :
+                List.of(new RestRegistryClient(members, "a", "a-1"), new EurekaRegistryClient(members, "b", "b-1"))) {
+            assertThat(client.renew()).isFalse();
+            client.register(8080, 3_600);
+            assertThat(client.renew()).isTrue();
+        }
+    }
+
+    @Test
     void graceful_shutdown_fails_no_call_and_records_the_reason() throws IOException {
         startOrders("orders-1");
         startOrders("orders-2");
@@ -117,10 +127,9 @@ class RegistryDemoServiceTest {
         await().until(() -> calls.responseCount(instance) >= responsesBefore + 2);
     }
 
-    private List<String> deregistrationReasons(String service) throws IOException {
+    private List<String> deregistrationReasons(String service) {
         List<String> reasons = new ArrayList<>();
-        JsonNode response = members.request("GET", "/registry/v1/events?from=1&service=" + service, "")
-                .body();
+        JsonNode response = members.send("GET", "/registry/v1/events?from=1&service=" + service, null);
         for (JsonNode event : response.path("events")) {
             if (event.path("kind").asText().equals("left")) {
                 reasons.add(event.path("why").asText());

@@ -28,25 +28,30 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
-/** Calls Fairlead's own HTTP endpoints, which etcd does not have. Not thread-safe. */
+/**
+ * Calls Fairlead's own HTTP endpoints, which etcd does not have.
+ *
+ * <p><b>Threads:</b> any for repeatable requests. {@link #staleSeconds} and {@link #hasUnknownOutcome} need a single one.
+ */
 public final class HttpApiClient {
+    private static final String JSON = "application/json";
     private static final String EVENTS = "text/event-stream";
     private static final long RETRY_PAUSE_MILLIS = 200;
     private static final Duration LONG_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(30);
 
     private final ClusterClient.Config config;
-    private final Map<Endpoint, HttpClient> clients = new HashMap<>();
+    private final Map<Endpoint, HttpClient> clients = new ConcurrentHashMap<>();
     private boolean hasUnknownOutcome;
     private Optional<String> staleSeconds = Optional.empty();
 
@@ -176,8 +181,7 @@ public final class HttpApiClient {
 
     private Request jsonRequest(String method, String path, @Nullable JsonNode body) {
         byte[] bytes = body == null ? new byte[0] : body.toString().getBytes(StandardCharsets.UTF_8);
-        return new Request(
-                method, path, bytes, "application/json", config.timeout(), HttpResponse.BodyHandlers.ofString());
+        return new Request(method, path, bytes, JSON, config.timeout(), HttpResponse.BodyHandlers.ofString());
     }
 
     private HttpResponse<String> send(Request request, boolean isRepeatable) {
@@ -298,8 +302,8 @@ public final class HttpApiClient {
         } else {
             request.method(call.method, BodyPublishers.ofByteArray(call.body)).header("Content-Type", call.type);
         }
-        if (call.type.equals(EVENTS)) {
-            request.header("Accept", EVENTS);
+        if (call.type.equals(EVENTS) || call.type.equals(JSON)) {
+            request.header("Accept", call.type);
         }
         ClusterClient.Credentials user = config.user();
         if (config.apiToken() != null) {
