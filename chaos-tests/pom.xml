@@ -29,7 +29,8 @@
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><optional>true</optional></dependency>
-    <!-- Released builds run on this module's class path, and need it. -->
+    <!-- Released builds run on this module's class path, and need these two. -->
+    <dependency><groupId>io.vertx</groupId><artifactId>vertx-grpc-client</artifactId><scope>runtime</scope><optional>true</optional></dependency>
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-grpc-server</artifactId><version>${vertx.version}</version><scope>runtime</scope><optional>true</optional></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><optional>true</optional></dependency>

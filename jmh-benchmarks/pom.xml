@@ -27,7 +27,6 @@
     <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-store</artifactId></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>kv-server</artifactId></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>chaos-tests</artifactId></dependency>
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>

@@ -24,7 +24,10 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.fairlead</groupId><artifactId>kv-server</artifactId></dependency>
+    <dependency>
+      <groupId>io.fairlead</groupId><artifactId>kv-server</artifactId>
+      <exclusions><exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion></exclusions> <!-- unused -->
+    </dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-cli</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-quickstart</artifactId><version>${project.version}</version></dependency>
 

@@ -28,7 +28,6 @@
         <exclusion><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId></exclusion>
         <!-- A program that wants single sign-on adds this library, which would take the download above 40 MB. -->
         <exclusion><groupId>com.nimbusds</groupId><artifactId>oauth2-oidc-sdk</artifactId></exclusion>
-        <!-- Guava is unused, but stays: programs compile against it through this artifact. -->
       </exclusions>
     </dependency>
   </dependencies>

@@ -1,13 +1,13 @@
 package io.fairlead.cli.kvctl.client;
 
 import io.fairlead.cli.kvctl.common.CommandException;
-import io.vertx.grpc.common.GrpcStatus;
+import io.fairlead.server.rpc.Code;
 
 /** Thrown when a member rejects a call or does not respond to it. */
 public final class CallException extends CommandException {
     private static final long serialVersionUID = 1L;
 
-    private final GrpcStatus status;
+    private final Code status;
     private final String reason;
     private final boolean wasSent;
 
@@ -17,14 +17,14 @@ public final class CallException extends CommandException {
      * @param reason the member's error message, or the reason why there was no response
      * @param wasSent false if the request certainly did not reach the member
      */
-    CallException(Endpoint endpoint, GrpcStatus status, String reason, boolean wasSent) {
+    CallException(Endpoint endpoint, Code status, String reason, boolean wasSent) {
         super(FAILED, reason + " (" + endpoint + ")" + ErrorHints.formatHintSuffix(status, reason));
         this.status = status;
         this.reason = reason;
         this.wasSent = wasSent;
     }
 
-    GrpcStatus status() {
+    Code status() {
         return status;
     }
 
@@ -35,22 +35,22 @@ public final class CallException extends CommandException {
 
     /** Whether the object of the request does not exist. */
     public boolean isNotFound() {
-        return status == GrpcStatus.NOT_FOUND;
+        return status == Code.NOT_FOUND;
     }
 
     /** Returns whether the request exceeds a size limit. */
     public boolean isTooLarge() {
-        return status == GrpcStatus.RESOURCE_EXHAUSTED;
+        return status == Code.RESOURCE_EXHAUSTED;
     }
 
     /** Returns whether the endpoint does not implement the request. */
     public boolean isUnsupported() {
-        return status == GrpcStatus.UNIMPLEMENTED;
+        return status == Code.UNIMPLEMENTED;
     }
 
     /** Returns whether the member was unavailable or timed out, as opposed to rejecting the request. */
     boolean isUnavailableOrTimedOut() {
-        return status == GrpcStatus.UNAVAILABLE || status == GrpcStatus.DEADLINE_EXCEEDED;
+        return status == Code.UNAVAILABLE || status == Code.DEADLINE_EXCEEDED;
     }
 
     /**
@@ -58,6 +58,6 @@ public final class CallException extends CommandException {
      * member is unavailable.
      */
     public boolean canFailOver(boolean isIdempotent) {
-        return !wasSent || (isIdempotent && status == GrpcStatus.UNAVAILABLE);
+        return !wasSent || (isIdempotent && status == Code.UNAVAILABLE);
     }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.fairlead.cli.kvctl.common.CommandException;
+import io.fairlead.server.rpc.Code;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufUtil;
@@ -22,7 +23,6 @@ import io.netty.handler.codec.http2.Http2HeadersFrame;
 import io.netty.handler.codec.http2.Http2ResetFrame;
 import io.netty.handler.codec.http2.Http2StreamFrame;
 import io.netty.util.concurrent.Future;
-import io.vertx.grpc.common.GrpcStatus;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -51,7 +51,7 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
     private boolean hasEnded;
 
     /** The final status of a call, queued after its last response. */
-    private record FinalStatus(GrpcStatus status, String reason) {}
+    private record FinalStatus(Code status, String reason) {}
 
     ClientStream(Endpoint endpoint, Parser<A> parser) {
         this.endpoint = endpoint;
@@ -101,11 +101,11 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
                 next = received.poll(nanos, TimeUnit.NANOSECONDS);
             }
             if (next == null) {
-                throw new CallException(endpoint, GrpcStatus.DEADLINE_EXCEEDED, "no response within the timeout", true);
+                throw new CallException(endpoint, Code.DEADLINE_EXCEEDED, "no response within the timeout", true);
             }
             if (next instanceof FinalStatus end) {
                 received.add(end);
-                if (end.status == GrpcStatus.OK) {
+                if (end.status == Code.OK) {
                     return null;
                 }
                 throw new CallException(endpoint, end.status, end.reason, true);
@@ -128,13 +128,13 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
             unread.addComponent(true, data.content().retain());
             decodeMessages();
             if (data.isEndStream()) {
-                completeWithStatus(GrpcStatus.UNAVAILABLE, "the response ended without a gRPC status");
+                completeWithStatus(Code.UNAVAILABLE, "the response ended without a gRPC status");
             }
         } else if (frame instanceof Http2HeadersFrame headers) {
             onHeaders(headers.headers(), headers.isEndStream());
         } else if (frame instanceof Http2ResetFrame reset) {
             completeWithStatus(
-                    GrpcStatus.UNAVAILABLE, "the member reset the stream: " + Http2Error.valueOf(reset.errorCode()));
+                    Code.UNAVAILABLE, "the member reset the stream: " + Http2Error.valueOf(reset.errorCode()));
         }
     }
 
@@ -146,7 +146,7 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
             try (ByteBufInputStream message = new ByteBufInputStream(unread, size)) {
                 received.add(parser.parseFrom(message));
             } catch (InvalidProtocolBufferException e) {
-                completeWithStatus(GrpcStatus.INTERNAL, "cannot parse the response: " + e.getMessage());
+                completeWithStatus(Code.INTERNAL, "cannot parse the response: " + e.getMessage());
             }
             isReadRequested = false;
         }
@@ -157,14 +157,13 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
         CharSequence status = headers.get("grpc-status");
         if (status != null) {
             CharSequence message = headers.get("grpc-message");
-            GrpcStatus code = GrpcStatus.valueOf(Integer.parseInt(status.toString()));
             String reason = message == null ? "" : percentDecode(message.toString());
             completeWithStatus(
-                    code == null ? GrpcStatus.UNKNOWN : code, reason.isEmpty() ? String.valueOf(code) : reason);
+                    Code.of(Integer.parseInt(status.toString())), reason.isEmpty() ? status.toString() : reason);
         } else if (isLast
                 || !String.valueOf(headers.get(HttpHeaderNames.CONTENT_TYPE)).startsWith("application/grpc")) {
             completeWithStatus(
-                    GrpcStatus.UNAVAILABLE,
+                    Code.UNAVAILABLE,
                     "the endpoint does not serve the etcd gRPC API: it returned HTTP " + headers.status());
         }
     }
@@ -174,7 +173,7 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
         return QueryStringDecoder.decodeComponent(message.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 
-    private void completeWithStatus(GrpcStatus status, String reason) {
+    private void completeWithStatus(Code status, String reason) {
         if (!hasEnded) {
             hasEnded = true;
             received.add(new FinalStatus(status, reason));
@@ -191,13 +190,13 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        completeWithStatus(GrpcStatus.UNAVAILABLE, "the connection was lost");
+        completeWithStatus(Code.UNAVAILABLE, "the connection was lost");
         unread.release();
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        completeWithStatus(GrpcStatus.UNAVAILABLE, "the connection was lost: " + cause.getMessage());
+        completeWithStatus(Code.UNAVAILABLE, "the connection was lost: " + cause.getMessage());
     }
 
     /** Cancels the call by resetting its stream. */

@@ -5,12 +5,12 @@ import com.google.protobuf.Parser;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.kv.proto.AuthenticateRequest;
 import io.fairlead.kv.proto.AuthenticateResponse;
+import io.fairlead.server.rpc.Code;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
-import io.vertx.grpc.common.GrpcStatus;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -157,7 +157,7 @@ public final class ClusterClient implements AutoCloseable {
         if (response == null) {
             throw new CallException(
                     endpoint,
-                    GrpcStatus.INTERNAL,
+                    Code.INTERNAL,
                     "the response is empty: the endpoint ended the call without a message",
                     true);
         }

@@ -1,18 +1,18 @@
 package io.fairlead.cli.kvctl.client;
 
-import io.vertx.grpc.common.GrpcStatus;
+import io.fairlead.server.rpc.Code;
 
 /** Suggests remedies for common errors. */
 final class ErrorHints {
     private ErrorHints() {}
 
     /** The hint to print after the error, if there is one. */
-    static String formatHintSuffix(GrpcStatus status, String reason) {
+    static String formatHintSuffix(Code status, String reason) {
         String advice = hintFor(status, reason);
         return advice.isEmpty() ? "" : "\n  " + advice;
     }
 
-    private static String hintFor(GrpcStatus status, String reason) {
+    private static String hintFor(Code status, String reason) {
         if (reason.contains("the identity provider")) {
             // The member has responded, so the hints about connections below do not apply.
             return reason.contains("is unavailable") ? "local users can still sign in with 'kvctl login NAME'" : "";
@@ -55,6 +55,6 @@ final class ErrorHints {
         if (reason.contains("refused") || reason.contains("no response")) {
             return "check that the member is running and that --endpoints has its client address";
         }
-        return status == GrpcStatus.DEADLINE_EXCEEDED ? "increase --command-timeout to wait longer" : "";
+        return status == Code.DEADLINE_EXCEEDED ? "increase --command-timeout to wait longer" : "";
     }
 }

@@ -8,7 +8,7 @@ import io.fairlead.kv.proto.WatchCreateRequest;
 import io.fairlead.kv.proto.WatchProgressRequest;
 import io.fairlead.kv.proto.WatchRequest;
 import io.fairlead.kv.proto.WatchResponse;
-import io.vertx.grpc.common.GrpcStatus;
+import io.fairlead.server.rpc.Code;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +84,7 @@ public final class HistoryReader {
         try {
             return watch.awaitNextResponse(POLL_TIMEOUT_NANOS);
         } catch (CallException e) {
-            if (e.status() == GrpcStatus.DEADLINE_EXCEEDED) {
+            if (e.status() == Code.DEADLINE_EXCEEDED) {
                 return null;
             }
             throw e;

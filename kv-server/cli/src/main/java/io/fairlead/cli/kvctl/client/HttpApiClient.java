@@ -7,9 +7,9 @@ import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.common.Sleeps;
 import io.fairlead.server.api.http.StaleParameter;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.rpc.Code;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
-import io.vertx.grpc.common.GrpcStatus;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -74,7 +74,7 @@ public final class HttpApiClient {
             try {
                 HttpResponse<String> response = sendToEndpoint(endpoint, jsonRequest("GET", path, null));
                 if (response.statusCode() == 401 || response.statusCode() == 403) {
-                    throw new CallException(endpoint, GrpcStatus.PERMISSION_DENIED, "permission denied", true);
+                    throw new CallException(endpoint, Code.PERMISSION_DENIED, "permission denied", true);
                 }
                 JsonNode page = parseJsonBody(response);
                 if (response.statusCode() == 200 && !page.isMissingNode()) {
@@ -214,7 +214,7 @@ public final class HttpApiClient {
                             || e instanceof HttpConnectTimeoutException
                             || e instanceof SSLHandshakeException);
                     hasUnknownOutcome |= wasSent;
-                    unreachable = new CallException(endpoint, GrpcStatus.UNAVAILABLE, describeIoFailure(e), wasSent);
+                    unreachable = new CallException(endpoint, Code.UNAVAILABLE, describeIoFailure(e), wasSent);
                     if (wasSent && !isRepeatable) {
                         throw unreachable;
                     }
@@ -252,18 +252,18 @@ public final class HttpApiClient {
                 && (error.isEmpty() || error.startsWith("path not found") || error.startsWith("no such endpoint"))) {
             return new CallException(
                     endpoint,
-                    GrpcStatus.UNIMPLEMENTED,
+                    Code.UNIMPLEMENTED,
                     "the endpoint does not support this command: it is etcd, or an older release of Fairlead",
                     true);
         }
         return new CallException(
                 endpoint,
                 isUnavailable(response)
-                        ? GrpcStatus.UNAVAILABLE
+                        ? Code.UNAVAILABLE
                         : switch (status) {
-                            case 404 -> GrpcStatus.NOT_FOUND;
-                            case 413 -> GrpcStatus.RESOURCE_EXHAUSTED;
-                            default -> GrpcStatus.UNKNOWN;
+                            case 404 -> Code.NOT_FOUND;
+                            case 413 -> Code.RESOURCE_EXHAUSTED;
+                            default -> Code.UNKNOWN;
                         },
                 error.isEmpty() ? "HTTP status " + status : error,
                 true);

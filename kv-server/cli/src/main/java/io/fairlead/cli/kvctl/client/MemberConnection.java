@@ -3,6 +3,7 @@ package io.fairlead.cli.kvctl.client;
 import com.google.protobuf.Parser;
 import io.fairlead.cli.kvctl.client.ClusterClient.Config;
 import io.fairlead.cli.kvctl.common.CommandException;
+import io.fairlead.server.rpc.Code;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -24,7 +25,6 @@ import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.Future;
-import io.vertx.grpc.common.GrpcStatus;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -92,11 +92,11 @@ final class MemberConnection implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new CommandException(CommandException.INTERRUPTED, "interrupted");
         } catch (ExecutionException e) {
-            throw new CallException(endpoint, GrpcStatus.UNAVAILABLE, describeFailure(e.getCause()), false);
+            throw new CallException(endpoint, Code.UNAVAILABLE, describeFailure(e.getCause()), false);
         } catch (TimeoutException e) {
-            throw new CallException(endpoint, GrpcStatus.UNAVAILABLE, "no response", false);
+            throw new CallException(endpoint, Code.UNAVAILABLE, "no response", false);
         } catch (Exception e) { // Netty's sync() rethrows checked exceptions without declaring them.
-            throw new CallException(endpoint, GrpcStatus.UNAVAILABLE, describeFailure(e), false);
+            throw new CallException(endpoint, Code.UNAVAILABLE, describeFailure(e), false);
         }
     }
 
@@ -191,7 +191,7 @@ final class MemberConnection implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new CommandException(CommandException.INTERRUPTED, "interrupted");
         } catch (Exception e) { // Netty's sync() rethrows checked exceptions without declaring them.
-            throw new CallException(endpoint, GrpcStatus.UNAVAILABLE, describeFailure(e), false);
+            throw new CallException(endpoint, Code.UNAVAILABLE, describeFailure(e), false);
         }
     }
 

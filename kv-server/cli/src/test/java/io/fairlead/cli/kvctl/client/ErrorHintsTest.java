@@ -2,13 +2,13 @@ package io.fairlead.cli.kvctl.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vertx.grpc.common.GrpcStatus;
+import io.fairlead.server.rpc.Code;
 import org.junit.jupiter.api.Test;
 
 /** Tests that hints fit the cause of an error. */
 class ErrorHintsTest {
     private static String hint(String reason) {
-        return ErrorHints.formatHintSuffix(GrpcStatus.UNKNOWN, reason);
+        return ErrorHints.formatHintSuffix(Code.UNKNOWN, reason);
     }
 
     @Test
