@@ -1,6 +1,6 @@
 package io.fairlead.bench;
 
-import io.fairlead.bench.report.Json;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fairlead.bench.report.ResultCharts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +26,7 @@ final class ChartsCommand implements Callable<Integer> {
         for (Path file : listResultFiles()) {
             String name = String.valueOf(file.getFileName()).replaceFirst("\\.json$", ".svg");
             Path chart = file.resolveSibling(name);
-            Files.writeString(chart, ResultCharts.drawSvgChart(Json.parseObject(Files.readString(file))));
+            Files.writeString(chart, ResultCharts.drawSvgChart(new ObjectMapper().readTree(file.toFile())));
             System.out.println("created " + chart);
         }
         return 0;

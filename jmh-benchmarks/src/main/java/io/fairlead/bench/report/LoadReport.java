@@ -171,7 +171,7 @@ public final class LoadReport {
         return String.format(Locale.ROOT, nanos < 100_000_000 ? "%.2f ms" : "%.0f ms", nanos / 1e6);
     }
 
-    /** Returns the results as a map that {@link Json} can write. */
+    /** Returns the results as a map for a result file. */
     public Map<String, Object> toJson() {
         Recorder recorder = result.recorder();
         LoadPlan plan = result.plan();
@@ -246,7 +246,7 @@ public final class LoadReport {
         Map<String, Object> whole = new LinkedHashMap<>();
         whole.put("conditions", conditions);
         whole.putAll(toJson());
-        Files.writeString(directory.resolve("result.json"), Json.write(whole));
+        ResultFiles.writeJson(directory.resolve("result.json"), whole);
         try (PrintStream out = new PrintStream(
                 Files.newOutputStream(directory.resolve("latency.hgrm")), false, StandardCharsets.UTF_8)) {
             result.recorder().combinedLatencyHistogram().outputPercentileDistribution(out, NANOS_PER_MICRO);

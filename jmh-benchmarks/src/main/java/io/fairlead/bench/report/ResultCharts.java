@@ -1,11 +1,11 @@
 package io.fairlead.bench.report;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Draws charts from the result files that the {@code bench} subcommands write with {@code --out}. */
 public final class ResultCharts {
@@ -20,46 +20,32 @@ public final class ResultCharts {
      *
      * @throws IllegalArgumentException if the file has an unknown kind
      */
-    public static String drawSvgChart(Map<String, @Nullable Object> results) {
-        String kind = String.valueOf(results.get("kind"));
+    public static String drawSvgChart(JsonNode results) {
+        String kind = results.path("kind").asText();
+        JsonNode runs = results.path("runs");
         return switch (kind) {
-            case "compare" ->
-                drawBarChart(CPU, extractRuns(results), List.of("case"), "product", "server_cpu_us_per_op");
-            case "registry" ->
-                drawBarChart(CPU, extractRuns(results), List.of("case"), "registry", "server_cpu_us_per_op");
-            case "fleet" ->
-                drawBarChart(
-                        CPU,
-                        extractRuns(results).stream()
-                                .filter(run -> run.containsKey("cpu_us_each"))
-                                .toList(),
-                        List.of("requests"),
-                        "case",
-                        "cpu_us_each");
-            case "products" -> drawBarChart(CPU, extractRuns(results), List.of("case"), "product", "cpu_us_each");
-            case "many" -> drawBarChart(P99, extractRuns(results), List.of("case"), "product", "p99_us");
+            case "compare" -> drawBarChart(CPU, runs, List.of("case"), "product", "server_cpu_us_per_op");
+            case "registry" -> drawBarChart(CPU, runs, List.of("case"), "registry", "server_cpu_us_per_op");
+            case "fleet" -> drawBarChart(CPU, runs, List.of("requests"), "case", "cpu_us_each");
+            case "products" -> drawBarChart(CPU, runs, List.of("case"), "product", "cpu_us_each");
+            case "many" -> drawBarChart(P99, runs, List.of("case"), "product", "p99_us");
             case "embedded" ->
-                drawBarChart(
-                        CPU,
-                        extractRuns(results),
-                        List.of("variant", "command_bytes", "depth"),
-                        "library",
-                        "cpu_us_per_commit");
+                drawBarChart(CPU, runs, List.of("variant", "command_bytes", "depth"), "library", "cpu_us_per_commit");
             case "failover" -> drawFailoverChart(results);
             default -> throw new IllegalArgumentException("no chart for results of kind '" + kind + "'");
         };
     }
 
     private static String drawBarChart(
-            String title, List<Map<?, ?>> runs, List<String> groupFields, String system, String value) {
+            String title, JsonNode runs, List<String> groupFields, String system, String value) {
         Map<String, Map<String, List<Double>>> groups = new LinkedHashMap<>();
-        for (Map<?, ?> run : runs) {
+        for (JsonNode run : runs) {
             List<String> name = new ArrayList<>();
-            groupFields.forEach(part -> name.add(getFieldAsText(run, part)));
-            if (run.get(value) instanceof Number number && Double.isFinite(number.doubleValue())) {
+            groupFields.forEach(part -> name.add(run.path(part).asText()));
+            if (run.path(value).isNumber()) {
                 groups.computeIfAbsent(String.join(" / ", name), ignored -> new LinkedHashMap<>())
-                        .computeIfAbsent(getFieldAsText(run, system), ignored -> new ArrayList<>())
-                        .add(number.doubleValue());
+                        .computeIfAbsent(run.path(system).asText(), ignored -> new ArrayList<>())
+                        .add(run.path(value).asDouble());
             }
         }
         BarChart bars = new BarChart(title);
@@ -70,10 +56,11 @@ public final class ResultCharts {
         return bars.toSvg();
     }
 
-    private static String drawFailoverChart(Map<String, @Nullable Object> results) {
-        double[] gaps = getListField(results, "gaps_ms").stream()
-                .filter(Number.class::isInstance)
-                .mapToDouble(gap -> ((Number) gap).doubleValue())
+    private static String drawFailoverChart(JsonNode results) {
+        double[] gaps = results.path("gaps_ms")
+                .valueStream()
+                .filter(JsonNode::isNumber)
+                .mapToDouble(JsonNode::asDouble)
                 .sorted()
                 .toArray();
         double[] share = new double[gaps.length];
@@ -82,29 +69,8 @@ public final class ResultCharts {
                         "Leader killed: time without a write",
                         new Chart.Axis("milliseconds", false),
                         new Chart.Axis("% of failovers (cumulative)", false))
-                .addLine(String.valueOf(results.get("product")), gaps, share)
+                .addLine(results.path("product").asText(), gaps, share)
                 .toSvg();
-    }
-
-    private static List<Map<?, ?>> extractRuns(Map<String, @Nullable Object> results) {
-        List<Map<?, ?>> runs = new ArrayList<>();
-        for (Object run : getListField(results, "runs")) {
-            if (run instanceof Map<?, ?> map) {
-                runs.add(map);
-            }
-        }
-        return runs;
-    }
-
-    private static List<?> getListField(Map<String, @Nullable Object> results, String name) {
-        return results.get(name) instanceof List<?> list ? list : List.of();
-    }
-
-    private static String getFieldAsText(Map<?, ?> run, String name) {
-        Object value = run.get(name);
-        return value instanceof Double number && number == Math.rint(number)
-                ? String.valueOf(number.longValue())
-                : String.valueOf(value);
     }
 
     private static double median(List<Double> values) {

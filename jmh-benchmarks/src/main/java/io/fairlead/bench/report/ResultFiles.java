@@ -17,7 +17,7 @@ public final class ResultFiles {
         if (parent != null) {
             Files.createDirectories(parent);
         }
-        Files.writeString(file, Json.write(json));
+        Files.writeString(file, ResultFormat.toJson(json));
     }
 
     /** Deletes a directory recursively, if it exists. */

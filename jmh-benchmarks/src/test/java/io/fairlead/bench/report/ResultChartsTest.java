@@ -3,6 +3,7 @@ package io.fairlead.bench.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class ResultChartsTest {
     @Test
     void comparison_chart_shows_median_bar_per_product() {
-        String svg = ResultCharts.drawSvgChart(Map.of(
+        String svg = draw(Map.of(
                 "kind",
                 "compare",
                 "runs",
@@ -25,7 +26,7 @@ class ResultChartsTest {
 
     @Test
     void embedded_results_are_grouped_by_variant_size_and_depth() {
-        String svg = ResultCharts.drawSvgChart(Map.of(
+        String svg = draw(Map.of(
                 "kind",
                 "embedded",
                 "runs",
@@ -35,9 +36,9 @@ class ResultChartsTest {
                         "variant",
                         "DURABLE",
                         "command_bytes",
-                        16.0,
+                        16,
                         "depth",
-                        64.0,
+                        64,
                         "cpu_us_per_commit",
                         27.0))));
 
@@ -46,15 +47,17 @@ class ResultChartsTest {
 
     @Test
     void failover_results_are_drawn_as_line_chart() {
-        assertThat(ResultCharts.drawSvgChart(
-                        Map.of("kind", "failover", "product", "fairlead", "gaps_ms", List.of(250.0, 190.0, 310.0))))
+        assertThat(draw(Map.of("kind", "failover", "product", "fairlead", "gaps_ms", List.of(250.0, 190.0, 310.0))))
                 .contains("polyline", "fairlead");
     }
 
     @Test
     void unknown_result_kind_is_rejected() {
-        assertThatThrownBy(() -> ResultCharts.drawSvgChart(Map.of("kind", "cake")))
-                .hasMessageContaining("cake");
+        assertThatThrownBy(() -> draw(Map.of("kind", "cake"))).hasMessageContaining("cake");
+    }
+
+    private static String draw(Map<String, ?> results) {
+        return ResultCharts.drawSvgChart(new ObjectMapper().valueToTree(results));
     }
 
     private static Map<String, Object> resultRow(String product, double cpu) {
