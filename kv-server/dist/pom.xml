@@ -70,7 +70,8 @@
           <dependency><groupId>org.ow2.asm</groupId><artifactId>asm-commons</artifactId><version>${asm.version}</version></dependency>
         </dependencies>
         <executions>
-          <!-- Lambdas are slow without the optimizing compiler. As classes, they save 7% of a new member's CPU time. -->
+          <!-- Lambdas are slow without the optimizing compiler. As classes, they save 11% of the CPU time
+               until a member is ready. CI runs the chaos tests on these jars: see ShippedBytecodeTest. -->
           <execution>
             <id>rewrite-invokedynamic</id>
             <phase>prepare-package</phase>

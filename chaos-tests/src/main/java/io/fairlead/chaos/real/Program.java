@@ -5,6 +5,7 @@ import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The command that starts a server. The server must accept etcd's options.
@@ -20,9 +21,17 @@ public record Program(List<String> command) {
         command = List.copyOf(command);
     }
 
-    /** Returns the command for the server on this JVM's class path. */
+    /** Returns the command for this build's server: from the {@linkplain #shippedJars shipped jars}, or this JVM's class path. */
     public static Program ofThisBuild() {
-        return serverOnClassPath(System.getProperty("java.class.path"));
+        return shippedJars()
+                .map(Program::ofBuild)
+                .orElseGet(() -> serverOnClassPath(System.getProperty("java.class.path")));
+    }
+
+    /** Returns the jar directory of the distribution that {@code -Dshipped} names. Its bytecode differs from the class path's. */
+    static Optional<Path> shippedJars() {
+        return Optional.ofNullable(System.getProperty("shipped"))
+                .map(home -> Path.of(home, "lib").toAbsolutePath());
     }
 
     /**

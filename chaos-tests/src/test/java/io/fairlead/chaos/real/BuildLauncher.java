@@ -28,7 +28,8 @@ final class BuildLauncher {
      * Uses the build in a directory of jars, or the current build if none is given. Missing libraries come from this
      * JVM's class path.
      */
-    BuildLauncher(Optional<Path> jars, Path scratch) throws IOException {
+    BuildLauncher(Optional<Path> build, Path scratch) throws IOException {
+        Optional<Path> jars = build.or(Program::shippedJars);
         this.scratch = Files.createDirectories(scratch);
         this.archive = scratch.resolve("classes.jsa");
         List<String> classPath = new ArrayList<>();
