@@ -127,10 +127,6 @@ final class PartitionSearch<S, I, O> {
                 : operations.get(node - n).returnedAt();
     }
 
-    int size() {
-        return n;
-    }
-
     long searchStepCount() {
         return steps;
     }

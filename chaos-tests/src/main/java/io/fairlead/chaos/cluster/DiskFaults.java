@@ -36,8 +36,6 @@ public final class DiskFaults {
     public SimDisk.Hook hook = (operation, path, bytes) -> {};
 
     private long stalledUntil;
-    private long crashCount;
-    private long failureCount;
 
     DiskFaults(Randomness random, Scheduler scheduler) {
         this.random = random;
@@ -59,16 +57,6 @@ public final class DiskFaults {
         stalledUntil = 0;
     }
 
-    /** Returns the number of crashes injected at disk operations. */
-    public long crashCount() {
-        return crashCount;
-    }
-
-    /** Returns the number of injected I/O errors. */
-    public long failureCount() {
-        return failureCount;
-    }
-
     boolean isFailing() {
         return failure > 0 || readFailure > 0;
     }
@@ -87,14 +75,12 @@ public final class DiskFaults {
         double crash =
                 reads ? 0 : changesDirectory ? Math.max(crashAtDirectoryChange, crashAtOperation) : crashAtOperation;
         if (crash > 0 && random.chance(crash)) {
-            crashCount++;
             String where = operation + " " + path + " of " + bytes + " bytes";
             member.crash("at " + where);
             throw new SimulatedCrash(where);
         }
         double fails = reads ? readFailure : failure;
         if (fails > 0 && random.chance(fails)) {
-            failureCount++;
             member.allowStopWithError("its disk fails at " + operation + " " + path);
             throw new IOException("Input/output error: " + operation + " " + path);
         }

@@ -71,19 +71,6 @@ public final class DurableImage {
         }
     }
 
-    /** Records that compaction has removed the entries before {@code firstIndex}. */
-    public void compact(long firstIndex) {
-        long index = Math.min(firstIndex - 1, lastIndex());
-        if (index <= beforeFirst.index()) {
-            return;
-        }
-        long term = termAt(index);
-        int removed = (int) (index - beforeFirst.index());
-        System.arraycopy(terms, removed, terms, 0, count - removed);
-        count -= removed;
-        beforeFirst = new EntryId(term, index);
-    }
-
     /** Records a durable snapshot, which covers all entries up to {@code lastIncluded}. */
     public void recordSnapshot(EntryId lastIncluded) {
         if (lastIncluded.index() > snapshot.index()) {

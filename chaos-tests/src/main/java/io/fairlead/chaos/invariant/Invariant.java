@@ -48,16 +48,6 @@ public abstract class Invariant {
         this.name = name;
     }
 
-    /** Returns the invariant's short, stable ID, such as {@code I1}. */
-    public final String id() {
-        return id;
-    }
-
-    /** Returns the invariant's readable name. */
-    public final String name() {
-        return name;
-    }
-
     /** Creates the error that reports a violation of this invariant. */
     protected final SafetyViolation violation(String description) {
         return new SafetyViolation(id, name, description);

@@ -4,8 +4,6 @@ package io.fairlead.chaos.invariant;
 public final class SafetyViolation extends AssertionError {
     private static final long serialVersionUID = 1L;
 
-    private final String id;
-
     /**
      * Creates a violation.
      *
@@ -15,11 +13,5 @@ public final class SafetyViolation extends AssertionError {
      */
     public SafetyViolation(String id, String name, String description) {
         super(id + " " + name + ": " + description);
-        this.id = id;
-    }
-
-    /** Returns the ID of the violated invariant. */
-    public String id() {
-        return id;
     }
 }

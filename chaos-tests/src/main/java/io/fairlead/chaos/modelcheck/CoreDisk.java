@@ -79,14 +79,6 @@ public final class CoreDisk {
                 : entries.get((int) (index - beforeFirst.index() - 1)).id();
     }
 
-    /** Returns whether an entry is in the log or is covered by the snapshot. */
-    boolean containsEntry(EntryId id) {
-        SnapshotMeta known = snapshot;
-        return (known != null && id.index() <= known.lastIncluded().index())
-                || id.index() <= beforeFirst.index()
-                || (id.index() <= lastEntryId().index() && entryIdAt(id.index()).equals(id));
-    }
-
     HardState hardState() {
         return hardState;
     }

@@ -67,9 +67,4 @@ final class TransitionCache {
                         key -> new Transition(state.stateAfterStart(), List.of()))
                 .after();
     }
-
-    /** Returns the number of cached transitions. */
-    int size() {
-        return cache.size();
-    }
 }

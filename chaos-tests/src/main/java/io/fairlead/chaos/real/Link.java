@@ -1,9 +1,5 @@
 package io.fairlead.chaos.real;
 
-import java.io.IOException;
-import java.net.Socket;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -13,7 +9,6 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class Link {
     private static final int RETRANSMISSION_MILLIS = 200;
 
-    private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
     private boolean cut;
     private int delayMillis;
     private int jitterMillis;
@@ -43,26 +38,10 @@ public final class Link {
         lossPercent = loss;
     }
 
-    /** Resets all connections on this link, which loses their in-flight data. */
-    public void resetConnections() throws IOException {
-        for (Socket connection : connections) {
-            connection.setSoLinger(true, 0);
-            connection.close();
-        }
-    }
-
     /** Unblocks the traffic that {@link #cut} blocked. */
     public synchronized void restore() {
         cut = false;
         notifyAll();
-    }
-
-    void addConnection(Socket connection) {
-        connections.add(connection);
-    }
-
-    void removeConnection(Socket connection) {
-        connections.remove(connection);
     }
 
     /** Blocks while the link is cut, and then for the simulated delay of one packet. */

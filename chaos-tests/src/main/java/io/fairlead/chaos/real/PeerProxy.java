@@ -78,7 +78,6 @@ final class PeerProxy implements AutoCloseable {
      */
     private static void forwardBytes(Socket from, Socket to, Link link) throws IOException, InterruptedException {
         to.setTcpNoDelay(true);
-        link.addConnection(to);
         try (from;
                 to) {
             InputStream in = from.getInputStream();
@@ -91,8 +90,6 @@ final class PeerProxy implements AutoCloseable {
                 read = in.read(buffer);
             }
             link.awaitDelivery();
-        } finally {
-            link.removeConnection(to);
         }
     }
 

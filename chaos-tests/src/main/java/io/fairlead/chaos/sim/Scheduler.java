@@ -194,11 +194,6 @@ public final class Scheduler {
         now = Math.max(now, time);
     }
 
-    /** Returns the number of queued events, including cancelled ones. */
-    public int queuedEvents() {
-        return size + wheelSize + overflow.size();
-    }
-
     private void addToWheel(Event event) {
         if (event.time >= sortedUntil + ((long) (SLOTS - 1) << SLOT_BITS)) {
             overflow.add(event);

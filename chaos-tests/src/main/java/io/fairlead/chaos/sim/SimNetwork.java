@@ -35,7 +35,7 @@ public final class SimNetwork {
     private final long[] clusters = new long[MAX_MEMBERS + 1];
     private final LinkFaults[][] links = new LinkFaults[MAX_MEMBERS + 1][MAX_MEMBERS + 1];
     private final List<ObjLongConsumer<RaftMessage>> sendObservers = new ArrayList<>();
-    private final NetworkCounts counts = new NetworkCounts();
+    private long sentCount;
     private Predicate<RaftMessage> interceptor = message -> false;
     private final SimCalls calls;
     private boolean replaying = true;
@@ -62,9 +62,9 @@ public final class SimNetwork {
         return isInCluster(clusters[(int) from], (int) to) ? receivers[(int) to] : null;
     }
 
-    /** Returns the counters of sent, delivered and dropped messages. */
-    public NetworkCounts messageCounts() {
-        return counts;
+    /** Returns the number of messages passed to the network. */
+    public long sentCount() {
+        return sentCount;
     }
 
     /**
@@ -138,14 +138,13 @@ public final class SimNetwork {
         } else {
             notifySendObservers(groupId, message);
         }
-        counts.sent++;
+        sentCount++;
         int from = (int) message.from(); // Read once, because calls on the many message types are slow.
         int to = (int) message.to();
         LinkFaults link = links[from][to];
         long cluster = clusters[from];
         boolean known = receivers[to] != null && isInCluster(cluster, to);
         if (link.blocked || !known) {
-            counts.unreachable++;
             trace.recordEvent(from, known ? "blocked by partition:" : "receiver unavailable:", message);
             if (random.chance(0.3)) {
                 notifyUnreachable(from, to);
@@ -155,7 +154,6 @@ public final class SimNetwork {
         boolean kindDropped = link.droppedKind != null && link.droppedKind.isInstance(message);
         boolean full = link.capacity > 0 && link.inFlight >= link.capacity && random.chance(0.8);
         if (kindDropped || full || interceptor.test(message) || random.chance(link.loss)) {
-            counts.lost++;
             trace.recordEvent(from, "lost", message);
             return;
         }
@@ -163,11 +161,10 @@ public final class SimNetwork {
         Transport.@Nullable Receiver sender = receivers[from];
         long historyTag = sender == null ? 0 : sender.historyTag(groupId);
         long arrival = Math.max(
-                base + link.minDelay + random.exponential(link.meanExtraDelay), link.cloggedUntil + counts.sent % 1000);
+                base + link.minDelay + random.exponential(link.meanExtraDelay), link.cloggedUntil + sentCount % 1000);
         long label = LABEL_DELIVER | ((long) to << 8) | ((long) from << 16);
         scheduler.scheduleAt(arrival, new Delivery(label, cluster, to, groupId, historyTag, message, link));
         if (random.chance(link.duplicate)) {
-            counts.duplicated++;
             long again = arrival + random.below(link.duplicateSpread + 1);
             scheduler.scheduleAt(again, new Delivery(label, cluster, to, groupId, historyTag, message, link));
         }
@@ -175,7 +172,6 @@ public final class SimNetwork {
             long late = arrival + 1_000_000_000L + random.below(20_000_000_000L);
             scheduler.scheduleAt(late, label, () -> {
                 if (replaying && isInCluster(cluster, to)) {
-                    counts.replayed++;
                     deliver(to, groupId, historyTag, message, link, base, "gets a delayed duplicate of");
                 }
             });
@@ -226,7 +222,6 @@ public final class SimNetwork {
             if (link.connection == connection && isInCluster(cluster, to)) {
                 deliver(to, groupId, historyTag, message, link, sentAt, "gets");
             } else {
-                counts.lost++;
                 trace.recordArrival(to, sentAt, "misses", message);
             }
         }
@@ -242,11 +237,9 @@ public final class SimNetwork {
             String description) {
         Transport.@Nullable Receiver receiver = receivers[to];
         if (receiver == null || link.blocked) {
-            counts.unreachable++;
             trace.recordArrival(to, sentAt, "misses", message);
             return;
         }
-        counts.delivered++;
         trace.recordArrival(to, sentAt, description, message);
         receiver.onMessage(groupId, historyTag, copyMessageBuffers(message));
     }

@@ -25,7 +25,6 @@ public final class SimWorkers implements Workers {
     private boolean alive = true;
     private long pausedUntil;
     private double slowness = 1;
-    private long scheduledTaskCount;
     private ToLongFunction<String> waits = worker -> 0;
 
     /**
@@ -91,14 +90,8 @@ public final class SimWorkers implements Workers {
         slowness = factor;
     }
 
-    /** Returns the number of tasks that have been scheduled to run. */
-    public long scheduledTaskCount() {
-        return scheduledTaskCount;
-    }
-
     /** Returns the duration of a worker's next task: a random CPU time plus the worker's I/O wait. */
     long nextTaskDuration(String worker) {
-        scheduledTaskCount++;
         return (long) ((1_000 + random.below(15_000)) * slowness) + waits.applyAsLong(worker);
     }
 

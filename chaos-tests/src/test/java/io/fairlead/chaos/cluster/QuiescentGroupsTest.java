@@ -66,10 +66,10 @@ class QuiescentGroupsTest {
     @Test
     void idle_nodes_send_only_one_heartbeat_per_peer_and_interval() {
         startAndAwaitQuiescence();
-        long before = cluster.network().messageCounts().sentCount();
+        long before = cluster.network().sentCount();
         advanceTime(20 * HEARTBEAT_INTERVAL);
 
-        assertThat(cluster.network().messageCounts().sentCount() - before).isBetween(6 * 19L, 6 * 21L);
+        assertThat(cluster.network().sentCount() - before).isBetween(6 * 19L, 6 * 21L);
     }
 
     @Test

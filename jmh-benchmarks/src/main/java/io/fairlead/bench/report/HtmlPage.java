@@ -1,6 +1,5 @@
 package io.fairlead.bench.report;
 
-import java.util.List;
 import java.util.Map;
 
 /** Builds a self-contained HTML page with text, tables and charts. */
@@ -21,20 +20,6 @@ public final class HtmlPage {
                 .append("</th><td>")
                 .append(Svg.escape(String.valueOf(value)))
                 .append("</td></tr>\n"));
-        body.append("</table>\n");
-        return this;
-    }
-
-    /** Adds a table with a header row. */
-    public HtmlPage addTable(List<String> head, List<List<String>> rows) {
-        body.append("<table>\n<tr>");
-        head.forEach(cell -> body.append("<th>").append(Svg.escape(cell)).append("</th>"));
-        body.append("</tr>\n");
-        for (List<String> row : rows) {
-            body.append("<tr>");
-            row.forEach(cell -> body.append("<td>").append(Svg.escape(cell)).append("</td>"));
-            body.append("</tr>\n");
-        }
         body.append("</table>\n");
         return this;
     }

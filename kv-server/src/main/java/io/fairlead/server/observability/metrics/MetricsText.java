@@ -44,12 +44,11 @@ public final class MetricsText {
 
     private MetricsText() {}
 
-    /** Reads all metrics. This blocks: the text has thousands of lines, and the first call loads many classes. */
-    public static String scrape(PrometheusRegistry member) {
-        return scrape(member, true);
-    }
-
-    /** As above, with or without the metrics that name services. */
+    /**
+     * Reads all metrics. This blocks: the text has thousands of lines, and the first call loads many classes.
+     *
+     * @param namesServices whether to include the metrics that name services
+     */
     public static String scrape(PrometheusRegistry member, boolean namesServices) {
         PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.builder().build();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
