@@ -37,8 +37,7 @@ final class CompletionCommand implements Runnable {
     @Override
     public void run() {
         if (!shell.equals("bash") && !shell.equals("zsh")) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS, "unsupported shell '" + shell + "': use bash or zsh");
+            throw CommandException.badArguments("unsupported shell '" + shell + "': use bash or zsh");
         }
         session.terminal().println(AutoComplete.bash("kvctl", commandTree.get()));
     }

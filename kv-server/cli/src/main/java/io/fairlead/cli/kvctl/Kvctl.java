@@ -356,8 +356,7 @@ public final class Kvctl {
         List<String> program = List.copyOf(tail.subList(1, tail.size()));
         tail.clear();
         if (program.isEmpty()) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS, "bad number of arguments (found separator --, but no commands)");
+            throw CommandException.badArguments("bad number of arguments (found separator --, but no commands)");
         }
         return program;
     }

@@ -41,7 +41,7 @@ public record ClientTlsConfig(
 
     private SslContext buildContext() {
         if ((certificate == null) != (key == null)) {
-            throw new CommandException(CommandException.BAD_ARGUMENTS, "--cert and --key must be set together");
+            throw CommandException.badArguments("--cert and --key must be set together");
         }
         try {
             SslContextBuilder builder = SslContextBuilder.forClient()
@@ -62,8 +62,7 @@ public record ClientTlsConfig(
             return builder.build();
         } catch (SSLException | IllegalArgumentException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS, "cannot load the TLS certificate or key: " + cause.getMessage());
+            throw CommandException.badArguments("cannot load the TLS certificate or key: " + cause.getMessage());
         }
     }
 }

@@ -26,8 +26,7 @@ public record Endpoint(String text, String scheme, String host, int port) {
         } catch (URISyntaxException e) {
             // Reported by the exception below.
         }
-        throw new CommandException(
-                CommandException.BAD_ARGUMENTS,
+        throw CommandException.badArguments(
                 "invalid endpoint '" + text + "': use host:port, http://host:port or https://host:port");
     }
 

@@ -78,8 +78,7 @@ public record MembershipClient(ClusterClient client) {
         try {
             return Long.parseUnsignedLong(member, 16);
         } catch (NumberFormatException e) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS,
+            throw CommandException.badArguments(
                     "unknown member '" + member
                             + "': run 'kvctl member list' to see the names and IDs; a member that has never started has only an ID");
         }

@@ -18,10 +18,11 @@ public record RequestRange(ByteString key, ByteString end) {
     /** Builds the range from a command's key arguments and its {@code --prefix} and {@code --from-key} options. */
     public static RequestRange of(String key, @Nullable String end, boolean prefix, boolean fromKey) {
         if (prefix && fromKey) {
-            throw badArgumentsException("`--prefix` and `--from-key` cannot be set at the same time, choose one");
+            throw CommandException.badArguments(
+                    "`--prefix` and `--from-key` cannot be set at the same time, choose one");
         }
         if (end != null && (prefix || fromKey)) {
-            throw badArgumentsException(
+            throw CommandException.badArguments(
                     "too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
         }
         ByteString first = LosslessUtf8.encode(key);
@@ -32,10 +33,6 @@ public record RequestRange(ByteString key, ByteString end) {
             return new RequestRange(first.isEmpty() ? OPEN : first, OPEN);
         }
         return new RequestRange(first, end == null ? ByteString.EMPTY : LosslessUtf8.encode(end));
-    }
-
-    private static CommandException badArgumentsException(String message) {
-        return new CommandException(CommandException.BAD_ARGUMENTS, message);
     }
 
     /** Returns the range of all keys with the given prefix. */

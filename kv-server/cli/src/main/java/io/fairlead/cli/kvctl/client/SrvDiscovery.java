@@ -33,8 +33,7 @@ public record SrvDiscovery(String domain, String name, boolean allowsPlaintext) 
             found.addAll(lookUpSrvRecords(resolver, "etcd-client" + suffix, "http"));
         }
         if (found.isEmpty()) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS,
+            throw CommandException.badArguments(
                     "DNS SRV discovery found no members in " + domain + "\n  create SRV records for _etcd-client"
                             + suffix
                             + "._tcp." + domain + " or _etcd-client-ssl" + suffix + "._tcp." + domain);

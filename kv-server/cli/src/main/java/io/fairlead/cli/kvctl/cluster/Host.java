@@ -29,12 +29,13 @@ public record Host(@JsonValue String address) {
         InetAddress ip = NetUtil.createInetAddressFromIpAddressString(host);
         // Some programs read a leading zero as octal, and a zone is valid on one machine only.
         if (ip == null || host.contains("%") || host.matches("(.*\\.)?0[0-9]+(\\..*)?")) {
-            throw invalid(
+            throw CommandException.badArguments(
                     "invalid host '" + text + "': use an IP address, or a DNS name of ASCII letters, digits, hyphens"
                             + " and dots, without a scheme or a port");
         }
         if (ip.isAnyLocalAddress() || ip.isMulticastAddress() || (host.contains(":") && ip.isLinkLocalAddress())) {
-            throw invalid("invalid host '" + text + "': use an address at which the other members can reach it");
+            throw CommandException.badArguments(
+                    "invalid host '" + text + "': use an address at which the other members can reach it");
         }
         return new Host(NetUtil.toAddressString(ip));
     }
@@ -47,21 +48,20 @@ public record Host(@JsonValue String address) {
                 String pair = other.address + " and " + host.address;
                 if (host.name().equals(other.name())
                         || (host.isLoopback() && host.listener().equals(other.listener()))) {
-                    throw invalid("duplicate host: " + pair + " are the same; each member needs its own");
+                    throw CommandException.badArguments(
+                            "duplicate host: " + pair + " are the same; each member needs its own");
                 }
                 if (host.isLoopback() != other.isLoopback()) {
-                    throw invalid("cannot combine " + pair + ": other machines cannot reach a loopback address");
+                    throw CommandException.badArguments(
+                            "cannot combine " + pair + ": other machines cannot reach a loopback address");
                 }
                 if (!host.isLoopback() && host.isIp() && other.isIp() && host.isIpv6() != other.isIpv6()) {
-                    throw invalid("cannot combine " + pair + ": a member must connect from the address in its"
-                            + " certificate; use one IP version, or DNS names");
+                    throw CommandException.badArguments(
+                            "cannot combine " + pair + ": a member must connect from the address in its"
+                                    + " certificate; use one IP version, or DNS names");
                 }
             }
         }
-    }
-
-    private static CommandException invalid(String message) {
-        return new CommandException(CommandException.BAD_ARGUMENTS, message);
     }
 
     /** The name of the member and of its folder. It has no colon, which scp would misread. */

@@ -50,7 +50,7 @@ final class AccessApi {
     /** Encodes an argument as a segment of a path. */
     static String encodePathSegment(String label, String argument) {
         if (argument.isEmpty() || argument.equals(".") || argument.equals("..")) {
-            throw new CommandException(CommandException.BAD_ARGUMENTS, "invalid " + label + " '" + argument + "'");
+            throw CommandException.badArguments("invalid " + label + " '" + argument + "'");
         }
         return HttpApiClient.urlEncode(argument);
     }

@@ -70,8 +70,8 @@ public final class AnonymousCommands {
 
     private static String parseProtocolLabel(String protocol) {
         return Protocol.labeled(protocol.toLowerCase(Locale.ROOT))
-                .orElseThrow(() -> new CommandException(
-                        CommandException.BAD_ARGUMENTS, "invalid protocol '" + protocol + "': use " + PROTOCOLS))
+                .orElseThrow(
+                        () -> CommandException.badArguments("invalid protocol '" + protocol + "': use " + PROTOCOLS))
                 .label();
     }
 }

@@ -135,7 +135,7 @@ public final class ApplyCommand implements Callable<Integer> {
     private DocumentDirectory readDirectory() {
         // An unset variable in a script must not select the working directory or the default namespace.
         if (directory.toString().isEmpty() || !Files.isDirectory(directory)) {
-            throw new CommandException(CommandException.BAD_ARGUMENTS, "not a directory: '" + directory + "'");
+            throw CommandException.badArguments("not a directory: '" + directory + "'");
         }
         if (namespace().isBlank() || (scope.group != null && scope.group.isBlank())) {
             throw new CommandException(CommandException.BAD_OPTION, "--namespace and --group must not be empty");

@@ -94,8 +94,7 @@ public final class BenchCommand implements Runnable {
     @Override
     public void run() {
         if (clients < 1 || total < 1 || size < 0) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS,
+            throw CommandException.badArguments(
                     "--clients and --total must be at least 1, and --size must not be negative");
         }
         ClusterClient client = session.client();

@@ -51,8 +51,7 @@ public final class CanaryCommands {
                     @Nullable Long base,
             @Option(names = "--no-validate", description = "Skip the syntax check.") boolean skipsValidation) {
         if (labels == null && addresses == null && percent == null) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS, "select the clients with --label, --address or --percent");
+            throw CommandException.badArguments("select the clients with --label, --address or --percent");
         }
         ObjectNode rule = Json.MAPPER.createObjectNode().put("percent", percent);
         rule.set("labels", Json.MAPPER.valueToTree(labels));

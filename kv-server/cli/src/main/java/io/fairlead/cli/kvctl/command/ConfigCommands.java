@@ -55,8 +55,7 @@ public final class ConfigCommands {
 
         String toQueryParameters() {
             if (namespace == null && group == null) {
-                throw new CommandException(
-                        CommandException.BAD_ARGUMENTS, "missing target: add --to-namespace or --to-group");
+                throw CommandException.badArguments("missing target: add --to-namespace or --to-group");
             }
             return queryParameter("toNamespace", namespace) + queryParameter("toGroup", group);
         }

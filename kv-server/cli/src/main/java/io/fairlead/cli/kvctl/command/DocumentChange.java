@@ -99,8 +99,7 @@ final class DocumentChange {
         JsonNode current = readIfPublished(api);
         if (to == null && current.path("version").asLong() > 0) {
             // With a default, repeating the command would undo the rollback.
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS, "missing --to: choose a version from 'kvctl config history'");
+            throw CommandException.badArguments("missing --to: choose a version from 'kvctl config history'");
         }
         long version = to == null ? document.publicationBefore(api, Long.MAX_VALUE) : to;
         JsonNode old = document.fetchVersion(api, version);

@@ -55,7 +55,7 @@ final class DocumentPublisher {
     /** Reads a file in any charset; {@code charset} is empty to detect it. */
     static String readFile(CommandContext context, Path file, String charset, boolean validates) {
         if (!Files.exists(file) || Files.isDirectory(file)) {
-            throw new CommandException(CommandException.BAD_ARGUMENTS, "not a file: " + file);
+            throw CommandException.badArguments("not a file: " + file);
         }
         try {
             return new SourceFile(file, charset, validates, context.terminal()::warn).readText();

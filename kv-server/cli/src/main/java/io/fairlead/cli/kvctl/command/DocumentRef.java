@@ -51,7 +51,7 @@ final class DocumentRef {
     /** Prints the content unchanged, so that it can be redirected to a file. A terminal gets no control characters. */
     void printContent(CommandContext context, @Nullable Long version, boolean isCanary, boolean acceptsStale) {
         if (isCanary && version != null) {
-            throw new CommandException(CommandException.BAD_ARGUMENTS, "use either --version or --canary");
+            throw CommandException.badArguments("use either --version or --canary");
         }
         ConfigApi api = new ConfigApi(context);
         JsonNode read = api.get(requestPath(version == null ? "" : "/history/" + version) + "&format=json"
@@ -117,7 +117,7 @@ final class DocumentRef {
     void printDiff(
             CommandContext context, @Nullable Long from, @Nullable Long to, @Nullable Path file, boolean showsSecrets) {
         if (file != null && to != null) {
-            throw new CommandException(CommandException.BAD_ARGUMENTS, "use either --to or --file");
+            throw CommandException.badArguments("use either --to or --file");
         }
         ConfigApi api = new ConfigApi(context);
         JsonNode before;

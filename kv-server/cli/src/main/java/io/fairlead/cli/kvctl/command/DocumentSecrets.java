@@ -19,8 +19,7 @@ record DocumentSecrets(CommandContext context, DocumentRef document) {
     void encrypt() {
         String value = readValue();
         if (value.isEmpty() || value.startsWith(CipherText.MARKER)) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS,
+            throw CommandException.badArguments(
                     "the value on standard input is " + (value.isEmpty() ? "empty" : "already encrypted"));
         }
         String path = "/spring/encrypt" + document.location.toQueryString()

@@ -51,15 +51,13 @@ public final class ElectCommand implements Runnable {
     public void run() {
         if (value == null) {
             if (!listen) {
-                throw new CommandException(
-                        CommandException.BAD_ARGUMENTS,
+                throw CommandException.badArguments(
                         "no proposal argument but -l not set\n  give a VALUE to campaign, or use --listen to"
                                 + " observe the election");
             }
             observe();
         } else if (listen) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS,
+            throw CommandException.badArguments(
                     "proposal given but -l is set\n  give either a VALUE to campaign, or --listen to observe"
                             + " the election");
         } else {

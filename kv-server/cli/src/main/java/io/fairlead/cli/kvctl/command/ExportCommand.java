@@ -63,8 +63,7 @@ public final class ExportCommand implements Runnable {
     public void run() {
         Path target = Objects.requireNonNull(file).toAbsolutePath();
         if (Files.isDirectory(target)) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS, file + " already exists: specify a new directory");
+            throw CommandException.badArguments(file + " already exists: specify a new directory");
         }
         RangeIterator keys = new RangeIterator(
                 session.client(),

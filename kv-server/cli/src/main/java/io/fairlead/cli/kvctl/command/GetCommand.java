@@ -119,7 +119,7 @@ public final class GetCommand implements Runnable {
     public void run() {
         RangeRequest request = buildRequest();
         if (onlyValues && !session.options().outputFormat.equals("simple")) {
-            throw badArgumentsException("print-value-only is only for `--write-out=simple`");
+            throw CommandException.badArguments("print-value-only is only for `--write-out=simple`");
         }
         session.print(new RangeResult(
                 session.client().callIdempotent("etcdserverpb.KV/Range", request, RangeResponse.parser())));
@@ -129,7 +129,8 @@ public final class GetCommand implements Runnable {
     RangeRequest buildRequest() {
         RequestRange range = RequestRange.of(key, end, prefix, fromKey);
         if (keysOnly && countOnly) {
-            throw badArgumentsException("`--keys-only` and `--count-only` cannot be set at the same time, choose one");
+            throw CommandException.badArguments(
+                    "`--keys-only` and `--count-only` cannot be set at the same time, choose one");
         }
         return RangeRequest.newBuilder()
                 .setKey(range.key())
@@ -178,10 +179,6 @@ public final class GetCommand implements Runnable {
             case "VERSION" -> SortTarget.VERSION;
             default -> throw badOptionException("bad sort target " + sortBy);
         };
-    }
-
-    private static CommandException badArgumentsException(String message) {
-        return new CommandException(CommandException.BAD_ARGUMENTS, message);
     }
 
     private static CommandException badOptionException(String message) {

@@ -227,8 +227,7 @@ public final class GlobalOptions {
             return null;
         }
         if (user != null && !user.isEmpty()) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS,
+            throw CommandException.badArguments(
                     "both a user and an API token are set: use either --user (KVCTL_USER, ETCDCTL_USER) or --token (KVCTL_TOKEN)");
         }
         String value = token.strip();

@@ -85,19 +85,16 @@ public final class ImportCommand implements Runnable {
     public void run() {
         Path source = Objects.requireNonNull(file);
         if (!Files.exists(source)) {
-            throw new CommandException(CommandException.BAD_ARGUMENTS, "no such file or directory: " + source);
+            throw CommandException.badArguments("no such file or directory: " + source);
         }
         KeyFileFormat format = KeyFileFormat.forPath(source);
         if (format instanceof DirectoryFormat && !Files.isDirectory(source)) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS,
-                    source
-                            + " is not a .jsonl, .yaml or .properties file or a directory\n  to store a file as"
-                            + " a single value, run: kvctl put KEY < FILE");
+            throw CommandException.badArguments(source
+                    + " is not a .jsonl, .yaml or .properties file or a directory\n  to store a file as"
+                    + " a single value, run: kvctl put KEY < FILE");
         }
         if (format instanceof DirectoryFormat && !charset.isEmpty()) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS,
+            throw CommandException.badArguments(
                     "--charset does not apply to a directory, whose files are imported as bytes");
         }
         ByteString keyPrefix = LosslessUtf8.encode(prefix);

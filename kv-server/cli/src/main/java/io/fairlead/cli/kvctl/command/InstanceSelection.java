@@ -43,8 +43,7 @@ final class InstanceSelection {
                     .changeInstances(
                             ServiceRef.of(service, location.namespace, location.group), ids, change, isConfirmed);
         } else {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS, "give either SERVICE and at least one ID, or --host HOST");
+            throw CommandException.badArguments("give either SERVICE and at least one ID, or --host HOST");
         }
     }
 }

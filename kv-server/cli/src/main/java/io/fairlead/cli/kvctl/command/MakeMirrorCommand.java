@@ -120,8 +120,7 @@ public final class MakeMirrorCommand implements Runnable {
     @Override
     public void run() {
         if (noPrefix && newPrefix != null) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS,
+            throw CommandException.badArguments(
                     "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one");
         }
         try (ClusterClient other = new ClusterClient(destinationOptions().clientConfig(session.terminal()))) {

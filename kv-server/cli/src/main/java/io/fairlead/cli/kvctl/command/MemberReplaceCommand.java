@@ -71,13 +71,12 @@ public final class MemberReplaceCommand implements Runnable {
         Member leaving = all.stream()
                 .filter(member -> member.getID() == id)
                 .findFirst()
-                .orElseThrow(() -> new CommandException(
-                        CommandException.BAD_ARGUMENTS,
-                        "unknown member " + old + ": it may have been replaced already"));
+                .orElseThrow(() ->
+                        CommandException.badArguments("unknown member " + old + ": it may have been replaced already"));
         List<Member> staying =
                 all.stream().filter(member -> !member.equals(leaving)).toList();
         NewMemberCheck.urlProblem(peerUrls, staying).ifPresent(problem -> {
-            throw new CommandException(CommandException.BAD_ARGUMENTS, "nothing was changed: " + problem);
+            throw CommandException.badArguments("nothing was changed: " + problem);
         });
         requireReachableMajority(client, staying);
         Terminal terminal = session.terminal();

@@ -48,8 +48,7 @@ public final class MoveLeaderCommand implements Runnable {
                 return;
             }
         }
-        throw new CommandException(
-                CommandException.BAD_ARGUMENTS,
+        throw CommandException.badArguments(
                 "no leader was found: run 'kvctl endpoint status --cluster' to see which members respond");
     }
 

@@ -98,7 +98,6 @@ record PointInTime(String text) {
     }
 
     private CommandException invalidPointInTimeException() {
-        return new CommandException(
-                CommandException.BAD_ARGUMENTS, "invalid point in time '" + text + "': use " + FORMS);
+        return CommandException.badArguments("invalid point in time '" + text + "': use " + FORMS);
     }
 }

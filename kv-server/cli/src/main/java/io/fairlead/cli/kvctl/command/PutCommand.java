@@ -67,8 +67,7 @@ public final class PutCommand implements Runnable {
     /** Builds the put request from the command's arguments. */
     PutRequest buildRequest() {
         if (keepsValue && value != null) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS, "put command needs only 1 argument when 'ignore-value' is set");
+            throw CommandException.badArguments("put command needs only 1 argument when 'ignore-value' is set");
         }
         return PutRequest.newBuilder()
                 .setKey(LosslessUtf8.encode(key))
@@ -92,8 +91,7 @@ public final class PutCommand implements Runnable {
         } catch (IOException e) {
             // Treat unreadable input like empty input.
         }
-        throw new CommandException(
-                CommandException.BAD_ARGUMENTS, "put command needs 1 argument and input from stdin or 2 arguments");
+        throw CommandException.badArguments("put command needs 1 argument and input from stdin or 2 arguments");
     }
 
     /** The output of {@code kvctl put}, optionally with the previous value. */

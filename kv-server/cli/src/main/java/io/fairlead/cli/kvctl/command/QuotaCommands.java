@@ -56,8 +56,7 @@ public final class QuotaCommands {
         putAmount(body, "documents", documents);
         putAmount(body, "bytes", bytes);
         if (body.isEmpty()) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS, "give at least one of --instances, --documents and --bytes");
+            throw CommandException.badArguments("give at least one of --instances, --documents and --bytes");
         }
         AccessApi api = new AccessApi(context, ConfigApi.ROOT);
         JsonNode result = api.sendWriteRequest("PUT", pathOf(namespace), body);
@@ -89,10 +88,8 @@ public final class QuotaCommands {
                             .multiply(BigDecimal.valueOf(1L << (10 * power)))
                             .toBigInteger());
         } else {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS,
-                    "invalid --" + resource + " '" + given + "': use "
-                            + (isSize ? "a size such as 50MiB" : "a whole number") + ", or 'none'");
+            throw CommandException.badArguments("invalid --" + resource + " '" + given + "': use "
+                    + (isSize ? "a size such as 50MiB" : "a whole number") + ", or 'none'");
         }
     }
 

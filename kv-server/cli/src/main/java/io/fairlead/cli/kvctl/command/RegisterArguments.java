@@ -51,12 +51,11 @@ final class RegisterArguments extends ServiceRef {
     void register(RegistryApi api) {
         Matcher parts = ADDRESS.matcher(address);
         if (!parts.matches()) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS,
+            throw CommandException.badArguments(
                     "invalid address '" + address + "': write it as 10.0.0.5:8080 or [::1]:8080");
         }
         if (checksPort && checkPath != null) {
-            throw new CommandException(CommandException.BAD_ARGUMENTS, "use either --check-http or --check-tcp");
+            throw CommandException.badArguments("use either --check-http or --check-tcp");
         }
         ObjectNode body = Json.MAPPER
                 .createObjectNode()

@@ -136,7 +136,7 @@ final class RequestedChanges {
 
     static void require(boolean condition, String message) {
         if (!condition) {
-            throw new CommandException(CommandException.BAD_ARGUMENTS, message);
+            throw CommandException.badArguments(message);
         }
     }
 }

@@ -83,25 +83,20 @@ final class ResourceArguments {
      */
     ObjectNode toJson(String type, @Nullable List<String> names, String keyCommand, Terminal terminal) {
         if (names != null && names.size() > 1) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS,
-                    "expected one NAME, but got " + names.size() + "\n  if the shell has replaced a * with file names, "
-                            + QUOTE);
+            throw CommandException.badArguments("expected one NAME, but got " + names.size()
+                    + "\n  if the shell has replaced a * with file names, " + QUOTE);
         }
         String label = type.toLowerCase(Locale.ROOT);
         List<String> labels = resourceTypeLabels();
         if (!labels.contains(label)) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS,
-                    "invalid resource type '" + type + "': use " + String.join(", ", labels)
-                            + "\n  for etcd keys, use 'kvctl role " + keyCommand + "'");
+            throw CommandException.badArguments("invalid resource type '" + type + "': use " + String.join(", ", labels)
+                    + "\n  for etcd keys, use 'kvctl role " + keyCommand + "'");
         }
         if (isFromKey) {
-            throw new CommandException(CommandException.BAD_ARGUMENTS, "--from-key applies only to etcd keys");
+            throw CommandException.badArguments("--from-key applies only to etcd keys");
         }
         if (names == null || names.isEmpty()) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS, "the NAME of the " + label + " is missing; '*' selects all");
+            throw CommandException.badArguments("the NAME of the " + label + " is missing; '*' selects all");
         }
         String name = names.get(0);
         if (!isPrefix && !name.startsWith("/") && new File(name).exists()) {

@@ -171,10 +171,8 @@ public final class RoleCommands {
             return;
         }
         if (type.equals("read") || type.equals("write") || type.equals("admin")) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS,
-                    "'role revoke' removes the whole grant: omit '" + type
-                            + "'\n  to keep read access, grant it again with 'read'");
+            throw CommandException.badArguments("'role revoke' removes the whole grant: omit '" + type
+                    + "'\n  to keep read access, grant it again with 'read'");
         }
         ObjectNode fields = resource.toJson(type, names, "revoke-permission", session.terminal());
         String query = fields.propertyStream()
@@ -256,8 +254,7 @@ public final class RoleCommands {
             case "WRITE" -> Permission.Type.WRITE;
             case "READWRITE" -> Permission.Type.READWRITE;
             default ->
-                throw new CommandException(
-                        CommandException.BAD_ARGUMENTS,
+                throw CommandException.badArguments(
                         "invalid permission type: " + type + "\n  use read, write or readwrite");
         };
     }

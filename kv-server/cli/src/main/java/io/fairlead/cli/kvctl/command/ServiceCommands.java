@@ -170,7 +170,7 @@ public final class ServiceCommands {
             set.forEach(entries::put);
         }
         if (resets != entries.isEmpty()) {
-            throw new CommandException(CommandException.BAD_ARGUMENTS, "give either --set or --remove, or --reset");
+            throw CommandException.badArguments("give either --set or --remove, or --reset");
         }
         instances.apply(
                 context,
@@ -211,7 +211,7 @@ public final class ServiceCommands {
             @Option(names = "--reset", description = "Use the weight that the instance reports again.")
                     boolean resets) {
         if (resets == (weight != null)) {
-            throw new CommandException(CommandException.BAD_ARGUMENTS, "give either --to WEIGHT or --reset");
+            throw CommandException.badArguments("give either --to WEIGHT or --reset");
         }
         instances.apply(
                 context,

@@ -54,8 +54,7 @@ public final class SnapshotCommands {
                     Path file) {
         ClusterClient client = session.client();
         if (client.endpoints().size() > 1) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS,
+            throw CommandException.badArguments(
                     "snapshot must be requested to one selected node, not multiple " + client.endpoints()
                             + "\n  specify one endpoint: kvctl --endpoints "
                             + client.endpoints().get(0) + " snapshot save "
@@ -83,8 +82,7 @@ public final class SnapshotCommands {
 
     private void saveToOutput(ClusterClient client) {
         if (session.terminal().isStdoutTty()) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS,
+            throw CommandException.badArguments(
                     "cannot write a snapshot to a terminal: redirect the output, and run docker or kubectl without -t");
         }
         try {

@@ -70,14 +70,12 @@ public final class TokenCommands {
                                     + " it from standard input.")
                     @Nullable String file) {
         if (unexpected != null && !unexpected.isEmpty()) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS,
+            throw CommandException.badArguments(
                     "expected only the NAME of the token\n  to import a value, use --from-file; other users of this"
                             + " machine can see arguments");
         }
         if (role != null && user != null) {
-            throw new CommandException(
-                    CommandException.BAD_ARGUMENTS, "a token needs either --role ROLE or --for-user USER");
+            throw CommandException.badArguments("a token needs either --role ROLE or --for-user USER");
         }
         AccessApi api = new AccessApi(context);
         // The value is chosen here, so that a retry after a lost response creates the same token.
@@ -159,7 +157,7 @@ public final class TokenCommands {
             @Parameters(paramLabel = "NAME", arity = "0..1", description = "The name of the token.") @Nullable String name,
             @Option(names = "--self", description = "Revoke the token in KVCTL_TOKEN or --token.") boolean isSelf) {
         if (isSelf == (name != null)) {
-            throw new CommandException(CommandException.BAD_ARGUMENTS, "give either the NAME of a token or --self");
+            throw CommandException.badArguments("give either the NAME of a token or --self");
         }
         AccessApi api = new AccessApi(context);
         if (name == null) {

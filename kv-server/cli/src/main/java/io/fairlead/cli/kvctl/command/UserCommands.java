@@ -76,7 +76,7 @@ public final class UserCommands {
         int colon = noPassword || !passwordOption.isEmpty() ? -1 : user.indexOf(':');
         String name = colon < 0 ? user : user.substring(0, colon);
         if (name.isEmpty()) {
-            throw new CommandException(CommandException.BAD_ARGUMENTS, "empty user name is not allowed");
+            throw CommandException.badArguments("empty user name is not allowed");
         }
         String password = "";
         if (!noPassword) {
@@ -99,11 +99,11 @@ public final class UserCommands {
         }
         String password = PasswordPrompt.read(session.terminal(), "Password of " + user + ": ");
         if (password.isEmpty()) {
-            throw new CommandException(CommandException.BAD_ARGUMENTS, "empty password");
+            throw CommandException.badArguments("empty password");
         }
         if (!password.equals(
                 PasswordPrompt.read(session.terminal(), "Type password of " + user + " again for confirmation: "))) {
-            throw new CommandException(CommandException.BAD_ARGUMENTS, "given passwords are different");
+            throw CommandException.badArguments("given passwords are different");
         }
         return password;
     }
@@ -182,8 +182,7 @@ public final class UserCommands {
             String own = self.path("user").asText();
             if (name == null || (name.equals(own) && !self.path("root").asBoolean())) {
                 if (!self.path("hasPassword").asBoolean()) {
-                    throw new CommandException(
-                            CommandException.BAD_ARGUMENTS,
+                    throw CommandException.badArguments(
                             name == null
                                     ? "you are not signed in as a user who has a password; give the NAME of a user"
                                     : name + " has no password in this cluster");

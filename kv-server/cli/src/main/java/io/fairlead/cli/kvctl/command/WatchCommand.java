@@ -82,7 +82,7 @@ public final class WatchCommand implements Runnable {
         String key = session.prefixedEnvironmentVariable("WATCH_KEY");
         if (key != null && !key.isEmpty()) {
             if (!range.isEmpty()) {
-                throw badArgumentsException("bad number of arguments (found conflicting environment key)");
+                throw CommandException.badArguments("bad number of arguments (found conflicting environment key)");
             }
             range.add(key);
             String end = session.prefixedEnvironmentVariable("WATCH_RANGE_END");
@@ -91,7 +91,7 @@ public final class WatchCommand implements Runnable {
             }
         }
         if (range.isEmpty()) {
-            throw badArgumentsException("bad number of arguments: specify the key to watch");
+            throw CommandException.badArguments("bad number of arguments: specify the key to watch");
         }
         RequestRange keys = RequestRange.of(range.get(0), range.size() > 1 ? range.get(1) : null, prefix, false);
         return WatchCreateRequest.newBuilder()
@@ -101,10 +101,6 @@ public final class WatchCommand implements Runnable {
                 .setPrevKv(previous)
                 .setProgressNotify(progress)
                 .build();
-    }
-
-    private static CommandException badArgumentsException(String message) {
-        return new CommandException(CommandException.BAD_ARGUMENTS, message);
     }
 
     private void runInteractiveLoop() {

@@ -68,7 +68,7 @@ public final class ZooKeeperCommands {
 
         void validate() {
             if (skipsLog && logDirectory != null) {
-                throw new CommandException(CommandException.BAD_ARGUMENTS, "use either --log-dir or --no-log");
+                throw CommandException.badArguments("use either --log-dir or --no-log");
             }
             for (String path : excluded) {
                 if (!TreePaths.isValid(path) || path.equals("/")) {

@@ -31,6 +31,11 @@ public class CommandException extends RuntimeException {
         this.exitCode = exitCode;
     }
 
+    /** Creates the exception for missing, malformed or conflicting arguments. */
+    public static CommandException badArguments(String message) {
+        return new CommandException(BAD_ARGUMENTS, message);
+    }
+
     public int exitCode() {
         return exitCode;
     }

@@ -1,5 +1,6 @@
 package io.fairlead.cli.kvctl.file;
 
+import io.fairlead.kv.rocks.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -7,8 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
-import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -54,14 +53,8 @@ public final class TempPath implements AutoCloseable {
     }
 
     private void delete() {
-        if (!Files.exists(path)) {
-            return;
-        }
-        try (Stream<Path> all = Files.walk(path)) {
-            List<Path> last = all.sorted(Comparator.reverseOrder()).toList();
-            for (Path item : last) {
-                Files.deleteIfExists(item);
-            }
+        try {
+            Directories.delete(path);
         } catch (IOException | UncheckedIOException e) {
             // The cleanup is best effort. Files that cannot be deleted are left behind.
         }
