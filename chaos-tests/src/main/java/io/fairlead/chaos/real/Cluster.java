@@ -2,6 +2,7 @@ package io.fairlead.chaos.real;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.chaos.check.Verdict;
+import io.fairlead.kv.rocks.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package io.fairlead.chaos.real;
 
 import io.fairlead.chaos.check.Verdict;
+import io.fairlead.kv.rocks.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

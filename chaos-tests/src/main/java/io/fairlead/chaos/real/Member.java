@@ -2,6 +2,7 @@ package io.fairlead.chaos.real;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.fairlead.kv.rocks.Directories;
 import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.embedded.process.MemberFlags;
 import io.fairlead.server.embedded.process.MemberProcess;

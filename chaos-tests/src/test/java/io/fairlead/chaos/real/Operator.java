@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.fairlead.chaos.real.ApiDataVerifier.Batch;
 import io.fairlead.chaos.real.ConcurrentWriters.Copy;
+import io.fairlead.kv.rocks.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

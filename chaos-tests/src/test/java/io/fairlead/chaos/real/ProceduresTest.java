@@ -2,6 +2,7 @@ package io.fairlead.chaos.real;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fairlead.kv.rocks.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

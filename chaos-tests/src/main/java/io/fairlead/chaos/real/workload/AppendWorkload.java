@@ -2,12 +2,8 @@ package io.fairlead.chaos.real.workload;
 
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
-import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.history.HistoryModel;
 import io.fairlead.chaos.real.ClientSession;
-import io.fairlead.chaos.real.HistoryRecorder;
-import io.fairlead.chaos.real.Workload;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -17,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Runs transactions that append to and read several lists. The workload regularly moves on to new lists. */
-final class AppendWorkload implements Workload {
+final class AppendWorkload extends ModelWorkload {
     private static final int LISTS = 4;
     private static final int CALLS_PER_ROTATION = 400;
     private static final int MAX_STEPS = 4;
@@ -26,6 +22,10 @@ final class AppendWorkload implements Workload {
 
     /** One operation of a transaction: appends {@code value} to the list, or reads the list if the value is 0. */
     private record Step(String list, long value) {}
+
+    AppendWorkload() {
+        super(HistoryModel.TRANSACTIONS, "strict serializability");
+    }
 
     @Override
     public void runClient(ClientSession session) throws Exception {
@@ -86,15 +86,5 @@ final class AppendWorkload implements Workload {
             values.add(Long.parseLong(value));
         }
         return values;
-    }
-
-    @Override
-    public String checkedPropertyName() {
-        return "strict serializability";
-    }
-
-    @Override
-    public Verdict checkHistory(HistoryRecorder recorder) throws IOException {
-        return recorder.checkHistory(HistoryModel.TRANSACTIONS);
     }
 }

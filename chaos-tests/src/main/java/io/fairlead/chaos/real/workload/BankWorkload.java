@@ -2,21 +2,21 @@ package io.fairlead.chaos.real.workload;
 
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
-import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.history.HistoryModel;
 import io.fairlead.chaos.real.ClientSession;
-import io.fairlead.chaos.real.HistoryRecorder;
-import io.fairlead.chaos.real.Workload;
-import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /** Transfers money between accounts, and reads all balances to check the total. */
-final class BankWorkload implements Workload {
+final class BankWorkload extends ModelWorkload {
     private static final List<String> ACCOUNTS = List.of("b0", "b1", "b2", "b3", "b4");
     private static final int BALANCE = 100;
     private static final int MAX_AMOUNT = 20;
+
+    BankWorkload() {
+        super(HistoryModel.ACCOUNTS, "the total balance is preserved");
+    }
 
     @Override
     public void setUp(ClientSession session) throws Exception {
@@ -90,15 +90,5 @@ final class BankWorkload implements Workload {
         try (Client client = session.connectEtcdClient()) {
             readBalances(session, client.getKVClient());
         }
-    }
-
-    @Override
-    public String checkedPropertyName() {
-        return "the total balance is preserved";
-    }
-
-    @Override
-    public Verdict checkHistory(HistoryRecorder recorder) throws IOException {
-        return recorder.checkHistory(HistoryModel.ACCOUNTS);
     }
 }

@@ -1,11 +1,7 @@
 package io.fairlead.chaos.real.workload;
 
-import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.history.HistoryModel;
 import io.fairlead.chaos.real.ClientSession;
-import io.fairlead.chaos.real.HistoryRecorder;
-import io.fairlead.chaos.real.Workload;
-import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.Collections;
 import java.util.Map;
@@ -15,12 +11,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes and reads configuration documents, including conditional updates that fail after a concurrent change. */
-final class ConfigurationWorkload implements Workload {
+final class ConfigurationWorkload extends ModelWorkload {
     private static final int DOCUMENTS = 5;
     private static final int CALLS_PER_ROTATION = 1_000;
     private static final int CONFLICT = 409;
 
     private final AtomicLong calls = new AtomicLong();
+
+    ConfigurationWorkload() {
+        super(HistoryModel.REGISTER, "linearizability");
+    }
 
     @Override
     public void runClient(ClientSession session) throws Exception {
@@ -81,15 +81,5 @@ final class ConfigurationWorkload implements Workload {
                 Map.of("f", "cas", "key", name, "expected", known.body(), "value", Long.toString(value)),
                 () -> sendDocumentRequest("PUT", session, name, Long.toString(value), "If-Match", version),
                 response -> Map.of("done", response.statusCode() == 200));
-    }
-
-    @Override
-    public String checkedPropertyName() {
-        return "linearizability";
-    }
-
-    @Override
-    public Verdict checkHistory(HistoryRecorder recorder) throws IOException {
-        return recorder.checkHistory(HistoryModel.REGISTER);
     }
 }

@@ -1,12 +1,8 @@
 package io.fairlead.chaos.real.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.history.HistoryModel;
 import io.fairlead.chaos.real.ClientSession;
-import io.fairlead.chaos.real.HistoryRecorder;
-import io.fairlead.chaos.real.Workload;
-import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,10 +11,14 @@ import java.util.concurrent.CompletableFuture;
  * Acquires locks with Consul sessions, and writes the protected keys in transactions that check the session. The key's
  * {@code LockIndex} is the fencing token.
  */
-final class ConsulLockWorkload implements Workload {
+final class ConsulLockWorkload extends ModelWorkload {
     private static final int LOCKS = 3;
     private static final int WRITES = 10;
     private static final int CONFLICT = 409;
+
+    ConsulLockWorkload() {
+        super(HistoryModel.FENCES, "former lock holders cannot write");
+    }
 
     @Override
     public void runClient(ClientSession session) throws Exception {
@@ -88,15 +88,5 @@ final class ConsulLockWorkload implements Workload {
                     HttpCalls.parseJson(HttpCalls.requireSuccessBody(response)).path("Results");
             return Optional.of(results.path(results.size() - 1).path("KV"));
         });
-    }
-
-    @Override
-    public String checkedPropertyName() {
-        return "former lock holders cannot write";
-    }
-
-    @Override
-    public Verdict checkHistory(HistoryRecorder recorder) throws IOException {
-        return recorder.checkHistory(HistoryModel.FENCES);
     }
 }

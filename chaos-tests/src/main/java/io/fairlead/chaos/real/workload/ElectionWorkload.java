@@ -6,12 +6,8 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.Election;
 import io.etcd.jetcd.election.LeaderKey;
 import io.etcd.jetcd.election.LeaderResponse;
-import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.history.HistoryModel;
 import io.fairlead.chaos.real.ClientSession;
-import io.fairlead.chaos.real.HistoryRecorder;
-import io.fairlead.chaos.real.Workload;
-import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,10 +16,14 @@ import java.util.concurrent.CompletableFuture;
  * Clients campaign in etcd elections, proclaim values as leader and resign, or query the current leader. Fencing tokens
  * work as in {@link LockWorkload}.
  */
-final class ElectionWorkload implements Workload {
+final class ElectionWorkload extends ModelWorkload {
     private static final int ELECTIONS = 3;
     private static final int PROCLAMATIONS = 10;
     private static final long TTL_SECONDS = 5;
+
+    ElectionWorkload() {
+        super(HistoryModel.FENCES, "former leaders cannot proclaim");
+    }
 
     @Override
     public void runClient(ClientSession session) throws Exception {
@@ -87,15 +87,5 @@ final class ElectionWorkload implements Workload {
                 response.getKv().getCreateRevision(),
                 "revision",
                 response.getHeader().getRevision());
-    }
-
-    @Override
-    public String checkedPropertyName() {
-        return "former leaders cannot proclaim";
-    }
-
-    @Override
-    public Verdict checkHistory(HistoryRecorder recorder) throws IOException {
-        return recorder.checkHistory(HistoryModel.FENCES);
     }
 }

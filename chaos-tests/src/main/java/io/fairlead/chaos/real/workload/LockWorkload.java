@@ -10,12 +10,8 @@ import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.CmpTarget;
 import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.PutOption;
-import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.history.HistoryModel;
 import io.fairlead.chaos.real.ClientSession;
-import io.fairlead.chaos.real.HistoryRecorder;
-import io.fairlead.chaos.real.Workload;
-import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,13 +20,17 @@ import java.util.concurrent.CompletableFuture;
  * Acquires etcd locks and writes the keys that they protect. A holder can lose its lease, and so its lock, without
  * knowing it. Each write therefore checks a fencing token: the create revision of the lock key.
  */
-final class LockWorkload implements Workload {
+final class LockWorkload extends ModelWorkload {
     private static final int LOCKS = 3;
     private static final int WRITES = 10;
     private static final long TTL_SECONDS = 5;
 
     /** A lock that a client acquired, and may have lost since. */
     private record HeldLock(long lease, ByteSequence key, long fence) {}
+
+    LockWorkload() {
+        super(HistoryModel.FENCES, "former lock holders cannot write");
+    }
 
     @Override
     public void runClient(ClientSession session) throws Exception {
@@ -86,15 +86,5 @@ final class LockWorkload implements Workload {
                 .If(new Cmp(owned.key, Cmp.Op.EQUAL, CmpTarget.createRevision(owned.fence)))
                 .Then(Op.put(bytes("protected/" + lock), bytes(Long.toString(owned.fence)), PutOption.DEFAULT))
                 .commit();
-    }
-
-    @Override
-    public String checkedPropertyName() {
-        return "former lock holders cannot write";
-    }
-
-    @Override
-    public Verdict checkHistory(HistoryRecorder recorder) throws IOException {
-        return recorder.checkHistory(HistoryModel.FENCES);
     }
 }

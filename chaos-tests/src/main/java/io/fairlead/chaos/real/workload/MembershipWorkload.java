@@ -1,12 +1,8 @@
 package io.fairlead.chaos.real.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.history.HistoryModel;
 import io.fairlead.chaos.real.ClientSession;
-import io.fairlead.chaos.real.HistoryRecorder;
-import io.fairlead.chaos.real.Workload;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.Collections;
@@ -18,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * One client adds and removes learners while the others list the members. The learners never respond, which must not
  * stall the cluster.
  */
-final class MembershipWorkload implements Workload {
+final class MembershipWorkload extends ModelWorkload {
     /** The prefix of the loopback addresses, which give each learner a unique peer URL. */
     private static final String ADDRESSES = "127.7.";
 
@@ -28,6 +24,10 @@ final class MembershipWorkload implements Workload {
     }
 
     private int added;
+
+    MembershipWorkload() {
+        super(HistoryModel.REGISTER, "linearizability");
+    }
 
     @Override
     public void runClient(ClientSession session) throws Exception {
@@ -99,15 +99,5 @@ final class MembershipWorkload implements Workload {
         if (learner.isPresent() && learner.get().url != null) {
             removeLearner(session, learner.get());
         }
-    }
-
-    @Override
-    public String checkedPropertyName() {
-        return "linearizability";
-    }
-
-    @Override
-    public Verdict checkHistory(HistoryRecorder recorder) throws IOException {
-        return recorder.checkHistory(HistoryModel.REGISTER);
     }
 }

@@ -1,8 +1,8 @@
 package io.fairlead.chaos.real.workload;
 
+import static io.fairlead.chaos.real.workload.ByteSequences.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.KeyValue;
@@ -10,12 +10,8 @@ import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.CmpTarget;
 import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.PutOption;
-import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.history.HistoryModel;
 import io.fairlead.chaos.real.ClientSession;
-import io.fairlead.chaos.real.HistoryRecorder;
-import io.fairlead.chaos.real.Workload;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,11 +22,15 @@ import java.util.concurrent.atomic.AtomicLong;
  * Runs reads, writes and compare-and-set operations on single keys. The workload regularly moves on to new keys, which
  * keeps each key's history short.
  */
-final class RegisterWorkload implements Workload {
+final class RegisterWorkload extends ModelWorkload {
     private static final int KEYS = 5;
     private static final int CALLS_PER_ROTATION = 1_000;
 
     private final AtomicLong calls = new AtomicLong();
+
+    RegisterWorkload() {
+        super(HistoryModel.REGISTER, "linearizability");
+    }
 
     @Override
     public void runClient(ClientSession session) throws Exception {
@@ -81,19 +81,5 @@ final class RegisterWorkload implements Workload {
                         .Then(Op.put(bytes(key), bytes(Long.toString(value)), PutOption.DEFAULT))
                         .commit(),
                 response -> Map.of("done", response.isSucceeded()));
-    }
-
-    private static ByteSequence bytes(String text) {
-        return ByteSequence.from(text, UTF_8);
-    }
-
-    @Override
-    public String checkedPropertyName() {
-        return "linearizability";
-    }
-
-    @Override
-    public Verdict checkHistory(HistoryRecorder recorder) throws IOException {
-        return recorder.checkHistory(HistoryModel.REGISTER);
     }
 }

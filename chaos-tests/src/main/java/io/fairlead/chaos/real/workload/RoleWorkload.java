@@ -8,12 +8,8 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.auth.Permission;
 import io.etcd.jetcd.common.exception.ErrorCode;
 import io.etcd.jetcd.common.exception.EtcdExceptionFactory;
-import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.history.HistoryModel;
 import io.fairlead.chaos.real.ClientSession;
-import io.fairlead.chaos.real.HistoryRecorder;
-import io.fairlead.chaos.real.Workload;
-import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -28,9 +24,13 @@ import org.jspecify.annotations.Nullable;
  * user and role is checked as a linearizable register: every member must accept a write exactly when the user has the
  * role. The last user is never granted a role.
  */
-final class RoleWorkload implements Workload {
+final class RoleWorkload extends ModelWorkload {
     private static final int USERS = 4;
     private static final List<String> ROLES = List.of("role0", "role1");
+
+    RoleWorkload() {
+        super(HistoryModel.REGISTER, "linearizability");
+    }
 
     @Override
     public void setUp(ClientSession session) throws Exception {
@@ -130,15 +130,5 @@ final class RoleWorkload implements Workload {
     /** Encodes role membership for the history. A missing role is null, like a register that was never written. */
     private static Map<String, @Nullable Object> toHistoryValueField(boolean hasRole) {
         return Collections.singletonMap("value", hasRole ? true : null);
-    }
-
-    @Override
-    public String checkedPropertyName() {
-        return "linearizability";
-    }
-
-    @Override
-    public Verdict checkHistory(HistoryRecorder recorder) throws IOException {
-        return recorder.checkHistory(HistoryModel.REGISTER);
     }
 }

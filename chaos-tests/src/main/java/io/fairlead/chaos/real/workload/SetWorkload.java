@@ -3,12 +3,8 @@ package io.fairlead.chaos.real.workload;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.history.HistoryModel;
 import io.fairlead.chaos.real.ClientSession;
-import io.fairlead.chaos.real.HistoryRecorder;
-import io.fairlead.chaos.real.Workload;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -18,10 +14,14 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Adds keys under a prefix and lists them through the JSON gateway. The workload regularly moves on to a new prefix.
  */
-final class SetWorkload implements Workload {
+final class SetWorkload extends ModelWorkload {
     private static final int CALLS_PER_SET = 300;
 
     private final AtomicLong calls = new AtomicLong();
+
+    SetWorkload() {
+        super(HistoryModel.SETS, "every added key is listed");
+    }
 
     @Override
     public void runClient(ClientSession session) throws Exception {
@@ -70,15 +70,5 @@ final class SetWorkload implements Workload {
         for (long set = 0; set <= calls.get() / CALLS_PER_SET; set++) {
             readSet(session, set);
         }
-    }
-
-    @Override
-    public String checkedPropertyName() {
-        return "every added key is listed";
-    }
-
-    @Override
-    public Verdict checkHistory(HistoryRecorder recorder) throws IOException {
-        return recorder.checkHistory(HistoryModel.SETS);
     }
 }

@@ -5,12 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.etcd.jetcd.Client;
-import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.history.HistoryModel;
 import io.fairlead.chaos.real.ClientSession;
-import io.fairlead.chaos.real.HistoryRecorder;
 import io.fairlead.chaos.real.Member;
-import io.fairlead.chaos.real.Workload;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -27,11 +24,15 @@ import org.jspecify.annotations.Nullable;
  * its last revision. It may miss events only if the server reports that they were compacted. Watchers use the JSON
  * gateway, because jetcd installs its listener after sending the request and can miss the first responses.
  */
-final class WatchWorkload implements Workload {
+final class WatchWorkload extends ModelWorkload {
     private static final int KEYS = 10;
     private static final int RESPONSES_PER_WATCH = 50;
 
     private final AtomicLong changes = new AtomicLong();
+
+    WatchWorkload() {
+        super(HistoryModel.WATCHES, "no watch event is lost, duplicated or reordered");
+    }
 
     @Override
     public void runClient(ClientSession session) throws Exception {
@@ -168,15 +169,5 @@ final class WatchWorkload implements Workload {
         public void onComplete() {
             onError(new IOException("the watch has ended"));
         }
-    }
-
-    @Override
-    public String checkedPropertyName() {
-        return "no watch event is lost, duplicated or reordered";
-    }
-
-    @Override
-    public Verdict checkHistory(HistoryRecorder recorder) throws IOException {
-        return recorder.checkHistory(HistoryModel.WATCHES);
     }
 }
