@@ -2,7 +2,7 @@ package io.fairlead.bench.compare;
 
 import io.fairlead.bench.compare.Comparison.Contender;
 import io.fairlead.bench.net.EventLoops;
-import io.fairlead.bench.report.Conditions;
+import io.fairlead.bench.report.ResultFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -185,9 +185,7 @@ public final class CompareCommand implements Callable<Integer> {
     }
 
     private Map<String, Object> resultsToJson(List<Product> products, List<Outcome> outcomes) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("kind", "compare");
-        json.put("conditions", Conditions.captureEnvironment());
+        Map<String, Object> json = ResultFiles.newResults("compare");
         Map<String, Object> descriptions = new LinkedHashMap<>();
         products.forEach(product -> descriptions.put(product.name(), product.describe()));
         json.put("products", descriptions);

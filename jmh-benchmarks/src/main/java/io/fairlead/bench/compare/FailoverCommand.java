@@ -5,11 +5,10 @@ import io.fairlead.bench.load.Operation;
 import io.fairlead.bench.load.Session;
 import io.fairlead.bench.load.Workload;
 import io.fairlead.bench.net.EventLoops;
-import io.fairlead.bench.report.Conditions;
+import io.fairlead.bench.report.ResultFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -148,9 +147,7 @@ public final class FailoverCommand implements Callable<Integer> {
     }
 
     private Map<String, Object> resultsToJson(Product chosen, List<Double> gaps) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("kind", "failover");
-        json.put("conditions", Conditions.captureEnvironment());
+        Map<String, Object> json = ResultFiles.newResults("failover");
         json.put("product", chosen.name());
         json.put("describe", chosen.describe());
         json.put("members", group.memberCount());

@@ -1,6 +1,6 @@
 package io.fairlead.bench.compare;
 
-import io.fairlead.bench.report.Conditions;
+import io.fairlead.bench.report.ResultFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,9 +74,7 @@ public final class FleetCommand implements Callable<Integer> {
         EtcdCompatibleProduct fairlead =
                 EtcdCompatibleProduct.forFairlead(group.distributionDirectory(), List.of("--max-learners=" + READERS));
         fairlead.checkInstalled();
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("kind", "fleet");
-        json.put("conditions", Conditions.captureEnvironment());
+        Map<String, Object> json = ResultFiles.newResults("fleet");
         json.put("instances", instances);
         json.put("runs", rows);
         Fleet fleet = new Fleet("service", perService);

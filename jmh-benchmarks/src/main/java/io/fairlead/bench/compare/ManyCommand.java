@@ -1,7 +1,7 @@
 package io.fairlead.bench.compare;
 
 import io.fairlead.bench.net.EventLoops;
-import io.fairlead.bench.report.Conditions;
+import io.fairlead.bench.report.ResultFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -111,9 +111,7 @@ public final class ManyCommand implements Callable<Integer> {
     }
 
     private Map<String, Object> resultsToJson(List<Product> products, ScaleSettings scale, List<Outcome> outcomes) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("kind", "many");
-        json.put("conditions", Conditions.captureEnvironment());
+        Map<String, Object> json = ResultFiles.newResults("many");
         Map<String, Object> descriptions = new LinkedHashMap<>();
         products.forEach(product -> descriptions.put(product.name(), product.describe()));
         json.put("products", descriptions);

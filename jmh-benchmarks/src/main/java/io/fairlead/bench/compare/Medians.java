@@ -1,5 +1,6 @@
 package io.fairlead.bench.compare;
 
+import io.fairlead.bench.measure.Median;
 import java.util.List;
 
 /** Computes medians across rounds. Rounds on a throttled disk are used only if there are no others. */
@@ -12,16 +13,9 @@ public final class Medians {
 
     /** Returns the median of a metric for a product and case, or NaN if it was not measured. */
     public double median(String product, String test, String name) {
-        double[] values = usableOutcomes(product, test).stream()
+        return Median.of(usableOutcomes(product, test).stream()
                 .mapToDouble(outcome -> outcome.metricValue(name))
-                .filter(value -> !Double.isNaN(value))
-                .sorted()
-                .toArray();
-        if (values.length == 0) {
-            return Double.NaN;
-        }
-        int middle = values.length / 2;
-        return values.length % 2 == 1 ? values[middle] : (values[middle - 1] + values[middle]) / 2;
+                .filter(value -> !Double.isNaN(value)));
     }
 
     private List<Outcome> usableOutcomes(String product, String test) {

@@ -1,6 +1,6 @@
 package io.fairlead.bench.compare;
 
-import io.fairlead.bench.report.Conditions;
+import io.fairlead.bench.report.ResultFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,9 +67,7 @@ public final class RegistryCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         Product fairlead = EtcdCompatibleProduct.forName("fairlead", group.distributionDirectory(), List.of());
         fairlead.checkInstalled();
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("kind", "registry");
-        json.put("conditions", Conditions.captureEnvironment());
+        Map<String, Object> json = ResultFiles.newResults("registry");
         json.put("describe", fairlead.describe());
         json.put("members", group.memberCount());
         json.put("instances", instances);

@@ -3,7 +3,6 @@ package io.fairlead.bench.embedded;
 import io.fairlead.bench.embedded.EmbeddedGroup.Variant;
 import io.fairlead.bench.embedded.LibraryCatalog.Library;
 import io.fairlead.bench.measure.DiskProbe;
-import io.fairlead.bench.report.Conditions;
 import io.fairlead.bench.report.ResultFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -189,31 +189,13 @@ public final class EmbeddedCommand implements Callable<Integer> {
         Process process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        Thread watchdog = startWatchdog(process);
+        CompletableFuture.delayedExecutor(timeoutSeconds, TimeUnit.SECONDS).execute(process::destroyForcibly);
         try {
             return readResults(process, peer.name() + " " + variant);
         } finally {
-            watchdog.interrupt();
             process.destroyForcibly().waitFor();
             ResultFiles.deleteRecursively(data);
         }
-    }
-
-    private Thread startWatchdog(Process process) {
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        if (!process.waitFor(timeoutSeconds, TimeUnit.SECONDS)) {
-                            process.destroyForcibly();
-                        }
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt(); // The process finished before the timeout.
-                    }
-                },
-                "watchdog");
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
     }
 
     private List<Map<String, Double>> readResults(Process process, String label) throws IOException {
@@ -236,9 +218,7 @@ public final class EmbeddedCommand implements Callable<Integer> {
     }
 
     private void writeResultsAsJson(Path file, List<EmbeddedResult> results) throws IOException {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("kind", "embedded");
-        json.put("conditions", Conditions.captureEnvironment());
+        Map<String, Object> json = ResultFiles.newResults("embedded");
         json.put("jvm_flags", String.join(" ", jvmFlags));
         json.put("libraries", descriptions);
         json.put("depths", depths);

@@ -1,5 +1,6 @@
 package io.fairlead.bench.embedded;
 
+import io.fairlead.bench.measure.Median;
 import java.io.PrintStream;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -20,16 +21,8 @@ final class EmbeddedTable {
         List<EmbeddedResult> all = resultsFor(key, library);
         List<EmbeddedResult> unthrottled =
                 all.stream().filter(result -> !result.throttled()).toList();
-        double[] values = (unthrottled.isEmpty() ? all : unthrottled)
-                .stream()
-                        .mapToDouble(result -> result.metricValue(name))
-                        .sorted()
-                        .toArray();
-        if (values.length == 0) {
-            return Double.NaN;
-        }
-        int middle = values.length / 2;
-        return values.length % 2 == 1 ? values[middle] : (values[middle - 1] + values[middle]) / 2;
+        List<EmbeddedResult> usable = unthrottled.isEmpty() ? all : unthrottled;
+        return Median.of(usable.stream().mapToDouble(result -> result.metricValue(name)));
     }
 
     private List<EmbeddedResult> resultsFor(String key, String library) {

@@ -1,11 +1,10 @@
 package io.fairlead.bench.log;
 
+import io.fairlead.bench.report.ResultFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.AuxCounters;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -67,7 +66,7 @@ public class LogAppend {
     @Setup
     public void setUp() throws IOException {
         Path root = Path.of(directory);
-        deleteRecursively(root);
+        ResultFiles.deleteRecursively(root);
         Files.createDirectories(root);
         log = new EndlessLog(root, BATCH_BYTES, entryBytes);
         plainFile = new BaselineFile(root.resolve("bare"), EndlessLog.SEGMENT_BYTES, BATCH_BYTES);
@@ -78,7 +77,7 @@ public class LogAppend {
     public void tearDown() throws IOException {
         requireLog().close();
         requirePlainFile().close();
-        deleteRecursively(Path.of(directory));
+        ResultFiles.deleteRecursively(Path.of(directory));
     }
 
     private EndlessLog requireLog() {
@@ -87,16 +86,6 @@ public class LogAppend {
 
     private BaselineFile requirePlainFile() {
         return java.util.Objects.requireNonNull(plainFile);
-    }
-
-    private static void deleteRecursively(Path root) throws IOException {
-        if (Files.exists(root)) {
-            try (Stream<Path> paths = Files.walk(root)) {
-                for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(path);
-                }
-            }
-        }
     }
 
     /** Appends one batch to the log. Use {@code -prof gc} to see its allocations. */

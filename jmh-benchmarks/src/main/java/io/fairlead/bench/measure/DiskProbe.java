@@ -47,7 +47,9 @@ public final class DiskProbe {
             channel.force(true);
             double rate = 0;
             for (int burst = 0; burst < BURSTS; burst++) {
-                rate = Math.max(rate, 1e9 / median(timeSyncs(channel, block)));
+                rate = Math.max(
+                        rate,
+                        1e9 / Median.of(Arrays.stream(timeSyncs(channel, block)).asDoubleStream()));
             }
             updateBestSyncRate(rate);
             return rate;
@@ -91,12 +93,5 @@ public final class DiskProbe {
             Thread.sleep(5_000);
         }
         return true;
-    }
-
-    static double median(long[] values) {
-        long[] sorted = values.clone();
-        Arrays.sort(sorted);
-        int middle = sorted.length / 2;
-        return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2.0;
     }
 }

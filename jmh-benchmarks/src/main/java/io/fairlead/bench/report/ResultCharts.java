@@ -1,6 +1,7 @@
 package io.fairlead.bench.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.bench.measure.Median;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -51,7 +52,8 @@ public final class ResultCharts {
         BarChart bars = new BarChart(title);
         groups.forEach((name, systems) -> {
             bars.startGroup(name);
-            systems.forEach((label, values) -> bars.addBar(label, median(values)));
+            systems.forEach((label, values) ->
+                    bars.addBar(label, Median.of(values.stream().mapToDouble(Double::doubleValue))));
         });
         return bars.toSvg();
     }
@@ -71,12 +73,5 @@ public final class ResultCharts {
                         new Chart.Axis("% of failovers (cumulative)", false))
                 .addLine(results.path("product").asText(), gaps, share)
                 .toSvg();
-    }
-
-    private static double median(List<Double> values) {
-        double[] sorted =
-                values.stream().mapToDouble(Double::doubleValue).sorted().toArray();
-        int half = sorted.length / 2;
-        return sorted.length % 2 == 1 ? sorted[half] : (sorted[half - 1] + sorted[half]) / 2;
     }
 }

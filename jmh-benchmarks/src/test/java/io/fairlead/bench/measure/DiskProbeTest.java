@@ -3,6 +3,7 @@ package io.fairlead.bench.measure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,7 +28,7 @@ class DiskProbeTest {
 
     @Test
     void median_of_even_count_averages_middle_values() {
-        assertThat(DiskProbe.median(new long[] {9, 1, 4, 2})).isEqualTo(3);
-        assertThat(DiskProbe.median(new long[] {9, 1, 4})).isEqualTo(4);
+        assertThat(Median.of(DoubleStream.of(9, 1, 4, 2))).isEqualTo(3);
+        assertThat(Median.of(DoubleStream.of(9, 1, 4))).isEqualTo(4);
     }
 }
