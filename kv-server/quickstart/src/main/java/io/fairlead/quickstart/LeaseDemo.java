@@ -126,9 +126,8 @@ final class LeaseDemo {
                 member = member % LocalCluster.SIZE + 1) {
             try (EtcdClient client = new EtcdClient(LocalCluster.clientPort(member), 1000)) {
                 ClientStream<WatchResponse> watch = client.watchPrefix(LeaseDemoService.PREFIX, nextRevision);
-                WatchResponse response;
-                while ((response = watch.awaitNextResponse()) != null) {
-                    onWatchResponse(response);
+                for (WatchResponse next = watch.awaitNextResponse(); next != null; next = watch.awaitNextResponse()) {
+                    onWatchResponse(next);
                 }
             } catch (CommandException e) {
                 LockSupport.parkNanos(RETRY_NANOS);
