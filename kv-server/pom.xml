@@ -49,7 +49,10 @@
     <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-sdk</artifactId></dependency>
     <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-otlp</artifactId></dependency>
     <!-- Unused, but programs compile against it through this artifact and fairlead-embedded. -->
-    <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
+    <dependency>
+      <groupId>com.google.guava</groupId><artifactId>guava</artifactId>
+      <exclusions><exclusion><groupId>com.google.j2objc</groupId><artifactId>j2objc-annotations</artifactId></exclusion></exclusions>
+    </dependency>
 
     <!-- For those who use @KvCluster, and have it. -->
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
