@@ -81,7 +81,7 @@ final class ServerProcess {
     private void onFailure(Throwable failure) {
         if (Server.isRemoval(failure)) {
             logRemoved();
-            new Thread(() -> System.exit(0), "removed").start(); // Calls in flight complete first.
+            new Thread(() -> System.exit(0), "exit-after-removal").start(); // Calls in flight complete first.
         } else {
             Runtime.getRuntime().halt(needsOperator(failure) ? EXIT_REFUSED : EXIT_FATAL);
         }

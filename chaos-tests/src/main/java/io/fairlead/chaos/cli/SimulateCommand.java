@@ -110,7 +110,7 @@ final class SimulateCommand implements Callable<Integer> {
         int workers =
                 trace ? 1 : threads != null ? threads : Runtime.getRuntime().availableProcessors();
         System.out.printf("seeds %d to %d on %d threads%n", seeds.firstSeed(), seeds.endSeed() - 1, workers);
-        Thread shutdownHook = new Thread(() -> totals.print(System.out), "tally");
+        Thread shutdownHook = new Thread(() -> totals.print(System.out), "print-totals");
         Runtime.getRuntime().addShutdownHook(shutdownHook); // Prints the totals even if the process is interrupted.
         List<Thread> running = new ArrayList<>();
         for (int i = 0; i < workers; i++) {

@@ -30,7 +30,7 @@ public final class Cluster implements AutoCloseable {
     private final Path directory;
     private final List<Member> standaloneMembers = new CopyOnWriteArrayList<>();
     private volatile String user = "";
-    private final Thread shutdownHook = new Thread(this::cleanUpOnExit, "end-of-members");
+    private final Thread shutdownHook = new Thread(this::cleanUpOnExit, "stop-members");
 
     /**
      * Creates the cluster without starting it.

@@ -59,7 +59,7 @@ public final class RegistryDemoService implements AutoCloseable {
                 ? new EurekaRegistryClient(members, arguments[1], arguments[2])
                 : new RestRegistryClient(members, arguments[1], arguments[2]);
         RegistryDemoService service = new RegistryDemoService(registry, arguments[2]);
-        Runtime.getRuntime().addShutdownHook(new Thread(service::close, "leave"));
+        Runtime.getRuntime().addShutdownHook(new Thread(service::close, "deregister"));
         ProcessHandle.current().parent().ifPresent(parent -> parent.onExit().join());
         Runtime.getRuntime().halt(1);
     }

@@ -64,7 +64,7 @@ final class AdapterWiring {
                 Version.SERVER,
                 consensus.latencies(),
                 clock,
-                workers.start("vitals"));
+                workers.start("member-stats"));
         startup.addBackgroundTask(stats::close);
         PeerFanOut peers = new PeerFanOut(consensus.members(), config.self().id(), peerHandler, peerTls);
         CompletableFuture<Set<Integer>> ownPorts = new CompletableFuture<>();

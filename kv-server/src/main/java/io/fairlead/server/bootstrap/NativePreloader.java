@@ -18,7 +18,7 @@ public final class NativePreloader {
 
     public static void start() {
         if (Runtime.getRuntime().availableProcessors() > 1 && !STARTED.getAndSet(true)) {
-            Thread thread = new Thread(NativePreloader::loadLibrary, "head-start");
+            Thread thread = new Thread(NativePreloader::loadLibrary, "preload-rocksdb");
             thread.setDaemon(true);
             thread.start();
         }

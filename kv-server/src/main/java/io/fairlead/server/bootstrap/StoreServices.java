@@ -123,7 +123,7 @@ public record StoreServices(
     public void startDeferred(ConsensusLayer consensus, PrometheusRegistry registry, StartupResources startup) {
         ServerConfig config = consensus.config();
         LearnerPromoter promoter = new LearnerPromoter(
-                consensus.group(), consensus.workers().start("newcomers"), config.electionTimeout());
+                consensus.group(), consensus.workers().start("learner-promotion"), config.electionTimeout());
         startup.addBackgroundTask(promoter::close);
         backups.start(registry);
     }

@@ -12,7 +12,7 @@ public final class TempDirectory implements AutoCloseable {
     private static final int DELETE_ATTEMPTS = 10;
 
     private final Path path;
-    private final Thread shutdownHook = new Thread(this::deleteOnShutdown, "draft");
+    private final Thread shutdownHook = new Thread(this::deleteOnShutdown, "delete-temp-directory");
 
     /** Creates a temporary directory in {@code directory}, which is created if necessary. */
     public TempDirectory(Path directory, String prefix) throws IOException {

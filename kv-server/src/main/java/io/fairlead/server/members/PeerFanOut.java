@@ -58,7 +58,7 @@ public final class PeerFanOut {
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(MAX_WAITING),
                 task -> {
-                    Thread thread = new Thread(task, "colleagues");
+                    Thread thread = new Thread(task, "peer-fan-out");
                     thread.setDaemon(true);
                     return thread;
                 });

@@ -43,7 +43,7 @@ public abstract class AbstractLocalMember implements LocalMember {
         worker = new MemberWorker(threads.factory("local"));
         callbacks = new CallbackExecutor(threads);
         urgentCallbacks = new ThreadPoolExecutor(
-                0, Integer.MAX_VALUE, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), threads.factory("notice"));
+                0, Integer.MAX_VALUE, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), threads.factory("lock-loss"));
     }
 
     @Override

@@ -121,7 +121,12 @@ public final class StoreMaintenance implements AutoCloseable {
      */
     public CompletableFuture<Void> publish(Member self, BiConsumer<Long, String> nameListener) {
         return new MemberPublisher(
-                        group, store, startWorker("publication"), self, new SecureRandom().nextLong(), nameListener)
+                        group,
+                        store,
+                        startWorker("member-publisher"),
+                        self,
+                        new SecureRandom().nextLong(),
+                        nameListener)
                 .published();
     }
 

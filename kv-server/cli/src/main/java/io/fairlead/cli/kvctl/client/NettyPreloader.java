@@ -11,7 +11,7 @@ public final class NettyPreloader {
     private NettyPreloader() {}
 
     public static void start() {
-        loaded = CompletableFuture.runAsync(NettyPreloader::load, task -> new Thread(task, "head-start").start());
+        loaded = CompletableFuture.runAsync(NettyPreloader::load, task -> new Thread(task, "preload-netty").start());
     }
 
     private static void load() {

@@ -103,7 +103,7 @@ public final class BenchCommand implements Runnable {
         byte[] bytes = new byte[size];
         random.nextBytes(bytes);
         Workload calls = new Workload(client, prefix, ByteString.copyFrom(bytes));
-        Thread cleanupHook = new Thread(() -> deletePrefix(client, prefix), "bench-end");
+        Thread cleanupHook = new Thread(() -> deletePrefix(client, prefix), "bench-cleanup");
         Runtime.getRuntime().addShutdownHook(cleanupHook);
         long[] nanos;
         double seconds;

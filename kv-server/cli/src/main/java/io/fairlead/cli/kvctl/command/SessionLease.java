@@ -43,7 +43,7 @@ final class SessionLease implements AutoCloseable {
         Thread renewing = new Thread(lease::renewUntilLost, "lease");
         renewing.setDaemon(true);
         renewing.start();
-        Runtime.getRuntime().addShutdownHook(new Thread(lease::onShutdown, "interrupted"));
+        Runtime.getRuntime().addShutdownHook(new Thread(lease::onShutdown, "revoke-lease"));
         return lease;
     }
 

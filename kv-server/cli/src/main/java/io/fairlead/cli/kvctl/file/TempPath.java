@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  */
 public final class TempPath implements AutoCloseable {
     private final Path path;
-    private final Thread shutdownHook = new Thread(this::delete, "draft");
+    private final Thread shutdownHook = new Thread(this::delete, "delete-temp-file");
 
     /** Deletes anything that an earlier run left at the path, and registers the cleanup for shutdown. */
     public TempPath(Path path) {
