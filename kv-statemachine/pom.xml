@@ -14,7 +14,7 @@
 
   <properties>
     <api>io.fairlead.kv,io.fairlead.kv.auth,io.fairlead.kv.lease,io.fairlead.kv.limit,io.fairlead.kv.proto,io.fairlead.kv.watch</api> <!-- the packages that are a promise -->
-    <api.except>io.fairlead.kv.proto.*OrBuilder</api.except> <!-- each new field adds a getter, and only generated classes implement them -->
+    <api.except>io.fairlead.kv.proto.*OrBuilder,@io.fairlead.kv.internal.Internal</api.except> <!-- each new field adds a getter, and only generated classes implement them -->
   </properties>
 
   <dependencies>

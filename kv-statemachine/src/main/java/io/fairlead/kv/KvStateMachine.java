@@ -214,6 +214,7 @@ public final class KvStateMachine implements FileStateMachine<KvResult> {
         return to;
     }
 
+    @SuppressWarnings("deprecation") // Deprecated only for applications.
     private void writeBatchAndNotify() {
         long compacted = writer.mvccWriter().compactedRevision();
         boolean isCompaction = compacted != writer.lastWrittenView().state().compactedRevision();
@@ -356,6 +357,7 @@ public final class KvStateMachine implements FileStateMachine<KvResult> {
         }
     }
 
+    @SuppressWarnings("deprecation") // Deprecated only for applications.
     private void replaceDatabase(Path next, long lastIncludedIndex) throws IOException {
         KvDatabase restored = KvDatabase.open(next, options);
         StoreWriter restoredWriter = openWriter(restored, options);

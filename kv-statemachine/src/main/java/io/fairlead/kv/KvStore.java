@@ -5,6 +5,8 @@ import com.google.protobuf.MessageLite;
 import io.fairlead.kv.apply.ComparisonExecutor;
 import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.internal.Internal;
+import io.fairlead.kv.internal.StoreHistory;
 import io.fairlead.kv.limit.Limits;
 import io.fairlead.kv.limit.NamespaceUsage;
 import io.fairlead.kv.limit.ProposalCheck;
@@ -340,6 +342,7 @@ public final class KvStore {
     }
 
     /** {@return the history that this store belongs to} Its backups carry the ID. */
+    @Internal
     public StoreHistory history() {
         return withCurrentView(
                 view -> view.inMemoryTable(HistoryTable.Stored.class).describe(view.state()));
@@ -457,7 +460,12 @@ public final class KvStore {
         return withCurrentView(view -> view.inMemoryTable(StoreComparison.class).getDifferingList());
     }
 
-    /** {@return whether a cause of the CORRUPT alarm was repaired, so that the next corruption check may clear it} */
+    /**
+     * {@return whether a cause of the CORRUPT alarm was repaired, so that the next corruption check may clear it}
+     *
+     * @deprecated Not for applications: it is a step of the corruption check.
+     */
+    @Deprecated
     public boolean awaitsAlarmRecheck() {
         return withCurrentView(view -> view.inMemoryTable(StoreComparison.class).getRechecksAlarm());
     }
@@ -481,7 +489,10 @@ public final class KvStore {
     /**
      * Returns whether the store was installed from a snapshot that could not be checked against its log index, and no
      * comparison with the other members has confirmed it since.
+     *
+     * @deprecated Not for applications: it is a step of the corruption check.
      */
+    @Deprecated
     public boolean isUnverified() {
         return views.isOpen()
                 && withCurrentView(
@@ -490,7 +501,10 @@ public final class KvStore {
 
     /**
      * Ends the {@linkplain #isUnverified unverified} state if a majority of the voters has reported this store's hash.
+     *
+     * @deprecated Not for applications: it is a step of the corruption check.
      */
+    @Deprecated
     public void verify(StoreHashRequest own) {
         var unused = withCurrentView(
                 view -> ComparisonExecutor.isConfirmedByMajority(view.inMemoryTable(StoreComparison.class), own)

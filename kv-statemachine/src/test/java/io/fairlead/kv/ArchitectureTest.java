@@ -22,6 +22,7 @@ class ArchitectureTest {
     private static final String AUTH = "io.fairlead.kv.auth..";
     private static final String BACKUP = "io.fairlead.kv.backup..";
     private static final String BOLT = "io.fairlead.kv.bolt..";
+    private static final String INTERNAL = "io.fairlead.kv.internal..";
     private static final String LEASE = "io.fairlead.kv.lease..";
     private static final String TREE = "io.fairlead.kv.tree..";
     private static final String LIMIT = "io.fairlead.kv.limit..";
@@ -43,7 +44,6 @@ class ArchitectureTest {
                     KeyRange.class,
                     Feature.class,
                     FeatureLevel.class,
-                    StoreHistory.class,
                     KvError.class,
                     KvOptions.class,
                     KvRequests.class,
@@ -54,7 +54,8 @@ class ArchitectureTest {
                     Revision.class,
                     StoreCounters.class,
                     SystemKeys.class)
-            .or(resideInAnyPackage(PROTO, WIRE, "java..", "org.jspecify..", "org.slf4j..", "com.google.protobuf.."));
+            .or(resideInAnyPackage(
+                    INTERNAL, PROTO, WIRE, "java..", "org.jspecify..", "org.slf4j..", "com.google.protobuf.."));
 
     @ArchTest
     static final ArchRule only_storage_packages_use_rocksdb = noClasses()

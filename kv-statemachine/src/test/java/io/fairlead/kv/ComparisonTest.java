@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the consistency check that compares the store hashes of three members, in virtual time. */
+@SuppressWarnings("deprecation") // Deprecated only for applications.
 class ComparisonTest {
     private static final ComparisonSchedule HOURLY = new ComparisonSchedule(Duration.ofHours(1), false, Duration.ZERO);
 

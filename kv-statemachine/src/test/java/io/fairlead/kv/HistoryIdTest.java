@@ -2,8 +2,9 @@ package io.fairlead.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fairlead.kv.StoreHistory.Origin;
 import io.fairlead.kv.backup.BackupLabel;
+import io.fairlead.kv.internal.StoreHistory;
+import io.fairlead.kv.internal.StoreHistory.Origin;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

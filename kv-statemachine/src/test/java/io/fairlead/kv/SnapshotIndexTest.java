@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that a snapshot's index is verified before the snapshot replaces the store. The sample snapshot is taken at
  * index 5, and its last command has index 2.
  */
+@SuppressWarnings("deprecation") // Deprecated only for applications.
 class SnapshotIndexTest {
     private TestStore receiver;
     private Path files;

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Fuzz targets for authentication tokens. */
+@SuppressWarnings("deprecation") // Deprecated only for applications.
 public final class AuthInput {
     private static final User ANN =
             User.newBuilder().setName(ByteString.copyFromUtf8("ann")).build();

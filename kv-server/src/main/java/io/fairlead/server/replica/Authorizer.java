@@ -57,6 +57,7 @@ final class Authorizer {
     }
 
     /** Rejects all clients while authentication appears disabled and {@code hasCaughtUp} is false. */
+    @SuppressWarnings("deprecation") // Deprecated only for applications.
     void denyUntil(BooleanSupplier hasCaughtUp) {
         noUsers.set(noUsers.state().toBuilder().setEnabled(true).build());
         hasAccounts = hasCaughtUp;

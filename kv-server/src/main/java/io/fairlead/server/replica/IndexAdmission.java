@@ -77,6 +77,7 @@ final class IndexAdmission {
     }
 
     /** Keeps one user from taking all the leases that fit into the heap, which other users' clients register with. */
+    @SuppressWarnings("deprecation") // Deprecated only for applications.
     void checkLeaseShare(String user, MessageLite request) {
         if (request instanceof LeaseGrantRequest
                 || (request instanceof AtomicWriteRequest write

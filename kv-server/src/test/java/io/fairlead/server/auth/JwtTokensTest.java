@@ -29,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests JSON Web Tokens configured through etcd's {@code --auth-token} option. */
+@SuppressWarnings("deprecation") // Deprecated only for applications.
 class JwtTokensTest {
     private static final User ANN =
             User.newBuilder().setName(ByteString.copyFromUtf8("ann")).build();

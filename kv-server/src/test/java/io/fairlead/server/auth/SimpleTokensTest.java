@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the validity and expiry of simple authentication tokens. */
+@SuppressWarnings("deprecation") // Deprecated only for applications.
 class SimpleTokensTest {
     private static final Duration TTL = Duration.ofMinutes(5);
 

@@ -23,6 +23,7 @@ class RequestLimiterTest {
     private long now = Long.MAX_VALUE - 5; // Starts near the maximum to test clock overflow.
     private final RequestLimiter limiter = new RequestLimiter(() -> limits, () -> now);
 
+    @SuppressWarnings("deprecation") // Deprecated only for applications.
     private void setLimit(String subject, String text) {
         byte[] key = bytes("@sys/limits/" + subject);
         limits.put(key, Limits.parse(key, bytes(text)));

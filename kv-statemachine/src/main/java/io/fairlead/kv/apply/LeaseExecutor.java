@@ -164,6 +164,7 @@ public final class LeaseExecutor {
     }
 
     /** Keeps leases free for other users, and for registrations however many users take part. */
+    @SuppressWarnings("deprecation") // Deprecated only for applications.
     private Optional<KvResult> shareRefusal(String user, boolean isForInstance) {
         if (!limits.enforcesQuotas()) {
             return Optional.empty();

@@ -238,7 +238,12 @@ public final class Accounts {
         return permissionsOf(name);
     }
 
-    /** Adds a user, or replaces the user with the same name. */
+    /**
+     * Adds a user, or replaces the user with the same name.
+     *
+     * @deprecated Not for applications: only a command in the log may change this state.
+     */
+    @Deprecated
     public void put(User user) {
         setTotals(totals.replacing(users.put(user.getName().toStringUtf8(), user), user));
         if (user.hasApiToken()) {
@@ -246,7 +251,12 @@ public final class Accounts {
         }
     }
 
-    /** Removes a user. */
+    /**
+     * Removes a user.
+     *
+     * @deprecated Not for applications: only a command in the log may change this state.
+     */
+    @Deprecated
     public void removeUser(String name) {
         User removed = users.remove(name);
         setTotals(totals.replacing(removed, null));
@@ -261,24 +271,44 @@ public final class Accounts {
         return Collections.unmodifiableCollection(sessions.values());
     }
 
-    /** Adds or replaces the record of a session. */
+    /**
+     * Adds or replaces the record of a session.
+     *
+     * @deprecated Not for applications: only a command in the log may change this state.
+     */
+    @Deprecated
     public void putSession(User session) {
         sessions.put(session.getName().toStringUtf8(), session);
         apiTokens.put(session.getApiToken().getHash(), session);
     }
 
-    /** Removes the record of a session. */
+    /**
+     * Removes the record of a session.
+     *
+     * @deprecated Not for applications: only a command in the log may change this state.
+     */
+    @Deprecated
     public void removeSession(User session) {
         sessions.remove(session.getName().toStringUtf8());
         apiTokens.remove(session.getApiToken().getHash());
     }
 
-    /** Adds a role, or replaces the role with the same name. */
+    /**
+     * Adds a role, or replaces the role with the same name.
+     *
+     * @deprecated Not for applications: only a command in the log may change this state.
+     */
+    @Deprecated
     public void put(Role role) {
         setTotals(totals.replacing(roles.put(role.getName().toStringUtf8(), role), role));
     }
 
-    /** Removes a role. */
+    /**
+     * Removes a role.
+     *
+     * @deprecated Not for applications: only a command in the log may change this state.
+     */
+    @Deprecated
     public void removeRole(String name) {
         setTotals(totals.replacing(roles.remove(name), null));
     }
@@ -287,7 +317,12 @@ public final class Accounts {
         totals = next;
     }
 
-    /** Sets the state. A new auth revision makes all earlier changes of users and roles take effect. */
+    /**
+     * Sets the state. A new auth revision makes all earlier changes of users and roles take effect.
+     *
+     * @deprecated Not for applications: only a command in the log may change this state.
+     */
+    @Deprecated
     public void set(AuthState next) {
         state = next;
     }

@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threads:</b> hashes on its own worker thread; {@code onMismatch} is called on the applier thread.
  */
+@SuppressWarnings("deprecation") // Deprecated only for applications.
 public final class StoreComparer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoreComparer.class);
     private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();

@@ -77,7 +77,12 @@ public final class Limits {
         return key.startsWith(ALL_BYTES);
     }
 
-    /** Returns whether a key stores the quota of a namespace. */
+    /**
+     * Returns whether a key stores the quota of a namespace.
+     *
+     * @deprecated Not for applications: the store enforces limits itself.
+     */
+    @Deprecated
     public static boolean isQuota(byte[] key) {
         return startsWith(key, NAMESPACE) && ByteString.copyFrom(key).isValidUtf8();
     }
@@ -118,14 +123,24 @@ public final class Limits {
                         + QUOTA_PREFIX + "NAME, " + DefaultLimit.AUTH.key() + " or " + DefaultLimit.CLUSTER.key());
     }
 
-    /** Sets a limit. Returns the previous limit, or null if there was none. */
+    /**
+     * Sets a limit. Returns the previous limit, or null if there was none.
+     *
+     * @deprecated Not for applications: only a command in the log may change this state.
+     */
+    @Deprecated
     public @Nullable Limit put(byte[] key, Limit limit) {
         Limit before = limits.put(key, limit);
         onLimitChanged(key, before, limit);
         return before;
     }
 
-    /** Removes a limit. Returns the removed limit, or null if there was none. */
+    /**
+     * Removes a limit. Returns the removed limit, or null if there was none.
+     *
+     * @deprecated Not for applications: only a command in the log may change this state.
+     */
+    @Deprecated
     public @Nullable Limit remove(byte[] key) {
         Limit before = limits.remove(key);
         onLimitChanged(key, before, null);
@@ -182,7 +197,12 @@ public final class Limits {
         return usage.getOrDefault(limit, Usage.NONE);
     }
 
-    /** Sets the usage of a default limit. */
+    /**
+     * Sets the usage of a default limit.
+     *
+     * @deprecated Not for applications: only a command in the log may change this state.
+     */
+    @Deprecated
     public void setUsage(DefaultLimit limit, Usage now) {
         usage.put(limit, now);
     }
@@ -206,17 +226,32 @@ public final class Limits {
         return quota != null && quota.isLimited(Kind.BYTES) ? quota : null;
     }
 
-    /** Returns the number of a user's leases; 0 until a grant to any user has made this member count them. */
+    /**
+     * Returns the number of a user's leases; 0 until a grant to any user has made this member count them.
+     *
+     * @deprecated Not for applications: the store enforces limits itself.
+     */
+    @Deprecated
     public long leasesOf(String user) {
         return leasesByOwner.getOrDefault(user, 0L);
     }
 
-    /** Counts a user's lease that was granted (1) or has ended (-1). */
+    /**
+     * Counts a user's lease that was granted (1) or has ended (-1).
+     *
+     * @deprecated Not for applications: only a command in the log may change this state.
+     */
+    @Deprecated
     public void countLease(String user, long change) {
         leasesByOwner.merge(user, change, (a, b) -> a + b == 0 ? null : a + b);
     }
 
-    /** Returns the error for another lease if a user without a lease limit holds 75% of {@code maxLeases}. */
+    /**
+     * Returns the error for another lease if a user without a lease limit holds 75% of {@code maxLeases}.
+     *
+     * @deprecated Not for applications: the store enforces limits itself.
+     */
+    @Deprecated
     public Optional<KvResult> leaseShareRefusal(String user, long maxLeases) {
         long share = maxLeases - maxLeases / 4;
         Limit own = ofUser(user);
@@ -230,7 +265,12 @@ public final class Limits {
                                 + user));
     }
 
-    /** Returns the error for a lease that serves no registration, if only 10% of the cluster's leases are left. */
+    /**
+     * Returns the error for a lease that serves no registration, if only 10% of the cluster's leases are left.
+     *
+     * @deprecated Not for applications: the store enforces limits itself.
+     */
+    @Deprecated
     public Optional<KvResult> leaseReserveRefusal() {
         long max = effective(DefaultLimit.CLUSTER).max(Kind.LEASES);
         return usage(DefaultLimit.CLUSTER).keys() < max - max / 10

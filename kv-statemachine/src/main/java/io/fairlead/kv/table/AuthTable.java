@@ -18,6 +18,7 @@ import java.util.function.Predicate;
  *
  * <p><b>Threads:</b> the applier thread only.
  */
+@SuppressWarnings("deprecation") // Deprecated only for applications.
 public final class AuthTable {
     private final BatchBuffer batch;
     private final Accounts accounts = new Accounts();

@@ -1,8 +1,8 @@
 package io.fairlead.kv.table;
 
 import io.fairlead.kv.RestoredRevisions;
-import io.fairlead.kv.StoreHistory;
-import io.fairlead.kv.StoreHistory.Origin;
+import io.fairlead.kv.internal.StoreHistory;
+import io.fairlead.kv.internal.StoreHistory.Origin;
 import io.fairlead.kv.mvcc.SkippedRevisions;
 import io.fairlead.kv.mvcc.StoreState;
 import io.fairlead.kv.rocks.BatchBuffer;

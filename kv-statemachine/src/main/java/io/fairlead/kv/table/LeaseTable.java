@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> the applier thread only.
  */
+@SuppressWarnings("deprecation") // Deprecated only for applications.
 public final class LeaseTable implements LeaseAttachmentListener {
     /** The size of a holder, which is the SHA-256 hash of an API token. */
     public static final int HOLDER_BYTES = 32;

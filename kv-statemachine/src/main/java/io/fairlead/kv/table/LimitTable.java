@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> the applier thread only.
  */
+@SuppressWarnings("deprecation") // Deprecated only for applications.
 public final class LimitTable implements KeyUsageTracker {
     private final Limits limits = new Limits();
     private final FeatureLevelTable featureLevel;

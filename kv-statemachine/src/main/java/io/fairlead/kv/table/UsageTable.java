@@ -20,6 +20,7 @@ import java.util.function.Function;
  *
  * <p><b>Threads:</b> the applier thread only.
  */
+@SuppressWarnings("deprecation") // Deprecated only for applications.
 final class UsageTable {
     private final KvDatabase db;
     private final BatchBuffer batch;

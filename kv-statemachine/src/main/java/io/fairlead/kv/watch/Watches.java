@@ -118,14 +118,20 @@ public final class Watches implements AutoCloseable {
     /**
      * Reports that a batch was written to RocksDB and its view is published. Called on the applier thread before any
      * request of the batch completes.
+     *
+     * @deprecated Not for applications: the state machine reports its own changes.
      */
+    @Deprecated
     public void committed(ChangeBatch changes) {
         feed.onBatchApplied(changes);
     }
 
     /**
      * Reports that a snapshot, possibly of a much later state, has replaced the store. Called on the applier thread.
+     *
+     * @deprecated Not for applications: the state machine reports its own changes.
      */
+    @Deprecated
     public void restored() {
         feed.onSnapshotRestored();
     }
@@ -133,7 +139,10 @@ public final class Watches implements AutoCloseable {
     /**
      * Reports that the published view has skipped revisions. Watchers from before the skip end as compacted. Called on
      * the applier thread.
+     *
+     * @deprecated Not for applications: the state machine reports its own changes.
      */
+    @Deprecated
     public void skipped() {
         RunningState current = running;
         if (current != null) {

@@ -1,9 +1,9 @@
 package io.fairlead.server.service.backup;
 
 import io.fairlead.kv.KvStore;
-import io.fairlead.kv.StoreHistory;
-import io.fairlead.kv.StoreHistory.Origin;
 import io.fairlead.kv.backup.BackupLabel;
+import io.fairlead.kv.internal.StoreHistory;
+import io.fairlead.kv.internal.StoreHistory.Origin;
 import java.time.Instant;
 
 /** Decides which backups belong to the history of a store. */

@@ -3,7 +3,7 @@ package io.fairlead.server.service.backup;
 import io.fairlead.kv.KvBackup;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
-import io.fairlead.kv.StoreHistory;
+import io.fairlead.kv.internal.StoreHistory;
 import io.fairlead.kv.proto.AlarmType;
 import io.fairlead.kv.proto.Member;
 import io.fairlead.raft.Consistency;

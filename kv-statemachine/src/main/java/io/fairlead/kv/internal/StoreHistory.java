@@ -1,4 +1,4 @@
-package io.fairlead.kv;
+package io.fairlead.kv.internal;
 
 /**
  * The history that a store belongs to. Members learn it at different times, so no command or hash depends on it.
