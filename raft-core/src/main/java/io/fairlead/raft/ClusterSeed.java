@@ -22,7 +22,7 @@ import java.util.List;
  * Initializes the data directories of a new cluster from existing state, such as a backup. Each directory contains the
  * state as a snapshot that replaces the first log entry. Any majority of the members is enough to start
  * the cluster, after it has waited five election timeouts for the others. A member that finds the cluster beyond the
- * seed does not vote until it has caught up, because it may have been planted again after losing its disk.
+ * seed does not vote until it has caught up, because it may have been initialized again after losing its disk.
  *
  * <p>The new cluster ID keeps out the members of the cluster that the backup came from, as after a
  * {@link DisasterRecovery}.

@@ -83,7 +83,8 @@ final class SeedRollCall {
         }
         if (reply.term() > SEED_TERM) {
             // The stored term is the record of this evidence.
-            server.roles.becomeFollower(reply.term(), 0, "the group has run before this directory was planted", now);
+            server.roles.becomeFollower(
+                    reply.term(), 0, "the group has run before this directory was initialized from a seed", now);
         } else if (reply.term() == SEED_TERM && !reply.empty()) {
             votersAtSeed.add(reply.from());
         }

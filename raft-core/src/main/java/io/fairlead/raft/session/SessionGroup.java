@@ -105,19 +105,20 @@ public final class SessionGroup<R> implements RaftGroup<R> {
 
     /**
      * Resumes a session that another process opened, after that process has ended or has {@linkplain Session#detach
-     * detached} from it. Commands are numbered consecutively from {@code firstUnanswered}. Therefore, propose the
+     * detached} from it. Commands are numbered consecutively from {@code firstPendingSequence}. Therefore, propose the
      * commands that were in flight again, in their original order, before any new command. If the session has expired,
      * the first command fails with that reason.
      *
      * @param id the {@link Session#id} of the session
-     * @param firstUnanswered the {@link Session#firstUnanswered} of the previous owner, or a lower number
+     * @param firstPendingSequence the {@link Session#firstPendingSequence} of the previous owner, or a lower number
      * @return the session, which is kept alive automatically from now on
      */
-    public Session<R> resumeSession(long id, long firstUnanswered) {
-        if (firstUnanswered < 1) {
-            throw new IllegalArgumentException("firstUnanswered is " + firstUnanswered + ", must be at least 1");
+    public Session<R> resumeSession(long id, long firstPendingSequence) {
+        if (firstPendingSequence < 1) {
+            throw new IllegalArgumentException(
+                    "firstPendingSequence is " + firstPendingSequence + ", must be at least 1");
         }
-        Session<R> session = new Session<>(this, id, firstUnanswered, true);
+        Session<R> session = new Session<>(this, id, firstPendingSequence, true);
         open.put(id, session);
         return session;
     }

@@ -90,7 +90,7 @@ public interface LogStore extends AutoCloseable {
      * files after the corruption are kept under other names. The corruption is recorded first, so that it is reported
      * each time the log is opened until {@link #endRepair} is called.
      *
-     * <p>This method is called before the first append, and only if {@code recovered().damage()} is not null. Until
+     * <p>This method is called before the first append, and only if {@code recovered().corruption()} is not null. Until
      * then, the store changes nothing on disk and appends fail.
      *
      * @throws IOException if an I/O error occurs; the log is still corrupt

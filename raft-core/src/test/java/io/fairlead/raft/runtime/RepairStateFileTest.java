@@ -6,7 +6,10 @@ import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.spi.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RepairStateFileTest {
     private final MemoryDisk disk = new MemoryDisk();
@@ -21,6 +24,19 @@ class RepairStateFileTest {
         assertThat(file.read()).contains(RepairState.IN_DOUBT);
         file.delete();
         assertThat(file.read()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"INTACT, WHOLE", "RESYNCING, REFILLING", "IN_DOUBT, IN_DOUBT", "UNVERIFIED, UNPROVEN"})
+    void state_is_stored_under_the_name_that_earlier_releases_use(RepairState state, String storedName)
+            throws IOException {
+        file.write(state, "a reason");
+
+        DiskFile stored = disk.open("raft/standing", false);
+        ByteBuffer bytes = ByteBuffer.allocate((int) stored.size());
+        stored.read(bytes, 0);
+        assertThat(StandardCharsets.ISO_8859_1.decode(bytes.flip()).toString()).contains(storedName + " a reason");
+        assertThat(file.read()).contains(state);
     }
 
     @Test
