@@ -8,6 +8,7 @@ hooks:
   - docs/mkdocs_hooks.py
 
 exclude_docs: |
+  /api-check/
   /examples/**
   !/examples/graceful-upgrade/README.md
   !/examples/resilience/README.md

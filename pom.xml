@@ -33,6 +33,7 @@
     <module>kv-server/spring-cloud-starter</module>
     <module>jmh-benchmarks</module>
     <module>chaos-tests</module>
+    <module>docs/api-check</module>
     <module>docs/examples</module>
   </modules>
 
@@ -47,7 +48,8 @@
     <excludedGroups>extended</excludedGroups>                   <!-- the profile of that name runs them -->
     <api.except/>
     <api.exposed/>
-    <api.notIn4c4a150>${japicmp.skip}</api.notIn4c4a150>        <!-- whether the second release did not have the module -->
+    <api.notIn61e5d5b5>${japicmp.skip}</api.notIn61e5d5b5>      <!-- whether the third release did not have the module -->
+    <api.notIn4c4a150>${api.notIn61e5d5b5}</api.notIn4c4a150>   <!-- whether the second release did not have the module -->
     <api.isNew>${api.notIn4c4a150}</api.isNew>                  <!-- whether the first release did not have the module -->
     <japicmp.skip>false</japicmp.skip>
     <released.version>0.1.0-SNAPSHOT</released.version>
@@ -219,8 +221,21 @@
               <includeExclusively>true</includeExclusively>     <!-- not the packages below them -->
               <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
               <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-              <!-- The released kv-server jars contain the tools, whose library it no longer depends on. -->
-              <ignoreMissingClassesByRegularExpressions><expression>picocli\..*</expression></ignoreMissingClassesByRegularExpressions>
+              <!-- An abstract method gets a default when it is deprecated, so that new programs need not implement it. -->
+              <overrideCompatibilityChangeParameters>
+                <overrideCompatibilityChangeParameter>
+                  <compatibilityChange>METHOD_ABSTRACT_NOW_DEFAULT</compatibilityChange>
+                  <binaryCompatible>true</binaryCompatible>
+                  <sourceCompatible>true</sourceCompatible>
+                  <semanticVersionLevel>MINOR</semanticVersionLevel>
+                </overrideCompatibilityChangeParameter>
+              </overrideCompatibilityChangeParameters>
+              <ignoreMissingClassesByRegularExpressions>
+                <!-- The released kv-server jars contain the tools, whose library it no longer depends on. -->
+                <expression>picocli\..*</expression>
+                <!-- The new store is compared before it is shaded. -->
+                <expression>io\.fairlead\.store\.shaded\..*</expression>
+              </ignoreMissingClassesByRegularExpressions>
               <onlyModified>true</onlyModified>
               <skipHtmlReport>true</skipHtmlReport>
               <skipXmlReport>true</skipXmlReport>
@@ -468,7 +483,17 @@
                 <phase>package</phase>
                 <goals><goal>cmp</goal></goals>
                 <configuration>
+                  <skip>${api.notIn61e5d5b5}</skip>
                   <oldVersion><file><path>${releases}-61e5d5b5/${project.artifactId}-${released.version}.jar</path></file></oldVersion>
+                  <parameter><includes>${api}${api.exposed}</includes></parameter>
+                </configuration>
+              </execution>
+              <execution>
+                <id>api-of-7ed1d275</id>
+                <phase>package</phase>
+                <goals><goal>cmp</goal></goals>
+                <configuration>
+                  <oldVersion><file><path>${releases}-7ed1d275/${project.artifactId}-${released.version}.jar</path></file></oldVersion>
                   <parameter><includes>${api}${api.exposed}</includes></parameter>
                 </configuration>
               </execution>

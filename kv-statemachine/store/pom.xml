@@ -15,7 +15,7 @@
 
   <properties>
     <api>io.fairlead.store</api> <!-- the packages that are a promise: module-info has the same -->
-    <japicmp.skip>true</japicmp.skip> <!-- no release has this module yet -->
+    <api.notIn61e5d5b5>true</api.notIn61e5d5b5>
   </properties>
 
   <dependencies>

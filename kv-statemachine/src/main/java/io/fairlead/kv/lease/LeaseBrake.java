@@ -3,7 +3,7 @@ package io.fairlead.kv.lease;
 /** @deprecated Use {@link LeaseExpiryPolicy}. */
 @Deprecated
 @FunctionalInterface
-public interface LeaseBrake extends LeaseExpiryPolicy {
+public interface LeaseBrake {
     /** Never suspends expiry. */
     LeaseBrake NONE = lease -> false;
 
@@ -13,21 +13,19 @@ public interface LeaseBrake extends LeaseExpiryPolicy {
     /** The same as {@link LeaseExpiryPolicy#UNKNOWN}. */
     long UNKNOWN = LeaseExpiryPolicy.UNKNOWN;
 
-    /** Implements {@link #suspendsExpiry}. */
+    /** @deprecated Use {@link LeaseExpiryPolicy#suspendsExpiry}. */
+    @Deprecated
     boolean holds(long lease);
 
-    /** Implements {@link #remainingMillis}. */
+    /** Works like {@link LeaseExpiryPolicy#onTick}. */
+    default void onTick(LeaseTimers timers) {}
+
+    /** Works like {@link LeaseExpiryPolicy#onLeadershipLost}. */
+    default void onLeadershipLost() {}
+
+    /** @deprecated Use {@link LeaseExpiryPolicy#remainingMillis}. */
+    @Deprecated
     default long leftMillis(long lease) {
         return UNKNOWN;
-    }
-
-    @Override
-    default boolean suspendsExpiry(long lease) {
-        return holds(lease);
-    }
-
-    @Override
-    default long remainingMillis(long lease) {
-        return leftMillis(lease);
     }
 }

@@ -5,7 +5,8 @@ package io.fairlead.kv.lease;
  * same time, a network failure is more likely than the failure of all those clients.
  */
 @FunctionalInterface
-public interface LeaseExpiryPolicy {
+@SuppressWarnings("deprecation") // As a subtype, it is what a lambda becomes where a method accepts both types.
+public interface LeaseExpiryPolicy extends LeaseBrake {
     /** Never suspends expiry. */
     LeaseExpiryPolicy NONE = lease -> false;
 
@@ -26,9 +27,11 @@ public interface LeaseExpiryPolicy {
      * Shows the timers of all leases. The leader calls it about every {@value #HOLD_MILLIS} ms while it has a quorum,
      * before {@link #suspendsExpiry} and on the same thread.
      */
+    @Override
     default void onTick(LeaseTimers timers) {}
 
     /** Called on the worker thread of the {@link LeaseKeeper} when this member is no longer the leader. */
+    @Override
     default void onLeadershipLost() {}
 
     /**
@@ -39,5 +42,19 @@ public interface LeaseExpiryPolicy {
      */
     default long remainingMillis(long lease) {
         return UNKNOWN;
+    }
+
+    /** @deprecated Use {@link #suspendsExpiry}. */
+    @Deprecated
+    @Override
+    default boolean holds(long lease) {
+        return suspendsExpiry(lease);
+    }
+
+    /** @deprecated Use {@link #remainingMillis}. */
+    @Deprecated
+    @Override
+    default long leftMillis(long lease) {
+        return remainingMillis(lease);
     }
 }

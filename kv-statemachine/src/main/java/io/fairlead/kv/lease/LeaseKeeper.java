@@ -85,8 +85,8 @@ public final class LeaseKeeper implements AutoCloseable {
         this(group, store, workers, clock, config, LeaseExpiryPolicy.NONE);
     }
 
-    /** Works like the constructor with a {@link LeaseExpiryPolicy}, for programs that use that type's former name. */
-    @SuppressWarnings("deprecation") // Not deprecated itself, because a lambda selects this constructor.
+    /** @deprecated Use {@link #LeaseKeeper(RaftGroup, KvStore, Workers, Clock, RaftConfig, LeaseExpiryPolicy)}. */
+    @Deprecated
     public LeaseKeeper(
             RaftGroup<KvResult> group,
             KvStore store,
@@ -94,7 +94,7 @@ public final class LeaseKeeper implements AutoCloseable {
             Clock clock,
             RaftConfig config,
             LeaseBrake brake) {
-        this(group, store, workers, clock, config, (LeaseExpiryPolicy) brake);
+        this(group, store, workers, clock, config, new LeaseBrakeAdapter(brake));
     }
 
     /** Creates a keeper and starts it immediately. {@code expiryPolicy} can suspend the expiry of leases. */
