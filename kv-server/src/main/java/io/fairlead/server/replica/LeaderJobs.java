@@ -138,7 +138,7 @@ public final class LeaderJobs implements AutoCloseable {
             }
             isRunning = true;
             var unused = completedFuture(new JobRun(replica, worker::execute, health, term))
-                    .thenCompose(action::apply)
+                    .thenCompose(run -> action.apply(run))
                     .whenCompleteAsync(
                             (result, failure) -> {
                                 isRunning = false;
