@@ -20,8 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 class JobHealthTest {
-    private static final Throwable FAILURE = new CompletionException(RefusedException.of(KvError.CORRUPT, "broken"));
-
+    private final Throwable failure = new CompletionException(RefusedException.of(KvError.CORRUPT, "broken"));
     private final Logger logger = (Logger) LoggerFactory.getLogger(LeaderJobs.class);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private long term = 1;
@@ -58,7 +57,7 @@ class JobHealthTest {
         for (int i = 0; i < times; i++) {
             long runTerm = health.onStart();
             advanceSeconds(1);
-            health.onEnd(runTerm, FAILURE);
+            health.onEnd(runTerm, failure);
         }
     }
 
@@ -120,7 +119,7 @@ class JobHealthTest {
 
         assertThat(health.status().stalled()).isZero();
         assertThat(health.onProgress(runTerm)).isFalse();
-        assertThat(health.onEnd(runTerm, FAILURE)).isFalse();
+        assertThat(health.onEnd(runTerm, failure)).isFalse();
         assertThat(health.onStart()).isZero();
         term = 3;
         assertThat(health.status()).isEqualTo(new LeaderJobs.Status("sample", 0, 0, Duration.ZERO, ""));

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class LeaderJobsTest {
@@ -34,7 +35,7 @@ class LeaderJobsTest {
     private static TestMember member;
 
     private final List<Scheduled> timers = new ArrayList<>();
-    private final LeaderJobs jobs = new LeaderJobs(member.replica(), new InlineWorker(), Clock.systemUTC());
+    private LeaderJobs jobs;
 
     private record Scheduled(Duration delay, Runnable task) {}
 
@@ -42,6 +43,11 @@ class LeaderJobsTest {
     static void start() throws IOException {
         member = new TestMember();
         eventually(() -> assertThat(member.replica().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED));
+    }
+
+    @BeforeEach
+    void createJobs() {
+        jobs = new LeaderJobs(member.replica(), new InlineWorker(), Clock.systemUTC());
     }
 
     @AfterAll
