@@ -2,6 +2,7 @@ package io.fairlead.server.auth;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.server.common.Internal;
+import io.fairlead.server.limits.CallerExecutor;
 import io.fairlead.server.limits.Limit;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -176,7 +177,7 @@ public final class PasswordHasher {
                 return CompletableFuture.failedFuture(new RejectedExecutionException(
                         reached.busy(reached.maxText()).getMessage()));
             }
-            queuesBySource.computeIfAbsent(source, first -> new ArrayDeque<>()).add(task);
+            queuesBySource.computeIfAbsent(source, first -> new ArrayDeque<>()).add(CallerExecutor.inherit(task));
             queuedTasks++;
         }
         executor.execute(this::runNext);

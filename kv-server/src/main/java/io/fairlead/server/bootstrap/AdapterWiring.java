@@ -8,6 +8,7 @@ import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterModule;
 import io.fairlead.server.adapter.springconfig.SecretOptions;
 import io.fairlead.server.api.http.WebRoutes;
+import io.fairlead.server.limits.CallerExecutor;
 import io.fairlead.server.members.PeerFanOut;
 import io.fairlead.server.members.PeerHttpHandler;
 import io.fairlead.server.observability.diagnostics.MemberStats;
@@ -81,6 +82,8 @@ final class AdapterWiring {
                         new MemberPorts(peers, peerHandler, config.self().id(), ownPorts)),
                 probeStatistics);
         startup.addBackgroundTask(registryServices::close);
+        // The adapters renew and push for their clients on it.
+        CallerExecutor.bind(registryServices.worker()::execute);
         ConfigCenter configCenter = new ConfigCenter(replica, config.rules().compactsAtQuota());
         KeyFile keyFile = SecretOptions.open(AdapterContext.optionsOf(config));
         WebRoutes routes = new WebRoutes();

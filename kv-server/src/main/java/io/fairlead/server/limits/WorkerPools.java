@@ -23,8 +23,16 @@ public final class WorkerPools {
     private static final int THREADS =
             Math.max(2, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
 
+    /** An event loop parses or renders at most this much for one request, which takes about a millisecond. */
+    public static final int INLINE_BYTES = 64 << 10;
+
+    /** The estimated size of an instance or another item of a list, for comparing a count with {@link #INLINE_BYTES}. */
+    public static final long ITEM_BYTES = 1 << 10;
+
+    private static final Executor RENDER_THREADS = pool("render", THREADS, new LinkedBlockingQueue<>());
+
     /** For encoding and compressing responses: work whose time is proportional to a size that the member limits. */
-    public static final Executor RENDER = pool("render", THREADS, new LinkedBlockingQueue<>());
+    public static final Executor RENDER = task -> RENDER_THREADS.execute(CallerExecutor.inherit(task));
 
     private static final ThreadPoolExecutor COSTLY = pool(
             "costly-work",
@@ -40,6 +48,23 @@ public final class WorkerPools {
 
     private WorkerPools() {}
 
+    /** {@return where to render a response of about this size: on the calling thread, or on {@link #RENDER}} */
+    public static Executor renderer(long bytes) {
+        return bytes <= INLINE_BYTES ? Runnable::run : RENDER;
+    }
+
+    /** Runs work that visits a number of items, such as the instances of a service, on the {@link #renderer} for them. */
+    public static <T> CompletionStage<T> renderItems(long items, Supplier<T> work) {
+        return CompletableFuture.supplyAsync(work, renderer(items * ITEM_BYTES));
+    }
+
+    /** Parses a client's input: on the calling thread, or as {@linkplain #costly costly work} if it is large. */
+    public static <T> CompletionStage<T> parse(long inputBytes, Supplier<T> parser) {
+        return inputBytes <= INLINE_BYTES
+                ? CompletableFuture.supplyAsync(parser, Runnable::run)
+                : costly(inputBytes, parser);
+    }
+
     /**
      * Runs work whose cost the client controls: a diff, a filter, a syntax check, an import. Tasks with small inputs go
      * first. The work must bound its own effort, to well under a second.
@@ -50,7 +75,8 @@ public final class WorkerPools {
         if (COSTLY.getQueue().size() >= MemoryLimits.COSTLY_TASKS.max()) {
             return CompletableFuture.failedFuture(MemoryLimits.COSTLY_TASKS.busy(MemoryLimits.COSTLY_TASKS.maxText()));
         }
-        return CompletableFuture.supplyAsync(work, task -> COSTLY.execute(new CostlyTask(inputBytes, task)));
+        return CompletableFuture.supplyAsync(
+                work, task -> COSTLY.execute(new CostlyTask(inputBytes, CallerExecutor.inherit(task))));
     }
 
     /** Creates a thread for one background job whose steps may be slow. Its tasks run in order. Shut it down with its owner. */

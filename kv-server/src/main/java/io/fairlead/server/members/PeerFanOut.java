@@ -1,6 +1,7 @@
 package io.fairlead.server.members;
 
 import io.fairlead.kv.proto.Member;
+import io.fairlead.server.limits.CallerExecutor;
 import io.fairlead.server.tls.TlsPort;
 import java.io.IOException;
 import java.util.List;
@@ -129,7 +130,7 @@ public final class PeerFanOut {
     private CompletableFuture<String> query(Member member, String uri) {
         CompletableFuture<String> response = new CompletableFuture<>();
         try {
-            executor.execute(() -> {
+            CallerExecutor.inheritedBy(executor).execute(() -> {
                 try {
                     response.complete(PeerResponse.fetch(member.getPeerURLsList(), uri, tls)
                             .body());

@@ -2,6 +2,7 @@ package io.fairlead.server.replica;
 
 import io.fairlead.raft.Consistency;
 import io.fairlead.raft.RaftGroup;
+import io.fairlead.server.limits.CallerExecutor;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
@@ -9,7 +10,8 @@ import java.util.concurrent.Executor;
 record GroupBarriers(RaftGroup<?> group) implements Barriers {
     @Override
     public CompletionStage<?> begin() {
-        return group.readBarrier(Consistency.LINEARIZABLE);
+        Executor executor = CallerExecutor.current();
+        return executor == null ? group.readBarrier(Consistency.LINEARIZABLE) : begin(executor);
     }
 
     @Override

@@ -2,12 +2,12 @@ package io.fairlead.server.replica;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.fairlead.server.limits.CallerExecutor;
 import io.fairlead.server.limits.LimitExceededException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * of these ends a wait, and the subscription and the timer are then released exactly once. A wait fails
  * when the {@link QuorumMonitor} ends it, except that a stopping member ends a wait with a timeout as if that had expired.
  *
- * <p><b>Threads:</b> any; nothing blocks. A caller has one wait at a time, because it has one cancellation action.
+ * <p><b>Threads:</b> any; nothing blocks. A request resumes on its {@link CallerExecutor}. A caller has one wait at a time, because it has one cancellation action.
  */
 public final class LongPoll {
     private static final long NO_TIMEOUT = Long.MAX_VALUE;
@@ -28,7 +28,7 @@ public final class LongPoll {
     private final BooleanSupplier acceptsStale;
     private final Caller caller;
     private final long timeoutNanos;
-    private final Executor executor;
+
     private final long startNanos = System.nanoTime();
 
     /** Something that a request can wait for. */
@@ -64,33 +64,30 @@ public final class LongPoll {
         }
     }
 
-    private LongPoll(
-            QuorumMonitor quorum, Caller caller, long timeoutNanos, Executor executor, BooleanSupplier acceptsStale) {
+    private LongPoll(QuorumMonitor quorum, Caller caller, long timeoutNanos, BooleanSupplier acceptsStale) {
         this.quorum = quorum;
         this.acceptsStale = acceptsStale;
         this.caller = caller;
         this.timeoutNanos = timeoutNanos;
-        this.executor = executor;
     }
 
-    /** Starts the timeout, which covers all waits. The request continues on the thread that ends a wait. */
+    /** Starts the timeout, which covers all waits.  */
     public static LongPoll start(QuorumMonitor quorum, Caller caller, Duration timeout) {
-        return start(quorum, caller, timeout, Runnable::run, () -> quorum.acceptsStale(caller));
+        return start(quorum, caller, timeout, () -> quorum.acceptsStale(caller));
     }
 
     /**
-     * Starts the timeout, which covers all waits. The request continues on {@code executor}.
+     * Starts the timeout, which covers all waits.
      *
      * @param acceptsStale whether the request may go on waiting without a quorum
      */
-    public static LongPoll start(
-            QuorumMonitor quorum, Caller caller, Duration timeout, Executor executor, BooleanSupplier acceptsStale) {
-        return new LongPoll(quorum, caller, TimeUnit.NANOSECONDS.convert(timeout), executor, acceptsStale);
+    public static LongPoll start(QuorumMonitor quorum, Caller caller, Duration timeout, BooleanSupplier acceptsStale) {
+        return new LongPoll(quorum, caller, TimeUnit.NANOSECONDS.convert(timeout), acceptsStale);
     }
 
     /** Starts a poll that has no timeout. */
     public static LongPoll withoutTimeout(QuorumMonitor quorum, Caller caller) {
-        return new LongPoll(quorum, caller, NO_TIMEOUT, Runnable::run, () -> false);
+        return new LongPoll(quorum, caller, NO_TIMEOUT, () -> false);
     }
 
     /** Waits for one change. The result is empty on timeout or cancellation. */
@@ -114,12 +111,10 @@ public final class LongPoll {
         CompletableFuture<Optional<T>> outcome = timeoutNanos == NO_TIMEOUT
                 ? waiter.outcome
                 : waiter.outcome.completeOnTimeout(Optional.empty(), remainingNanos(), TimeUnit.NANOSECONDS);
-        return outcome.whenCompleteAsync(
-                (change, failure) -> {
-                    unregister.run();
-                    unsubscribe.run();
-                },
-                executor);
+        return CallerExecutor.resume(outcome).whenComplete((change, failure) -> {
+            unregister.run();
+            unsubscribe.run();
+        });
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.fairlead.server.replica;
 
+import static io.fairlead.server.limits.CallerExecutor.resume;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.Feature;
@@ -38,6 +40,7 @@ import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.auth.Tokens;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.common.Internal;
+import io.fairlead.server.limits.CallerExecutor;
 import io.fairlead.server.limits.IndexAllowance;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.members.MemberChange;
@@ -60,8 +63,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Failure:</b> if the store rejects a request, the error is returned as a {@link KvResult}. If the cluster cannot
  * process it, the stage fails with a {@link ReplicaException}, which says whether a retry is safe.
  *
- * <p><b>Threads:</b> any; nothing blocks. Stages complete on a shared thread, so expensive continuations must run
- * elsewhere.
+ * <p><b>Threads:</b> any; nothing blocks. The stages of a request complete on its event loop, or on a reader thread after a
+ * long read. Other stages complete on a shared thread. In both cases, expensive continuations must run elsewhere.
  */
 public final class Replica implements AutoCloseable {
     /** The expected cost of a read, which determines the thread that runs it. */
@@ -189,7 +192,7 @@ public final class Replica implements AutoCloseable {
     CompletionStage<KvResult> submit(Caller caller, KvCommand.Kind kind, MessageLite request) {
         PendingWrite write = new PendingWrite(caller, kind, request);
         admission.admit(write);
-        return write;
+        return resume(write);
     }
 
     /** {@return the caller for the reads of a heartbeat, which no rate limit may refuse because the instance would expire} */
@@ -344,7 +347,7 @@ public final class Replica implements AutoCloseable {
                     recordIfSlow(caller, request, done.startNanos, done.barrierNanos);
                     done.completeExceptionally(refusals.recordFailedBarrier(failure));
                 } else if (!newClusterGate.isOpen()) {
-                    var unused = newClusterGate.opened().thenRun(() -> read(caller, length, read, done));
+                    var unused = resume(newClusterGate.opened()).thenRun(() -> read(caller, length, read, done));
                 } else if (store.awaitsRevisionSkip()) {
                     // Any command makes the revision final. What is derived from the provisional one could be used
                     // twice.
@@ -388,7 +391,9 @@ public final class Replica implements AutoCloseable {
                 if (caller.isCancelled()) {
                     done.completeExceptionally(cancelledError());
                 } else if (caller.hasBackpressure()) {
-                    caller.whenCaughtUp(() -> read(caller, length, read, done));
+                    CompletableFuture<Boolean> caughtUp = new CompletableFuture<>();
+                    var unused = resume(caughtUp).thenRun(() -> read(caller, length, read, done));
+                    caller.whenCaughtUp(() -> caughtUp.complete(true));
                 } else {
                     done.succeed(read.apply(store));
                 }
@@ -401,7 +406,7 @@ public final class Replica implements AutoCloseable {
             return;
         }
         try {
-            environment.readers().orElse(readExecutor).execute(reading);
+            environment.readers().orElse(readExecutor).execute(CallerExecutor.inherit(reading));
         } catch (ReplicaException e) {
             done.completeExceptionally(refusals.record(e));
         }
@@ -464,7 +469,7 @@ public final class Replica implements AutoCloseable {
     /** Catches up if there is a quorum, then completes with the reason why a backup would be incomplete or corrupt, if any. */
     @Internal
     public CompletionStage<Optional<String>> backupRefusal() {
-        return new BackupCheck(group, store, this::isWhole, () -> isFenced).refusal();
+        return resume(new BackupCheck(group, store, this::isWhole, () -> isFenced).refusal());
     }
 
     /** Sets the last log index that an earlier run of this member may have served. To be called before clients are served. */
@@ -521,7 +526,7 @@ public final class Replica implements AutoCloseable {
                         Freshness.LOCAL,
                         Length.SHORT,
                         any -> watches.listWatchers(range, limit))
-                .thenCompose(found -> found);
+                .thenCompose(CallerExecutor::resume);
     }
 
     /** The most recent slow requests of all users on this member. Requires the root role. */
@@ -606,7 +611,7 @@ public final class Replica implements AutoCloseable {
     /** Completes when a quorum has responded. Unlike a failed read, a failure is not counted as a refused request. */
     @Internal
     public CompletionStage<?> confirmQuorum() {
-        return group.readBarrier(Consistency.LINEARIZABLE);
+        return barriers.begin();
     }
 
     /** On the leader, makes a write if a lease has not been renewed for some time; see {@link LeaseKeeper#ifIdle}. */
@@ -619,7 +624,7 @@ public final class Replica implements AutoCloseable {
      * {@link LeaseKeeper#prepareToLeave}.
      */
     public CompletionStage<Boolean> prepareToLeave() {
-        return leases.prepareToLeave();
+        return resume(leases.prepareToLeave());
     }
 
     /** The remaining TTL of a lease, according to the leader. */
@@ -628,13 +633,13 @@ public final class Replica implements AutoCloseable {
     }
 
     private <T> CompletionStage<T> translateLeaseFailure(CompletionStage<T> stage) {
-        return stage.exceptionally(failure -> {
+        return resume(stage).exceptionally(failure -> {
             throw refusals.record(failure, StoreLimits.LEASE_REQUESTS);
         });
     }
 
     private <T> CompletionStage<T> translateFailure(CompletionStage<T> stage) {
-        return stage.handle((value, failure) -> {
+        return resume(stage).handle((value, failure) -> {
             if (failure != null) {
                 throw refusals.record(ReplicaException.of(failure));
             }
@@ -818,7 +823,7 @@ public final class Replica implements AutoCloseable {
     /** {@return the replication progress of the other members; empty if this member is not the leader} */
     @Internal
     public CompletionStage<List<FollowerStatus>> followers() {
-        return group.followers();
+        return resume(group.followers());
     }
 
     /** Accepts writes to the ZooKeeper tree of up to {@code bytes}, even if {@link #maxRequestBytes} is lower. */
@@ -864,7 +869,7 @@ public final class Replica implements AutoCloseable {
      */
     @Internal
     public CompletionStage<?> awaitInitialFeatureLevel() {
-        return newClusterGate.pass();
+        return resume(newClusterGate.pass());
     }
 
     /** The term in which this member is the leader; 0 if it is not the leader. */
@@ -909,7 +914,7 @@ public final class Replica implements AutoCloseable {
                         store.startDefragmentation();
                         return CompletableFuture.completedFuture(null);
                     }
-                    return quota.reclaimSpace().exceptionally(failure -> {
+                    return resume(quota.reclaimSpace()).exceptionally(failure -> {
                         Throwable cause = Failures.unwrap(failure);
                         throw cause instanceof RaftException
                                 ? refusals.record(ReplicaException.of(cause))

@@ -1,11 +1,12 @@
 package io.fairlead.server.replica;
 
+import io.fairlead.server.limits.CallerExecutor;
+import io.fairlead.server.limits.WorkerPools;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.function.Supplier;
 
 /**
@@ -20,9 +21,9 @@ public final class UpdateQueues<K> {
     private final Map<K, CompletableFuture<Boolean>> last = new ConcurrentHashMap<>();
     private final Executor executor;
 
-    /** Updates that had to wait start in the common pool. */
+    /** Updates that had to wait start in the render pool. */
     public UpdateQueues() {
-        this(ForkJoinPool.commonPool());
+        this(WorkerPools.RENDER);
     }
 
     /** Updates that had to wait start on {@code executor}. */
@@ -42,7 +43,7 @@ public final class UpdateQueues<K> {
         // Asynchronously, so that a long queue of updates that fail at once does not overflow the stack.
         CompletionStage<T> result = previous == null
                 ? CompletableFuture.completedFuture(true).thenCompose(any -> update.get())
-                : previous.thenComposeAsync(any -> update.get(), executor);
+                : previous.thenComposeAsync(any -> update.get(), CallerExecutor.inheritedBy(executor));
         return result.whenComplete((value, failure) -> {
             last.remove(key, done);
             done.complete(true);

@@ -21,6 +21,7 @@ import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.space.Quota;
 import io.fairlead.kv.tree.TreeWrites;
 import io.fairlead.server.common.Failures;
+import io.fairlead.server.limits.CallerExecutor;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.ReplicaException.Reason;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * Decides whether a write may be proposed. It passes the {@link #checks} in order, and a check refuses it with an
  * exception. Permissions and replicated limits are checked later, by the state machine.
  *
- * <p><b>Threads:</b> any; nothing blocks. A write that has waited continues on the thread that ends the wait.
+ * <p><b>Threads:</b> any; nothing blocks. A write that has waited resumes on its caller's executor.
  */
 final class WriteAdmission {
     private final Check space = this::awaitSpace;
@@ -159,7 +160,7 @@ final class WriteAdmission {
     }
 
     private void continueAfter(CompletionStage<?> wait, Write write, int next) {
-        var unused = wait.whenComplete((any, failure) -> {
+        var unused = CallerExecutor.resume(wait).whenComplete((any, failure) -> {
             if (failure == null) {
                 runChecks(write, next);
             } else {
@@ -281,7 +282,7 @@ final class WriteAdmission {
 
     /** Fails unless documents of this size leave the store's reserve free. They count until {@code done} completes. */
     CompletionStage<?> awaitDocumentSpace(long bytes, CompletionStage<?> done) {
-        return quota.awaitSpaceBelowReserve(bytes, done).thenAccept(outcome -> {
+        return CallerExecutor.resume(quota.awaitSpaceBelowReserve(bytes, done)).thenAccept(outcome -> {
             if (!hasSpace(outcome)) {
                 RefusedException.throwIfError(namespaces.shares.allExceeded());
             }
@@ -309,7 +310,7 @@ final class WriteAdmission {
             return CompletableFuture.completedFuture(true);
         }
         CompletionStage<Quota.Outcome> freed = bytes < quota.quotaBytes()
-                ? quota.awaitSpace(bytes)
+                ? CallerExecutor.resume(quota.awaitSpace(bytes))
                 : CompletableFuture.completedFuture(Quota.Outcome.FULL);
         return freed.thenAccept(outcome -> {
             if (!hasSpace(outcome)) {

@@ -2,6 +2,7 @@ package io.fairlead.server.transport;
 
 import io.fairlead.server.ClientRules;
 import io.fairlead.server.ServerConfig.HostPortUrl;
+import io.fairlead.server.limits.CallerExecutor;
 import io.fairlead.server.limits.MemoryBudget;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -80,6 +81,7 @@ final class PortListener implements Deployable {
 
     @Override
     public Future<?> deploy(Context context) {
+        CallerExecutor.bind(VertxInternals.eventLoop(context));
         Vertx vertx = context.owner();
         List<Future<HttpServer>> opened = new ArrayList<>();
         for (HostPortUrl address : addresses) {

@@ -140,18 +140,6 @@ class LongPollTest {
     }
 
     @Test
-    void request_continues_on_the_executor() {
-        List<Runnable> tasks = new ArrayList<>();
-        CompletableFuture<Optional<String>> result =
-                startWaitingForChange(LongPoll.start(quorum, caller, LONG, tasks::add, () -> false));
-        caller.cancel();
-        assertThat(result).isNotDone();
-
-        tasks.forEach(Runnable::run);
-        assertThat(result).isCompletedWithValue(Optional.empty());
-    }
-
-    @Test
     void read_until_waits_again_after_a_change_that_does_not_meet_the_condition() {
         CompletableFuture<Integer> result = readUntil(LONG, 2);
         signalChange();

@@ -34,7 +34,7 @@ import java.util.regex.Pattern;
  * had at its {@code X-Consul-Index}, so one index never stands for two contents. A query waits until the index of its
  * content is higher than the client's.
  *
- * <p><b>Threads:</b> any; nothing blocks. A query that has waited continues on the worker.
+ * <p><b>Threads:</b> any; nothing blocks.
  */
 final class BlockingQueries {
     /** Beyond this size of the keys, a query that times out gets a new index, which clients must expect anyway. */
@@ -43,7 +43,7 @@ final class BlockingQueries {
     private static final Pattern DISCOVERY_PATH = Pattern.compile("/v1/(catalog|health)/");
 
     private final Replica replica;
-    private final Worker worker;
+
     private final SharedWatches watches;
     private final WaitGuard guard;
 
@@ -70,7 +70,7 @@ final class BlockingQueries {
 
     BlockingQueries(Replica replica, Worker worker) {
         this.replica = replica;
-        this.worker = worker;
+
         this.watches = new SharedWatches(replica, worker);
         this.guard = new WaitGuard(replica);
     }
@@ -208,18 +208,11 @@ final class BlockingQueries {
     }
 
     private LongPoll startPoll(Caller caller, BlockingQueryOptions options) {
-        // The queries that one change wakes continue within one task, without being queued again.
+
         return LongPoll.start(
                 replica.staleReads().quorum(),
                 caller,
                 options.timeout(),
-                task -> {
-                    if (worker.isCurrent()) {
-                        task.run();
-                    } else {
-                        worker.execute(task);
-                    }
-                },
                 () -> options.freshness(replica) == Freshness.LOCAL);
     }
 

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fairlead.kv.KvStore;
 import io.fairlead.raft.spi.Worker;
+import io.fairlead.server.limits.CallerExecutor;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.RangeCursor;
@@ -105,7 +106,7 @@ final class SessionInvalidator {
 
     /** Completes when the changes that this member's registry has so far have ended their sessions. Never fails. */
     CompletionStage<?> settled() {
-        return registry.awaitListeners().thenCompose(any -> lastRound());
+        return registry.awaitListeners().thenCompose(any -> CallerExecutor.resume(lastRound()));
     }
 
     private synchronized CompletionStage<?> lastRound() {

@@ -17,6 +17,7 @@ import io.fairlead.kv.proto.RangeResponse;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
+import io.fairlead.server.limits.CallerExecutor;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
@@ -99,7 +100,7 @@ final class KvService {
                         Freshness.LOCAL,
                         Length.SHORT,
                         store -> store.compacted(request.getRevision()))
-                .thenCompose(deleted -> deleted)
+                .thenCompose(CallerExecutor::resume)
                 .handle((nothing, failure) -> result);
     }
 

@@ -47,7 +47,7 @@ public final class NacosAdapter {
         grpcService = new NacosRpcs(
                 access,
                 replica.memory(),
-                new NamingRpcHandler(access, catalog, subscribers, connections),
+                new NamingRpcHandler(access, catalog, subscribers, connections, worker),
                 new ConfigRpcHandler(replica, documents, listeners));
         worker.schedule(TICK_NANOS, this::tick);
     }

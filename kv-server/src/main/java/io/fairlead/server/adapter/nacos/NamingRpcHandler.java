@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.adapter.nacos.NacosConnection.OwnedInstance;
 import io.fairlead.server.adapter.nacos.ServiceSubscribers.Subscriber;
 import io.fairlead.server.api.http.WebException;
@@ -44,12 +45,18 @@ final class NamingRpcHandler {
     private final NacosCatalog catalog;
     private final ServiceSubscribers subscribers;
     private final NamingConnections connections;
+    private final Worker worker;
 
     /** Identifies a subscription on its connection. */
     private record Subject(ClientOwner owner, ServiceQuery lookup) {}
 
     NamingRpcHandler(
-            NacosAccess access, NacosCatalog catalog, ServiceSubscribers subscribers, NamingConnections connections) {
+            NacosAccess access,
+            NacosCatalog catalog,
+            ServiceSubscribers subscribers,
+            NamingConnections connections,
+            Worker worker) {
+        this.worker = worker;
         this.replica = access.replica();
         this.access = access;
         this.registry = catalog.registry();
@@ -71,9 +78,9 @@ final class NamingRpcHandler {
         if (owner != null && event.kind() == RegistryEvent.Kind.LEFT) {
             connections
                     .successor(instance.key(), owner, NamingRpcHandler::isRenewable)
-                    .ifPresent(next -> {
+                    .ifPresent(next -> worker.execute(() -> {
                         var unused = next.runSequentially(() -> registerAgain(next, instance.key()));
-                    });
+                    }));
         } else if (owner != null && before != null) {
             connections.noteReplaced(before.instance(), instance);
         }

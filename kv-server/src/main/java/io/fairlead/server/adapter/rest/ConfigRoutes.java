@@ -224,7 +224,7 @@ public final class ConfigRoutes {
         ConfigClient client = configRequest.client();
         return awaitVersion(configRequest, client, known).thenCompose(now -> {
             if (configRequest.wantsJson()) {
-                // The stage may complete on the watch thread.
+
                 return CostlyWork.render(memory, now.heapBytes(), () -> jsonResponse(now));
             }
             DocumentVersion version = now.forClient(client);

@@ -7,6 +7,7 @@ import io.fairlead.server.adapter.spi.AdapterModule;
 import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.common.option.ValueType;
+import io.fairlead.server.limits.CallerExecutor;
 import io.fairlead.server.limits.LimitGroup;
 import io.fairlead.server.replica.Protocol;
 import io.fairlead.server.transport.SocketServer;
@@ -75,6 +76,7 @@ public final class ZooKeeperModule implements AdapterModule {
             context.authenticator().storeSaslSecrets();
         }
         SocketServer server = context.host().socketServer("zookeeper", true);
+        CallerExecutor.bind(server.loop());
         ZooKeeperAdapter adapter = new ZooKeeperAdapter(context, options, server.loop());
         adapter.addTo(context.routes());
         for (HostPortUrl address : context.config().onClientHosts(rules.port())) {

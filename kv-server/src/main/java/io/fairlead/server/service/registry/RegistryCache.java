@@ -12,6 +12,7 @@ import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.raft.spi.Worker;
+import io.fairlead.server.limits.CallerExecutor;
 import io.fairlead.server.limits.IndexAllowance;
 import io.fairlead.server.limits.RetainedVersions;
 import io.fairlead.server.replica.Caller;
@@ -225,12 +226,12 @@ final class RegistryCache implements WatchListener {
 
     /** Completes when the listeners have been given the changes that {@link #snapshot} has now. */
     CompletionStage<Void> awaitListeners() {
-        return notified;
+        return CallerExecutor.resume(notified);
     }
 
     /** Completes with the first snapshot that meets the condition, or fails after a timeout. */
     CompletionStage<RegistrySnapshot> await(Predicate<RegistrySnapshot> condition) {
-        return awaitState(now -> condition.test(now.snapshot));
+        return CallerExecutor.resume(awaitState(now -> condition.test(now.snapshot)));
     }
 
     /**
@@ -242,7 +243,7 @@ final class RegistryCache implements WatchListener {
         if (!reached.isDone()) {
             stream.requestProgress(revision);
         }
-        return reached;
+        return CallerExecutor.resume(reached);
     }
 
     private CompletableFuture<RegistrySnapshot> awaitState(Predicate<State> condition) {

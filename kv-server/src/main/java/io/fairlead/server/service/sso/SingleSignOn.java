@@ -7,6 +7,7 @@ import com.nimbusds.openid.connect.sdk.Nonce;
 import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.common.option.OptionValues;
+import io.fairlead.server.limits.CallerExecutor;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.LeaderJobs;
@@ -129,7 +130,7 @@ public final class SingleSignOn implements AutoCloseable {
                             }
                             return work.get();
                         },
-                        threads);
+                        CallerExecutor.inheritedBy(threads));
     }
 
     @Override

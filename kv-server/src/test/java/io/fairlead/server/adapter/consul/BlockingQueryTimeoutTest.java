@@ -18,6 +18,7 @@ import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.consul.ConsulRules;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
+import io.fairlead.server.limits.CallerExecutor;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.Replica;
@@ -28,9 +29,9 @@ import io.fairlead.server.service.registry.SelfPreservation;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +40,6 @@ import org.junit.jupiter.api.Test;
 class BlockingQueryTimeoutTest {
     private final HttpTester http;
     private final WebRoutes routes = new WebRoutes();
-    private final QueueingWorker worker = new QueueingWorker();
 
     BlockingQueryTimeoutTest(EmbeddedKv kv) {
         http = AdapterSupport.httpClientFor(kv.members().get(0));
@@ -56,19 +56,19 @@ class BlockingQueryTimeoutTest {
         Registry registry = new Registry(
                 replica,
                 Clock.systemUTC(),
-                new QueueingWorker(),
-                new LeaderJobs(replica, new QueueingWorker(), Clock.systemUTC()),
+                new IdleWorker(),
+                new LeaderJobs(replica, new IdleWorker(), Clock.systemUTC()),
                 2,
                 rules,
                 selfPreservation);
-        new ConsulRoutes(registry, replica, worker, ConsulRules.DEFAULTS).addTo(routes);
+        new ConsulRoutes(registry, replica, new IdleWorker(), ConsulRules.DEFAULTS).addTo(routes);
         eventually(() -> assertThat(
                         invokeGetRoute("/v1/catalog/services", Map.of()).join().status())
                 .isEqualTo(200));
     }
 
     @Test
-    void catalog_query_returns_a_new_index_with_a_new_instance() throws InterruptedException {
+    void catalog_query_returns_a_new_index_with_a_new_instance() {
         Responses responses = writeDuringQueryTimeout("/v1/health/service/added", () -> registerService("added"));
 
         assertThat(bodyTextOf(responses.after)).contains("added");
@@ -76,7 +76,7 @@ class BlockingQueryTimeoutTest {
     }
 
     @Test
-    void catalog_query_returns_a_new_index_without_a_removed_instance() throws InterruptedException {
+    void catalog_query_returns_a_new_index_without_a_removed_instance() {
         registerService("removed");
         Responses responses = writeDuringQueryTimeout(
                 "/v1/catalog/services", () -> http.send("PUT", "/v1/agent/service/deregister/removed"));
@@ -86,7 +86,7 @@ class BlockingQueryTimeoutTest {
     }
 
     @Test
-    void catalog_query_keeps_its_index_if_another_service_changes() throws InterruptedException {
+    void catalog_query_keeps_its_index_if_another_service_changes() {
         registerService("stable");
         Responses responses = writeDuringQueryTimeout("/v1/health/service/stable", () -> registerService("other"));
 
@@ -95,7 +95,7 @@ class BlockingQueryTimeoutTest {
     }
 
     @Test
-    void key_query_returns_a_new_index_with_a_new_value() throws InterruptedException {
+    void key_query_returns_a_new_index_with_a_new_value() {
         new ConsulCalls(http).putKey("key", "1");
         Responses responses = writeDuringQueryTimeout("/v1/kv/key", () -> new ConsulCalls(http).putKey("key", "2"));
 
@@ -109,14 +109,24 @@ class BlockingQueryTimeoutTest {
      * Runs a blocking query and delays its timeout until {@code write} is applied. Returns the responses from before
      * and after the write.
      */
-    private Responses writeDuringQueryTimeout(String path, Runnable write) throws InterruptedException {
+    private Responses writeDuringQueryTimeout(String path, Runnable write) {
         WebResponse before = invokeGetRoute(path, Map.of()).join();
-        CompletableFuture<WebResponse> blocked =
-                invokeGetRoute(path, Map.of("index", "" + consulIndexOf(before), "wait", "1ns"));
-        Runnable timeout = worker.tasks.take();
-        write.run();
-        timeout.run();
-        return new Responses(before, blocked.join());
+        ExecutorService eventLoop = Executors.newSingleThreadExecutor();
+        try {
+            CallerExecutor.bind(eventLoop);
+            CompletableFuture<WebResponse> blocked = CompletableFuture.supplyAsync(
+                            () -> {
+                                CompletableFuture<WebResponse> response = invokeGetRoute(
+                                        path, Map.of("index", "" + consulIndexOf(before), "wait", "100ms"));
+                                write.run(); // The query can resume only after this task, and no change wakes it.
+                                return response;
+                            },
+                            eventLoop)
+                    .join();
+            return new Responses(before, blocked.join());
+        } finally {
+            eventLoop.shutdown();
+        }
     }
 
     private void registerService(String service) {
@@ -152,14 +162,11 @@ class BlockingQueryTimeoutTest {
         }
     }
 
-    /** Collects tasks instead of running them. */
-    private static final class QueueingWorker implements Worker {
-        private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+    /** Runs no task, so a query ends only by its timeout. */
+    private static final class IdleWorker implements Worker {
 
         @Override
-        public void execute(Runnable task) {
-            tasks.add(task);
-        }
+        public void execute(Runnable task) {}
 
         @Override
         public Timer schedule(long delayNanos, Runnable task) {
