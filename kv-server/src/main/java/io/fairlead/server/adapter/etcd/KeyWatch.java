@@ -8,6 +8,7 @@ import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.ClientWatch;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Code;
 import io.fairlead.server.rpc.RpcError;
@@ -17,7 +18,7 @@ import java.util.function.Predicate;
 /**
  * An internal watch on a key or range, from a start revision until it is closed.
  *
- * <p><b>Threads:</b> any thread may close it; events arrive on the watch thread.
+ * <p><b>Threads:</b> any thread may close it; events arrive as in a {@link ClientWatch}.
  */
 final class KeyWatch implements WatchListener, AutoCloseable {
     private final Consumer<Event> onEvent;
@@ -47,7 +48,7 @@ final class KeyWatch implements WatchListener, AutoCloseable {
         this.isReady = isReady;
         this.onEvent = onEvent;
         this.onLost = onLost;
-        this.stream = replica.watch(caller, this);
+        this.stream = ClientWatch.open(this, listener -> replica.watch(caller, listener));
         stream.create(WatchSpec.of(range, startRevision));
     }
 

@@ -21,6 +21,7 @@ import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.MalformedRecords;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.ChangeListener;
+import io.fairlead.server.replica.ClientWatch;
 import io.fairlead.server.replica.LongPoll;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
@@ -123,7 +124,7 @@ final class KeysWatch implements ChangeListener {
         KeyRange range = KeyRange.between(
                 (path.isEmpty() ? "/" : path).getBytes(UTF_8),
                 isRecursive ? StoreOps.range(path + "/").to() : (path + "/\0").getBytes(UTF_8));
-        WatchStream stream = replica.watch(Caller.SERVER, this);
+        WatchStream stream = ClientWatch.open(this, listener -> replica.watch(Caller.SERVER, listener));
         stream.create(new WatchSpec(range, revision, false, true, true, FRAGMENT_BYTES, false));
         return stream;
     }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * The configuration listeners on this member. All listeners of a document share one store watch, so each
  * must check its owner's permission before it notifies a client.
  *
- * <p><b>Threads:</b> thread-safe; listeners run on the watch thread.
+ * <p><b>Threads:</b> thread-safe; listeners run on the thread {@code client-events}.
  */
 final class ConfigListenerRegistry {
 

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * Streams document changes as server-sent events. Event IDs are revisions, so a client that reconnects with its last ID
  * misses no change.
  *
- * <p><b>Threads:</b> callbacks run on the watch thread.
+ * <p><b>Threads:</b> callbacks run on the thread {@code client-events}.
  */
 final class ConfigEventStream implements ConfigListener {
     private final PendingEventStream sink;

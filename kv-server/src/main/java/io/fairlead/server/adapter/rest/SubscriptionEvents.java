@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes the server-sent events of subscriptions.
  *
- * <p><b>Threads:</b> the watch thread; any for the static methods.
+ * <p><b>Threads:</b> the thread {@code client-events}; any for the static methods.
  */
 final class SubscriptionEvents {
     /** All subscribers receive the same change, one after the other, so it is converted once. */

@@ -13,6 +13,7 @@ import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.ClientWatch;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.service.configcenter.DocumentSnapshot;
 import io.fairlead.server.service.configcenter.DocumentVersion;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * document has its own watcher, so their changes arrive in any order. A {@code commit} event follows when all watchers
  * have reached the same revision, and only then does the client apply what it has received.
  *
- * <p><b>Threads:</b> the state is sent on the render pool, under this object's lock; the changes on the watch thread.
+ * <p><b>Threads:</b> the state is sent on the render pool, under this object's lock; the changes as in a {@link ClientWatch}.
  */
 final class SubscriptionStream implements WatchListener {
     private final AdapterContext context;
@@ -70,7 +71,7 @@ final class SubscriptionStream implements WatchListener {
         }
         this.owner = context.replica().ownerOf(caller);
         this.sink = new PendingEventStream(context.replica().staleReads().quorum(), caller);
-        this.watches = context.replica().watch(owner, this);
+        this.watches = ClientWatch.open(this, listener -> context.replica().watch(owner, listener));
     }
 
     /** Starts the response. {@code onClosed} runs when the client is gone, possibly more than once. */

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * Receives document changes.
  *
- * <p><b>Threads:</b> called on the watch thread, one call at a time; must not block.
+ * <p><b>Threads:</b> called on the thread {@code client-events}, one call at a time; must not block.
  */
 public interface ConfigListener {
     /** Whether the listener can accept more events. If not, delivery pauses until the watch is resumed. */

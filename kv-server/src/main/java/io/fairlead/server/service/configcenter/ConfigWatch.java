@@ -2,6 +2,7 @@ package io.fairlead.server.service.configcenter;
 
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
+import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.watch.WatchEvents;
@@ -10,16 +11,18 @@ import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.ClientWatch;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Converts store watch events to document changes for a {@link ConfigListener}, and leaves out those that the
  * caller may not read at the time.
  *
- * <p><b>Threads:</b> callbacks run on the watch thread.
+ * <p><b>Threads:</b> callbacks run as in a {@link ClientWatch}.
  */
 final class ConfigWatch implements WatchListener {
     private final Replica replica;
@@ -46,8 +49,9 @@ final class ConfigWatch implements WatchListener {
         this.afterRevision = afterRevision;
         // The loss of the last permission ends the watch, so that the client does not mistake it for a lack of changes.
         boolean mayReadAny = !scope.isDocument() && replica.rights(owner).mayReadAny(scope.range());
-        this.stream = replica.watch(
-                owner, mayReadAny ? range -> (rights, attached) -> rights.mayReadAny(range) : scope::need, this);
+        Function<KeyRange, Need> need =
+                mayReadAny ? range -> (rights, attached) -> rights.mayReadAny(range) : scope::need;
+        this.stream = ClientWatch.open(this, forwarder -> replica.watch(owner, need, forwarder));
     }
 
     /** Reports all changes after a revision, until the stream is closed or the caller cancels. */

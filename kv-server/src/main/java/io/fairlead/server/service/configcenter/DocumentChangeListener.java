@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 /**
  * Wakes a long poll with the first change that satisfies a condition.
  *
- * <p><b>Threads:</b> callbacks run on the watch thread.
+ * <p><b>Threads:</b> callbacks run on the thread {@code client-events}.
  */
 record DocumentChangeListener(Predicate<DocumentSnapshot> condition, LongPoll.Waiter<DocumentSnapshot> waiter)
         implements ConfigListener {

@@ -9,6 +9,7 @@ import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.ClientWatch;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.ServerReads;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * duplicated, and the events of one revision are delivered together. Only events that the stream's owner may read at
  * the time are delivered.
  *
- * <p><b>Threads:</b> the listener is called on the watch thread; the methods may be called on any.
+ * <p><b>Threads:</b> the listener is called as in a {@link ClientWatch}; the methods may be called on any.
  */
 public final class RegistryEventStream implements AutoCloseable {
     private final Replica replica;
@@ -47,7 +48,7 @@ public final class RegistryEventStream implements AutoCloseable {
         void onError(RuntimeException reason);
     }
 
-    /** Lets the streams that receive the same batch parse it once. <b>Threads:</b> the watch thread. */
+    /** Lets the streams that receive the same batch parse it once. <b>Threads:</b> {@code client-events}. */
     static final class LastBatch {
         private WeakReference<@Nullable WatchEvents> source = new WeakReference<>(null);
         private WeakReference<@Nullable List<RegistryEvent>> parsed = new WeakReference<>(null);
@@ -66,7 +67,7 @@ public final class RegistryEventStream implements AutoCloseable {
         this.range = range;
         this.lastBatch = lastBatch;
         this.listener = listener;
-        this.stream = replica.watch(owner, any -> need, new WatchForwarder());
+        this.stream = ClientWatch.open(new WatchForwarder(), forwarder -> replica.watch(owner, any -> need, forwarder));
         stream.create(new WatchSpec(range, fromRevision, true, true, true, 0, false));
     }
 
