@@ -27,7 +27,6 @@ public final class HttpBodyReader implements RequestAdmission.Listener {
     public static final int PAUSE_BUFFER_BYTES = 128 << 10;
 
     private static final byte[] EMPTY = {};
-    private static final int MAX_INLINE_INFLATE_BYTES = 64 << 10;
 
     private final HttpServerRequest request;
     private final Context context;
@@ -152,8 +151,8 @@ public final class HttpBodyReader implements RequestAdmission.Listener {
         if (!encoding.equalsIgnoreCase("gzip")) {
             throw new WebException(415, "unsupported Content-Encoding " + encoding + "; use gzip or no compression");
         }
-        byte[] start = sent.length > MAX_INLINE_INFLATE_BYTES ? null : inflate(sent, MAX_INLINE_INFLATE_BYTES);
-        return start != null && start.length <= MAX_INLINE_INFLATE_BYTES
+        byte[] start = sent.length > WorkerPools.INLINE_BYTES ? null : inflate(sent, WorkerPools.INLINE_BYTES);
+        return start != null && start.length <= WorkerPools.INLINE_BYTES
                 ? CompletableFuture.completedFuture(reserve(start))
                 : WorkerPools.costly(maxBytes, () -> reserve(inflate(sent, maxBytes)));
     }

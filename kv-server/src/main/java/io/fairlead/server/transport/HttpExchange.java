@@ -20,7 +20,6 @@ import io.fairlead.server.api.http.WebRoutes.Match;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.LimitExceededException;
-import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.StaleReads;
@@ -190,7 +189,7 @@ final class HttpExchange {
                         TransportLimits.ANONYMOUS_BODY.check(body.length);
                     }
                     // Parsing a large body would keep the event loop from all other clients.
-                    return body.length <= MemoryBudget.SMALL_BYTES
+                    return body.length <= WorkerPools.INLINE_BYTES
                             ? handler.get()
                             : WorkerPools.costly(body.length, handler).thenCompose(Function.identity());
                 },

@@ -5,7 +5,6 @@ import io.fairlead.server.api.http.WebHandler;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
-import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -101,13 +100,8 @@ final class ConsulRouter {
         return add(
                 method,
                 path,
-                request -> {
-                    int bytes = request.body().plain().length;
-                    return bytes <= MemoryBudget.SMALL_BYTES
-                            ? parsing.handle(request)
-                            : WorkerPools.costly(bytes, () -> parsing.handle(request))
-                                    .thenCompose(response -> response);
-                },
+                request -> WorkerPools.parse(request.body().plain().length, () -> parsing.handle(request))
+                        .thenCompose(response -> response),
                 implemented);
     }
 

@@ -80,11 +80,7 @@ final class TxnMemory implements AutoCloseable {
 
     /** Runs work on this data: at once if it is small, otherwise off the threads that others share. */
     void execute(Runnable work) {
-        if (account.bytes() <= (long) COPIES * MemoryBudget.SMALL_BYTES) {
-            work.run();
-        } else {
-            WorkerPools.RENDER.execute(work);
-        }
+        WorkerPools.renderer(account.bytes() / COPIES).execute(work);
     }
 
     private void reserve() {

@@ -64,7 +64,7 @@ record KeysResult(
                                         "X-Raft-Index",
                                         Long.toString(replica.standing().commitIndex()))
                                 .withHeader("X-Raft-Term", Long.toString(replica.term())),
-                        bytes <= MemoryBudget.SMALL_BYTES ? Runnable::run : WorkerPools.RENDER);
+                        WorkerPools.renderer(bytes));
     }
 
     private static CompletionStage<?> lookUpTtls(Replica replica, List<Long> leases, Map<Long, Long> ttls) {

@@ -112,7 +112,7 @@ public final class KeysRoutes {
     /** A large form is parsed only for a caller who may use the path, and not on the event loop. */
     private CompletionStage<KeysRequest> parse(WebRequest request) {
         int bytes = request.body().plain().length;
-        if (bytes <= MemoryBudget.SMALL_BYTES) {
+        if (bytes <= WorkerPools.INLINE_BYTES) {
             return completedFuture(KeysRequest.of(request));
         }
         return replica.require(request.caller(), permission(request.method(), KeysRequest.pathOf(request)))

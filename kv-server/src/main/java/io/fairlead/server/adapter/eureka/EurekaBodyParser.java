@@ -1,33 +1,19 @@
 package io.fairlead.server.adapter.eureka;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.RequestJson;
-import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.service.registry.Instance;
 import java.io.IOException;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import javax.xml.stream.XMLStreamException;
 
 /** Parses JSON and XML request bodies. The format is detected from the content, because not all clients declare it. */
 final class EurekaBodyParser {
-    /** Larger bodies are parsed off the event loop. */
-    static final int MAX_INLINE_BYTES = 32 << 10;
-
     private EurekaBodyParser() {}
-
-    /** Runs a parser on a thread that suits the size of its input. */
-    static <T> CompletionStage<T> run(int inputBytes, Supplier<T> parser) {
-        return inputBytes > MAX_INLINE_BYTES
-                ? WorkerPools.costly(inputBytes, parser)
-                : completedFuture(parser).thenApply(Supplier::get);
-    }
 
     /** Runs a parser and converts its {@code IllegalArgumentException} to a 400 error. */
     static <T> T orBadRequest(Supplier<T> parser) {

@@ -141,7 +141,7 @@ public final class EurekaRoutes {
         KeyRange application = scope.service(request.parameter("app")).range();
         Need mayWriteAll = Need.writing(application);
         int size = request.body().plain().length;
-        Supplier<CompletionStage<Instance>> parse = () -> EurekaBodyParser.run(size, () -> {
+        Supplier<CompletionStage<Instance>> parse = () -> WorkerPools.parse(size, () -> {
             EurekaLimits.REGISTRATION.check(size);
             return scope.place(EurekaBodyParser.parseInstance(request));
         });
@@ -151,7 +151,7 @@ public final class EurekaRoutes {
         Supplier<CompletionStage<Instance>> authorizeAndParse =
                 () -> replica.read(request.caller(), mayWriteAll, Freshness.LOCAL, Length.SHORT, store -> true)
                         .thenCompose(any -> parse.get());
-        return size > EurekaBodyParser.MAX_INLINE_BYTES
+        return size > WorkerPools.INLINE_BYTES
                 ? authorizeAndParse.get()
                 : parse.get().exceptionallyCompose(malformed -> authorizeAndParse.get());
     }

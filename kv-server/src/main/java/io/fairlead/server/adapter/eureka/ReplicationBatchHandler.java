@@ -7,6 +7,7 @@ import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
@@ -56,8 +57,7 @@ final class ReplicationBatchHandler {
         if (body.length * HEAP_FACTOR > MemoryBudget.SMALL_BYTES) {
             account.reserve(Math.min(MAX_HEAP_BYTES, body.length * HEAP_FACTOR));
         }
-        return EurekaBodyParser.run(
-                        body.length, () -> EurekaBodyParser.parse(body).path("replicationList"))
+        return WorkerPools.parse(body.length, () -> EurekaBodyParser.parse(body).path("replicationList"))
                 .thenCompose(messages -> applyAll(request.caller(), scope, messages))
                 .whenComplete((results, failure) -> account.close())
                 .thenApply(results -> ResponseFormat.JSON.response((out, format) -> {

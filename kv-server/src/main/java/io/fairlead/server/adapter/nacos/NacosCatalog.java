@@ -21,24 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Looks up and changes services for both HTTP and gRPC clients. */
 record NacosCatalog(Registry registry, ServiceMetadataStore metadataStore) {
-    private static final int MAX_INLINE_ITEMS = 2_000;
-
-    /** Runs work that visits a number of services or instances, on another thread if there are many. */
-    static <T> CompletionStage<T> scan(int items, Supplier<T> work) {
-        return items > MAX_INLINE_ITEMS
-                ? CompletableFuture.supplyAsync(work, WorkerPools.RENDER)
-                : completedFuture(work).thenApply(Supplier::get);
-    }
-
     CompletionStage<RegistrySnapshot> snapshot(Caller caller, NacosServiceName service) {
         return registry.snapshot(caller, service.range(), Freshness.LINEARIZABLE);
     }
@@ -47,7 +36,7 @@ record NacosCatalog(Registry registry, ServiceMetadataStore metadataStore) {
         return snapshot(caller, lookup.service())
                 .thenCompose(snapshot -> metadataStore
                         .protectThreshold(lookup.service().key())
-                        .thenCompose(threshold -> scan(
+                        .thenCompose(threshold -> WorkerPools.renderItems(
                                 snapshot.instances(lookup.service().key()).size(),
                                 () -> lookup.evaluate(snapshot, threshold))));
     }
@@ -70,7 +59,7 @@ record NacosCatalog(Registry registry, ServiceMetadataStore metadataStore) {
         return registry.list(caller, range, Freshness.LINEARIZABLE)
                 .thenCompose(snapshot -> metadataStore
                         .list(caller, scope, withMetadata)
-                        .thenCompose(declared -> scan(snapshot.size() + declared.size(), () -> {
+                        .thenCompose(declared -> WorkerPools.renderItems(snapshot.size() + declared.size(), () -> {
                             Map<ServiceKey, NacosService> all = new TreeMap<>();
                             declared.forEach(one -> all.put(one.name().key(), one));
                             for (Service service : snapshot.services()) {

@@ -135,13 +135,16 @@ record NacosCatalogRoutes(NacosCatalog catalog) {
 
     private CompletionStage<Object> listInstances(NacosHttpRequest request) {
         return catalog.service(request.caller(), request.service())
-                .thenCompose(service -> NacosCatalog.scan(service.instances().size(), () -> {
-                    Function<RegisteredInstance, Object> view = one -> NacosInstanceMapper.toJson(one, service.name());
-                    List<RegisteredInstance> found = select(request, service);
-                    return request.version() == 3 && !request.isConsole()
-                            ? JsonStream.lazy(found, view)
-                            : NamingParams.page(request, request.version() == 1 ? "list" : "instances", found, view);
-                }));
+                .thenCompose(service ->
+                        WorkerPools.renderItems(service.instances().size(), () -> {
+                            Function<RegisteredInstance, Object> view =
+                                    one -> NacosInstanceMapper.toJson(one, service.name());
+                            List<RegisteredInstance> found = select(request, service);
+                            return request.version() == 3 && !request.isConsole()
+                                    ? JsonStream.lazy(found, view)
+                                    : NamingParams.page(
+                                            request, request.version() == 1 ? "list" : "instances", found, view);
+                        }));
     }
 
     private static List<RegisteredInstance> select(NacosHttpRequest request, NacosService service) {

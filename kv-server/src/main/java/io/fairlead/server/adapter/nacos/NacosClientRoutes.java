@@ -204,7 +204,7 @@ record NacosClientRoutes(Replica replica, NacosCatalog catalog, SubscriptionDire
         return catalog.snapshot(request.caller(), request.service()).thenCompose(snapshot -> {
             Collection<RegisteredInstance> all =
                     snapshot.instances(request.service().key());
-            return NacosCatalog.scan(
+            return WorkerPools.renderItems(
                     all.size(),
                     () -> JsonStream.lazy(
                             all.stream()

@@ -19,6 +19,7 @@ import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.service.configcenter.ConfigException;
 import java.util.List;
 import java.util.Set;
@@ -105,7 +106,7 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
         if (method.equals("POST") && PUBLISHING_PATHS.contains(path)) {
             table = table.forDocuments();
         }
-        WebHandler webHandler = request -> NacosAccess.parse(
+        WebHandler webHandler = request -> WorkerPools.parse(
                         request.body().plain().length,
                         () -> new NacosHttpRequest(
                                 path,

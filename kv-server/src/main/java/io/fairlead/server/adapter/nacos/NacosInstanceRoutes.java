@@ -7,6 +7,7 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebResponse;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.service.registry.Instance;
@@ -79,7 +80,7 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
 
     private CompletionStage<Instance> parseIfWritable(NacosHttpRequest request, InstanceKey key) {
         return requireWrite(request, key)
-                .thenCompose(allowed -> NacosAccess.parse(
+                .thenCompose(allowed -> WorkerPools.parse(
                         request.longParam("metadata").length(), () -> parseInstance(request, NacosHttpApi.object())));
     }
 
@@ -143,7 +144,7 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
             }
             Collection<RegisteredInstance> all =
                     snapshot.instances(request.service().key());
-            return NacosCatalog.scan(
+            return WorkerPools.renderItems(
                     all.size(),
                     () -> all.stream()
                             .filter(one -> NacosInstanceMapper.hasId(one.instance(), wanted.id()::equals))
@@ -275,7 +276,7 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
         // Only the beat names the instance, but the response needs this permission.
         return access.require(request.caller(), Need.reading(request.service().range()))
                 .thenCompose(allowed ->
-                        NacosAccess.parse(request.longParam("beat").length(), () -> request.objectParam("beat")))
+                        WorkerPools.parse(request.longParam("beat").length(), () -> request.objectParam("beat")))
                 .thenCompose(beat -> heartbeat(request, beat));
     }
 

@@ -8,6 +8,7 @@ import io.fairlead.kv.auth.Need;
 import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.limits.RequestJson;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.service.registry.Overrides;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import java.io.IOException;
@@ -52,7 +53,7 @@ record NacosMetadataRoutes(NacosCatalog catalog, NacosAccess access) {
         int length = request.longParam("metadata").length()
                 + request.longParam("instances").length();
         return access.require(request.caller(), Need.writing(service.range()))
-                .thenCompose(allowed -> NacosAccess.parse(length, () -> parse(request)))
+                .thenCompose(allowed -> WorkerPools.parse(length, () -> parse(request)))
                 .thenCompose(batch -> catalog.changeEach(
                         request.caller(),
                         service,

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
@@ -165,7 +166,7 @@ record NacosNamespaceRoutes(Replica replica, Registry registry, NamespaceStore n
 
     private CompletionStage<Set<String>> withInstances(Caller caller) {
         return registry.list(caller, InstanceKey.all(), Freshness.LINEARIZABLE)
-                .thenCompose(snapshot -> NacosCatalog.scan(
+                .thenCompose(snapshot -> WorkerPools.renderItems(
                         snapshot.size(),
                         () -> snapshot.services().stream()
                                 .map(service -> service.key().namespace())

@@ -234,7 +234,7 @@ final class NacosRpcs {
                         ? staleReads.reader(caller, staleReads.defaultMaxAge())
                         : null;
         return authenticate(passwords, reader == null ? caller : reader, payload)
-                .thenCompose(sender -> NacosAccess.parse(size, () -> NacosGrpcRequest.of(sender, payload)))
+                .thenCompose(sender -> WorkerPools.parse(size, () -> NacosGrpcRequest.of(sender, payload)))
                 .thenCompose(request -> {
                     long treeBytes = request.treeBytes();
                     if (treeBytes > SMALL_TREE_BYTES) {
@@ -270,7 +270,7 @@ final class NacosRpcs {
         if (!token.isEmpty() || replica.rights(caller).isRoot()) {
             return completedFuture(token);
         }
-        return NacosAccess.parse(payload.getBody().getValue().size(), () -> NacosGrpcRequest.tokenInBody(payload))
+        return WorkerPools.parse(payload.getBody().getValue().size(), () -> NacosGrpcRequest.tokenInBody(payload))
                 .thenCompose(inBody -> TokenCaller.isToken(inBody)
                         ? completedFuture(inBody)
                         : NacosGrpcRequest.passwordInMetadata(payload).toToken(passwords, replica, caller));

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
@@ -45,7 +46,7 @@ record NacosServiceRoutes(Replica replica, NacosCatalog catalog) {
         return catalog.metadataStore()
                 .authorizeWrite(request.caller(), name)
                 .thenCompose(allowed ->
-                        NacosAccess.parse(request.longParam("metadata").length(), () -> parse(request, isCreation)))
+                        WorkerPools.parse(request.longParam("metadata").length(), () -> parse(request, isCreation)))
                 .thenCompose(fields -> catalog.redeclare(request.caller(), name, service -> {
                     // Scripts for earlier releases repeat these requests. That is harmless if it overwrites no setting.
                     boolean isStrict = request.version() == 3;
@@ -111,8 +112,8 @@ record NacosServiceRoutes(Replica replica, NacosCatalog catalog) {
     private CompletionStage<ObjectNode> show(
             NacosHttpRequest request, BiFunction<NacosHttpRequest, NacosService, ObjectNode> view) {
         return catalog.service(request.caller(), request.service())
-                .thenCompose(
-                        service -> NacosCatalog.scan(service.instances().size(), () -> view.apply(request, service)));
+                .thenCompose(service ->
+                        WorkerPools.renderItems(service.instances().size(), () -> view.apply(request, service)));
     }
 
     private ObjectNode detail(NacosHttpRequest request, NacosService service) {

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.Feature;
 import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Replica;
 import java.util.concurrent.CompletionStage;
 
@@ -32,7 +33,7 @@ record NamingClusterRoutes(Replica replica, NacosCatalog catalog) {
         return catalog.metadataStore()
                 .authorizeWrite(request.caller(), name)
                 .thenCompose(allowed ->
-                        NacosAccess.parse(request.longParam("metadata").length(), () -> parse(request)))
+                        WorkerPools.parse(request.longParam("metadata").length(), () -> parse(request)))
                 .thenCompose(settings -> {
                     String cluster = request.requiredParam("clusterName");
                     return catalog.redeclare(request.caller(), name, service -> withCluster(service, cluster, settings))

@@ -8,6 +8,7 @@ import com.google.re2j.PatternSyntaxException;
 import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.limits.RequestJson;
+import io.fairlead.server.limits.WorkerPools;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.util.Collection;
@@ -39,7 +40,7 @@ final class NamingParams {
         return flag(request, name).orElseThrow();
     }
 
-    /** The parameter {@code metadata}. Parsing it may be slow, see {@link NacosAccess#parse}. */
+    /** The parameter {@code metadata}. Parsing it may be slow, see {@link WorkerPools#parse}. */
     static Map<String, String> metadata(NacosHttpRequest request) {
         try {
             return NacosInstanceMapper.textFields(request.objectParam("metadata"));

@@ -47,9 +47,6 @@ public final class RegistryRoutes {
     static final String SERVICE = SERVICES + "/{service}";
     static final String INSTANCE = SERVICE + "/instances/{id}";
 
-    /** A response with at most this many entries is rendered on the event loop. */
-    private static final int MAX_SMALL_ENTRIES = 50;
-
     private final Registry registry;
     private final PointInTimeParser pointInTime;
     private final MemoryBudget memory;
@@ -142,9 +139,13 @@ public final class RegistryRoutes {
                                     : null);
             // A filtered list is not shared, and even counting its services may be too slow for an event loop.
             return snapshot.filteredBy() == null
-                    ? respond(request, snapshot, List.of(namespace, search), snapshot.size(), json)
+                    ? respond(request, snapshot, List.of(namespace, search), isSmall(snapshot.size()), json)
                     : CompletableFuture.supplyAsync(json::toResponse, WorkerPools.RENDER);
         });
+    }
+
+    private static boolean isSmall(int entries) {
+        return entries * WorkerPools.ITEM_BYTES <= WorkerPools.INLINE_BYTES;
     }
 
     private static ObjectNode head(RegistrySnapshot snapshot) {
@@ -161,11 +162,11 @@ public final class RegistryRoutes {
 
     /** A past snapshot serves one request, so it is neither cached nor kept for a slow client. */
     private CompletionStage<WebResponse> respond(
-            WebRequest request, RegistrySnapshot snapshot, List<Object> cacheKey, int entries, JsonStream json) {
+            WebRequest request, RegistrySnapshot snapshot, List<Object> cacheKey, boolean mayBeSmall, JsonStream json) {
         if (PointInTimeParser.isPast(request)) {
             return json.toResponse(memory, RegistryJson.heapBytes(snapshot));
         }
-        byte[] small = entries <= MAX_SMALL_ENTRIES ? json.renderer().renderIfSmall() : null;
+        byte[] small = mayBeSmall ? json.renderer().renderIfSmall() : null;
         if (small != null) {
             return RegistryJson.response(HttpBody.of(small)).toFuture();
         }
@@ -202,17 +203,16 @@ public final class RegistryRoutes {
                             "instances",
                             () -> instances,
                             one -> !onlyAvailable || one.instance().isAvailable() ? InstanceResponse.of(one) : null);
-            WebResponse rendered =
-                    service == null || instances.size() > MAX_SMALL_ENTRIES || PointInTimeParser.isPast(request)
-                            ? null
-                            : renderedServices.get(
-                                    cacheKey,
-                                    service,
-                                    snapshot.revision(),
-                                    () -> json.get().renderer().renderIfSmall());
+            WebResponse rendered = service == null || !isSmall(instances.size()) || PointInTimeParser.isPast(request)
+                    ? null
+                    : renderedServices.get(
+                            cacheKey,
+                            service,
+                            snapshot.revision(),
+                            () -> json.get().renderer().renderIfSmall());
             return rendered != null
                     ? rendered.toFuture()
-                    : respond(request, snapshot, cacheKey, instances.size(), json.get());
+                    : respond(request, snapshot, cacheKey, service == null, json.get());
         });
     }
 

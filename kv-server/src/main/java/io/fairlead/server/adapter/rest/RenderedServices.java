@@ -20,8 +20,14 @@ import org.jspecify.annotations.Nullable;
 final class RenderedServices {
     private final BudgetedCache<Object, Rendered> cache;
 
-    /** The reference is weak, because the memory budget does not count the instances of an outdated service. */
-    private record Rendered(WeakReference<Service> service, long revision, WebResponse response) {}
+    /**
+     * The reference is weak, because the memory budget does not count the instances of an outdated service. The response is
+     * null if it is too large, so that it is not rendered in vain for every request.
+     */
+    private record Rendered(
+            WeakReference<Service> service,
+            long revision,
+            @Nullable WebResponse response) {}
 
     RenderedServices(MemoryBudget memory) {
         this.cache = new BudgetedCache<>(memory);
@@ -37,25 +43,22 @@ final class RenderedServices {
         byte[] body;
         if (known == null || !known.service.refersTo(service)) {
             body = render.get();
-        } else if (known.revision != revision) {
-            body = withRevision(known, revision);
+        } else if (known.response != null && known.revision != revision) {
+            body = withRevision(known.response, known.revision, revision);
         } else {
             return known.response;
         }
-        if (body == null) {
-            return null;
-        }
-        WebResponse response = RegistryJson.response(HttpBody.of(body));
+        WebResponse response = body == null ? null : RegistryJson.response(HttpBody.of(body));
         // The body keeps its compressed form too, which is at most as large.
-        long bytes = 2L * (body.length + key.toString().length());
+        long bytes = 2L * ((body == null ? 0 : body.length) + key.toString().length());
         cache.put(key, new Rendered(new WeakReference<>(service), revision, response), bytes);
         return response;
     }
 
-    private static byte[] withRevision(Rendered known, long revision) {
-        byte[] old = known.response.content().plain();
+    private static byte[] withRevision(WebResponse known, long knownRevision, long revision) {
+        byte[] old = known.content().plain();
         byte[] head = head(revision);
-        int start = head(known.revision).length;
+        int start = head(knownRevision).length;
         return ByteBuffer.allocate(head.length + old.length - start)
                 .put(head)
                 .put(old, start, old.length - start)

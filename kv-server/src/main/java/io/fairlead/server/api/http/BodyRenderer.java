@@ -1,5 +1,6 @@
 package io.fairlead.server.api.http;
 
+import io.fairlead.server.limits.CallerExecutor;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
 import java.io.ByteArrayOutputStream;
@@ -30,6 +31,7 @@ public final class BodyRenderer {
     private final BodySource.Writer writer;
     private final Output output = new Output();
     private BodySource.@Nullable Step step;
+    private boolean hasPartOfFirstSlice;
     private boolean isDone;
 
     private static final class Output extends ByteArrayOutputStream {
@@ -65,17 +67,22 @@ public final class BodyRenderer {
     }
 
     BodySource.Chunk nextSlice() {
-        fill(BodySource.CHUNK_BYTES);
+        fill(hasPartOfFirstSlice ? FIRST_SLICE_BYTES : BodySource.CHUNK_BYTES);
+        hasPartOfFirstSlice = false;
         return new BodySource.Chunk(output.take(), isDone);
     }
 
-    /** Writes the first slice on this thread. Returns the body if that is all of it; otherwise null, and keeps the slice. */
+    /**
+     * Writes the first slice on this thread, or only {@link WorkerPools#INLINE_BYTES} of it on an event loop. Returns the
+     * body if that is all of it; otherwise null, and keeps what it has written.
+     */
     public byte @Nullable [] renderIfSmall() {
-        fill(FIRST_SLICE_BYTES);
+        hasPartOfFirstSlice = CallerExecutor.isEventLoop();
+        fill(hasPartOfFirstSlice ? WorkerPools.INLINE_BYTES : FIRST_SLICE_BYTES);
         return isDone ? output.take() : null;
     }
 
-    /** Writes the first slice on this thread, and streams any others. A slow client keeps the writer's data in memory. */
+    /** Writes a small body on this thread, and the rest of any other on the render pool. A slow client keeps the writer's data in memory. */
     public HttpBody toBody() {
         return toBody(slice -> CompletableFuture.supplyAsync(slice, WorkerPools.RENDER));
     }

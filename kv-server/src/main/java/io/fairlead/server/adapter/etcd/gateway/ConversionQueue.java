@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.etcd.gateway;
 
+import io.fairlead.server.limits.WorkerPools;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -14,9 +15,6 @@ import java.util.concurrent.Callable;
  * <p><b>Threads:</b> its connection's event loop.
  */
 final class ConversionQueue {
-    /** Input of this size converts in tens of microseconds. */
-    private static final int MAX_INLINE_BYTES = 16 << 10;
-
     /** Whether the JSON libraries are loaded. Loading them takes longer than any conversion. */
     private static volatile boolean isLoaded;
 
@@ -41,7 +39,7 @@ final class ConversionQueue {
 
     /** Runs a conversion of the given size, and delivers its result after all earlier results. */
     <T> void run(int bytes, Callable<T> conversion, Handler<AsyncResult<T>> callback) {
-        if (pending.isEmpty() && bytes <= MAX_INLINE_BYTES && isLoaded) {
+        if (pending.isEmpty() && bytes <= WorkerPools.INLINE_BYTES && isLoaded) {
             callback.handle(runInline(conversion));
             return;
         }
