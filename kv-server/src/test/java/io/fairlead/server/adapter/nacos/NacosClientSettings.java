@@ -9,7 +9,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * Configures the Nacos Java client for a test class. The client uses the member's client port for gRPC, and gets request
  * timeouts that are long enough for an overloaded machine.
  */
-final class NacosClientSettings implements BeforeAllCallback, AfterAllCallback {
+public final class NacosClientSettings implements BeforeAllCallback, AfterAllCallback {
     private static final Map<String, String> PROPERTIES = Map.of(
             "nacos.server.grpc.port.offset", "0",
             "namingRequestTimeout", "60000",
