@@ -1,5 +1,6 @@
 package io.fairlead.server.bootstrap;
 
+import io.fairlead.kv.auth.Need;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftListener;
 import io.fairlead.raft.RaftStatus;
@@ -87,7 +88,7 @@ public record ClientEndpoints(
 
         ClientMemory memory = ClientMemory.of(replica.memory());
         Admission admission = caller -> EtcdServices.needsToken(caller.call())
-                ? replica.authenticate(caller)
+                ? replica.require(caller, Need.USER)
                 : Admission.EVERYBODY.admit(caller);
         GrpcDispatcher grpc = new GrpcDispatcher(
                 rpcs,

@@ -47,7 +47,7 @@ public final class ReplicaMember extends AbstractLocalMember {
         Replica.Freshness freshness = linearizable ? Replica.Freshness.LINEARIZABLE : Replica.Freshness.LOCAL;
         Replica.Length length = scans ? Replica.Length.LONG : Replica.Length.SHORT;
         return call(current -> {
-            if (!linearizable && !current.isWhole()) {
+            if (!linearizable && !current.hasCaughtUp()) {
                 throw current.incomplete();
             }
             return ServerReads.read(current, freshness, length, store -> {
@@ -83,7 +83,7 @@ public final class ReplicaMember extends AbstractLocalMember {
     public long revision() {
         try {
             Replica current = replica.get();
-            boolean hasCaughtUp = current.isWhole();
+            boolean hasCaughtUp = current.hasCaughtUp();
             long revision = current.revision();
             long seen = seenRevision.accumulateAndGet(revision, Math::max);
             return hasCaughtUp ? revision : seen; // A discarded store may have been ahead of the cluster.

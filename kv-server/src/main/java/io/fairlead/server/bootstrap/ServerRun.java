@@ -58,7 +58,7 @@ public final class ServerRun implements AutoCloseable {
         boolean hasRootPassword =
                 InitialStore.fileOf(config, Setting.INITIAL_ROOT_PASSWORD_FILE).isPresent();
         if (hasRootPassword) {
-            storeServices.replica().expectAuthentication();
+            storeServices.replica().catchUp().expectAuthentication();
         }
         endpoints = ClientEndpoints.open(consensus, storeServices, tls, adapterPorts, registry, startup);
         PortLogger.log(config);
@@ -201,7 +201,7 @@ public final class ServerRun implements AutoCloseable {
                 .toCompletableFuture()
                 .completeOnTimeout(false, config.electionTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .join();
-        closeStore(replica().isWhole() && !consensus.group().isStopped());
+        closeStore(replica().hasCaughtUp() && !consensus.group().isStopped());
         LOG.info("stopped: name={}", config.name());
     }
 

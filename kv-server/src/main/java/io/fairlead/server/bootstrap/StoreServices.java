@@ -4,6 +4,7 @@ import io.fairlead.kv.KvResult;
 import io.fairlead.kv.lease.LeaseKeeper;
 import io.fairlead.kv.maintenance.StoreMaintenance;
 import io.fairlead.raft.RaftGroup;
+import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.AuditRules;
 import io.fairlead.server.AuthRules;
 import io.fairlead.server.ClusterRules;
@@ -13,6 +14,7 @@ import io.fairlead.server.StoreDiffersException;
 import io.fairlead.server.adapter.rest.RestModule;
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.auth.Tokens;
+import io.fairlead.server.limits.CallerExecutor;
 import io.fairlead.server.logging.AuditLog;
 import io.fairlead.server.members.LearnerPromoter;
 import io.fairlead.server.members.Members;
@@ -90,15 +92,17 @@ public record StoreServices(
                 new SlowCalls(
                         config.clients().slowCall(), consensus.latencies()::slowestStageSince, Clock.systemUTC()));
         startup.addComponent(replica::close);
-        replica.expectFeatureLevel();
+        replica.admission().expectFeatureLevel();
         if (config.adapterOptions().containsKey(Setting.INITIAL_REQUIRE_AUTH.label())) {
-            replica.expectAuthentication();
+            replica.catchUp().expectAuthentication();
         }
         replica.staleReads().setDefaultMaxAge(AdapterContext.optionsOf(config).duration(RestModule.MAX_STALENESS));
         replica.staleReads()
                 .setApiTokenMaxAge(AdapterContext.optionsOf(config).duration(RestModule.TOKEN_MAX_STALENESS));
         startup.addBackgroundTask(new DataAgeTracker(consensus, replica)::close);
-        LeaderJobs jobs = new LeaderJobs(replica, consensus.workers().start("leader-jobs"), Clock.systemUTC());
+        Worker jobsWorker = consensus.workers().start("leader-jobs");
+        CallerExecutor.bind(jobsWorker::execute);
+        LeaderJobs jobs = new LeaderJobs(replica, jobsWorker, Clock.systemUTC());
         startup.addBackgroundTask(jobs::close);
         startup.addBackgroundTask(new TokenMonitor(replica, jobs, Clock.systemUTC())::close);
         BackupScheduler backups = new BackupScheduler(

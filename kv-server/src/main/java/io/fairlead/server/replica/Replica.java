@@ -2,7 +2,6 @@ package io.fairlead.server.replica;
 
 import static io.fairlead.server.limits.CallerExecutor.resume;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.Feature;
 import io.fairlead.kv.FeatureLevel;
@@ -28,13 +27,11 @@ import io.fairlead.kv.watch.WatchRights;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.kv.watch.WatcherStatus;
 import io.fairlead.kv.watch.Watches;
-import io.fairlead.raft.Consistency;
 import io.fairlead.raft.RaftException;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftStatus;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.FollowerStatus;
-import io.fairlead.raft.message.RepairState;
 import io.fairlead.server.auth.ApiTokens;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.auth.Tokens;
@@ -48,7 +45,6 @@ import io.fairlead.server.members.Members;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -105,13 +101,12 @@ public final class Replica implements AutoCloseable {
             new IndexAllowance(Runtime.getRuntime().maxMemory());
     private final FloodGate writeThrottle;
     private final NewClusterGate newClusterGate;
+    private final CatchUp catchUp;
     private final ReplicaEnvironment environment;
     private final StaleReads staleReads =
             new StaleReads(this::nanoTime, () -> standing().hasLeader());
-    private volatile long servedIndex;
-    private volatile boolean isWhole;
+
     private volatile boolean isFenced;
-    private volatile boolean awaitsUsers;
 
     /**
      * Creates the replica that {@code group} replicates.
@@ -177,6 +172,7 @@ public final class Replica implements AutoCloseable {
         this.auditRecorder = new AuditRecorder(audit, authorizer);
         this.slowCalls = slowCalls;
         this.tokenLeases = new TokenLeases(this, store);
+        this.catchUp = new CatchUp(this, group, store, authorizer);
         this.newClusterGate = new NewClusterGate(store, barriers, refusals);
         this.admission = new WriteAdmission(this, store, quota, authorizer, newClusterGate, clock, maxRequestBytes);
     }
@@ -201,13 +197,9 @@ public final class Replica implements AutoCloseable {
         return authorizer.isRateLimited(caller) ? WritePlan.counted(caller) : caller;
     }
 
-    /** Sets what may be deleted to make space in a full namespace. */
+    /** {@return the checks and limits that a write passes before it is proposed} */
     @Internal
-    public void setOldVersions(OldVersions versions) {
-        admission.namespaces.oldVersions = versions;
-    }
-
-    WriteAdmission admission() {
+    public WriteAdmission admission() {
         return admission;
     }
 
@@ -446,55 +438,30 @@ public final class Replica implements AutoCloseable {
      * new or has lost its disk has not, so a key that it does not find may exist. Nor has a member that may have served
      * more before a crash than it has applied since.
      */
+    public boolean hasCaughtUp() {
+        return catchUp.isComplete();
+    }
+
+    /** @deprecated Use {@link #hasCaughtUp()}. */
+    @Deprecated
     public boolean isWhole() {
-        if (!isWhole) {
-            RaftStatus status = group.status();
-            // Entries that a leader has truncated were never committed. The status does not follow every applied entry.
-            isWhole = status.repairState() == RepairState.INTACT
-                    && group.readBarrier(Consistency.LOCAL)
-                                    .exceptionally(stopped -> -1L)
-                                    .toCompletableFuture()
-                                    .getNow(-1L)
-                            >= Math.min(servedIndex, status.lastIndex());
-        }
-        return isWhole;
+        return hasCaughtUp();
     }
 
-    /** {@return whether this member has started with an empty or damaged disk, and has not resynchronized yet} */
+    /** {@return the details of {@link #hasCaughtUp}} */
     @Internal
-    public boolean isInRepair() {
-        return !isWhole && group.status().repairState() != RepairState.INTACT;
-    }
-
-    /** Catches up if there is a quorum, then completes with the reason why a backup would be incomplete or corrupt, if any. */
-    @Internal
-    public CompletionStage<Optional<String>> backupRefusal() {
-        return resume(new BackupCheck(group, store, this::isWhole, () -> isFenced).refusal());
+    public CatchUp catchUp() {
+        return catchUp;
     }
 
     /** Sets the last log index that an earlier run of this member may have served. To be called before clients are served. */
     public void setServedIndex(long index) {
-        servedIndex = Math.max(awaitsUsers ? 1 : 0, index);
-        isWhole = false;
+        catchUp.setServedIndex(index);
     }
 
-    /** The error to return until this member has {@linkplain #isWhole caught up}. */
+    /** The error to return until this member has {@linkplain #hasCaughtUp caught up}. */
     public ReplicaException incomplete() {
-        return refusals.record(new ReplicaException(
-                ReplicaException.Reason.INCOMPLETE,
-                true,
-                "this member has not caught up with the cluster yet; retry later or on another member"));
-    }
-
-    /** The error for a request that needs an index which is not loaded yet, and may turn out not to fit the heap. */
-    @Internal
-    public ReplicaException loading(String index) {
-        return !isWhole()
-                ? incomplete()
-                : refusals.record(new ReplicaException(
-                        ReplicaException.Reason.INCOMPLETE,
-                        true,
-                        "this member is still loading " + index + " into memory; retry later or on another member"));
+        return catchUp.error("has not caught up with the cluster yet");
     }
 
     /** Opens a watch stream, which receives changes as this member applies them, for keys that the caller may read. */
@@ -532,18 +499,6 @@ public final class Replica implements AutoCloseable {
     /** The most recent slow requests of all users on this member. Requires the root role. */
     public CompletionStage<List<SlowCalls.SlowCall>> slowCalls(Caller caller) {
         return read(caller, Need.ROOT, Freshness.LOCAL, Length.SHORT, any -> slowCalls.last());
-    }
-
-    /**
-     * Checks that a caller has valid credentials, if authentication is enabled. Only a rejection is audited, and no rate
-     * limit applies, because the request itself follows.
-     *
-     * @param caller the caller of a request that has not been read yet
-     * @return a stage that fails with an {@link AuthException} if it has none
-     */
-    @Internal
-    public CompletionStage<?> authenticate(Caller caller) {
-        return require(caller, Need.USER);
     }
 
     /**
@@ -686,8 +641,14 @@ public final class Replica implements AutoCloseable {
     }
 
     /** Audits a request that is processed elsewhere, with its outcome. */
-    public <T> CompletionStage<T> written(Caller caller, MessageLite request, CompletionStage<T> pending) {
+    public <T> CompletionStage<T> auditWrite(Caller caller, MessageLite request, CompletionStage<T> pending) {
         return auditRecorder.recordWrite(caller, request, pending);
+    }
+
+    /** @deprecated Use {@link #auditWrite(Caller, MessageLite, CompletionStage)}. */
+    @Deprecated
+    public <T> CompletionStage<T> written(Caller caller, MessageLite request, CompletionStage<T> pending) {
+        return auditWrite(caller, request, pending);
     }
 
     /** {@return the memory that this member may spend on its clients} */
@@ -700,18 +661,6 @@ public final class Replica implements AutoCloseable {
     @Internal
     public IndexAllowance indexes() {
         return indexes;
-    }
-
-    /** {@return the maximum size of a write request} */
-    @Internal
-    public int maxRequestBytes() {
-        return documentSizes().maxRequestBytes();
-    }
-
-    /** {@return the size limits of configuration documents} */
-    @Internal
-    public DocumentSizes documentSizes() {
-        return admission.sizes.documents();
     }
 
     /** The counts of failed requests on this member. */
@@ -777,12 +726,6 @@ public final class Replica implements AutoCloseable {
         return authorizer.subscribers;
     }
 
-    /** Has every put and delete below a prefix checked that a client makes through the etcd API. */
-    @Internal
-    public void checkDirectWrites(String prefix, DirectWriteCheck check) {
-        admission.directWrites.add(ByteString.copyFromUtf8(prefix), check);
-    }
-
     /** Whether the record of an API token has expired. */
     boolean hasExpired(User apiToken) {
         return authorizer.hasExpired(apiToken);
@@ -826,12 +769,6 @@ public final class Replica implements AutoCloseable {
         return resume(group.followers());
     }
 
-    /** Accepts writes to the ZooKeeper tree of up to {@code bytes}, even if {@link #maxRequestBytes} is lower. */
-    @Internal
-    public void allowTreeRequests(int bytes) {
-        admission.sizes.allowTreeRequests(bytes);
-    }
-
     /** The time since this member last heard from a leader; zero on the leader. */
     public Duration sinceLeaderContact() {
         return group.sinceLeaderContact();
@@ -845,31 +782,6 @@ public final class Replica implements AutoCloseable {
     /** {@return whether the cluster's {@link #featureLevel} includes a feature} */
     public boolean supports(Feature feature) {
         return feature.isAvailableAt(featureLevel());
-    }
-
-    /** Keeps a member without data from serving clients as if authentication were disabled. Call it before they connect. */
-    @Internal
-    public void expectAuthentication() {
-        if (isInRepair() || store.appliedIndex() == 0) {
-            awaitsUsers = true;
-            servedIndex = Math.max(1, servedIndex);
-            authorizer.denyUntil(this::isWhole);
-        }
-    }
-
-    /** Makes requests wait until a new cluster has raised its feature level. To be called before clients are served. */
-    @Internal
-    public void expectFeatureLevel() {
-        newClusterGate.close();
-    }
-
-    /**
-     * Waits as writes and linearizable reads do for a new cluster's {@link #featureLevel}. It is for requests that choose
-     * their format before either. The stage fails with a {@link ReplicaException} if no leader is elected in time.
-     */
-    @Internal
-    public CompletionStage<?> awaitInitialFeatureLevel() {
-        return resume(newClusterGate.pass());
     }
 
     /** The term in which this member is the leader; 0 if it is not the leader. */
@@ -902,7 +814,7 @@ public final class Replica implements AutoCloseable {
      * Defragments this member's store, and completes when the disk space of deleted data is free. Without a leader, it
      * only starts the work: the store keeps deleted versions until it applies another log entry.
      */
-    public CompletionStage<Void> giveRoomBack(Caller caller) {
+    public CompletionStage<Void> defragment(Caller caller) {
         return read(
                         caller,
                         Need.ROOT,
@@ -921,6 +833,12 @@ public final class Replica implements AutoCloseable {
                                 : new CompletionException(cause);
                     });
                 });
+    }
+
+    /** @deprecated Use {@link #defragment(Caller)}. */
+    @Deprecated
+    public CompletionStage<Void> giveRoomBack(Caller caller) {
+        return defragment(caller);
     }
 
     /** How large the store may grow, in bytes; negative for no limit. */

@@ -16,6 +16,14 @@ public final class ServerReads {
         return read(replica, Freshness.LOCAL, Length.SHORT, read);
     }
 
+    /** Like {@link #localShort}, which completes at once. Returns {@code fallback} if the store cannot be read. */
+    public static <T> T localOr(Replica replica, T fallback, Function<KvStore, T> read) {
+        return localShort(replica, read)
+                .exceptionally(unreadable -> fallback)
+                .toCompletableFuture()
+                .getNow(fallback);
+    }
+
     /** Reads any part of this member's state, on one of the store's readers. */
     public static <T> CompletionStage<T> localLong(Replica replica, Function<KvStore, T> read) {
         return read(replica, Freshness.LOCAL, Length.LONG, read);

@@ -2,6 +2,7 @@ package io.fairlead.server.replica;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvCommand;
@@ -42,14 +43,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> any; nothing blocks. A write that has waited resumes on its caller's executor.
  */
-final class WriteAdmission {
+public final class WriteAdmission {
     private final Check space = this::awaitSpace;
 
     private final List<Check> checks = List.of(
             immediate(this::checkRateLimits),
             this::awaitCaller,
             immediate(write -> checkSize(write.request)),
-            this::awaitInitialFeatureLevel,
+            this::awaitNewCluster,
             immediate(this::checkFeatureLevel),
             immediate(this::checkDefaultLimits),
             this::awaitNamespaceSpace,
@@ -59,8 +60,8 @@ final class WriteAdmission {
             immediate(this::checkDirectWrite),
             immediate(this::reserveIndexMemory));
 
-    final WriteSizes sizes;
-    final DirectWriteChecks directWrites = new DirectWriteChecks();
+    private final WriteSizes sizes;
+    private final DirectWriteChecks directWrites = new DirectWriteChecks();
     final IndexAdmission indexes;
     final NamespaceAdmission namespaces;
 
@@ -113,6 +114,39 @@ final class WriteAdmission {
         this.sizes = new WriteSizes(maxRequestBytes);
         this.indexes = new IndexAdmission(
                 replica.indexes(), store, Runtime.getRuntime().maxMemory(), replica::nanoTime);
+    }
+
+    /** {@return the size limits of requests and of configuration documents} */
+    public DocumentSizes sizes() {
+        return sizes.documents();
+    }
+
+    /** Accepts writes to the ZooKeeper tree of up to {@code bytes}, even if {@code --max-request-bytes} is lower. */
+    public void allowTreeRequests(int bytes) {
+        sizes.allowTreeRequests(bytes);
+    }
+
+    /** Sets what may be deleted to make space in a full namespace. */
+    public void setOldVersions(OldVersions versions) {
+        namespaces.oldVersions = versions;
+    }
+
+    /** Has every put and delete below a prefix checked that a client makes through the etcd API. */
+    public void checkDirectWrites(String prefix, DirectWriteCheck check) {
+        directWrites.add(ByteString.copyFromUtf8(prefix), check);
+    }
+
+    /** Makes requests wait until a new cluster has raised its feature level. To be called before clients are served. */
+    public void expectFeatureLevel() {
+        newClusterGate.close();
+    }
+
+    /**
+     * Waits as writes and linearizable reads do for a new cluster's feature level. It is for requests that choose their
+     * format before either. The stage fails with a {@link ReplicaException} if no leader is elected in time.
+     */
+    public CompletionStage<?> awaitInitialFeatureLevel() {
+        return CallerExecutor.resume(newClusterGate.pass());
     }
 
     private static Check immediate(Consumer<Write> check) {
@@ -237,7 +271,7 @@ final class WriteAdmission {
         }
     }
 
-    private @Nullable CompletionStage<?> awaitInitialFeatureLevel(Write write) {
+    private @Nullable CompletionStage<?> awaitNewCluster(Write write) {
         Throwable earlierFailure = write.caller.featureLevelFailure();
         if (earlierFailure != null) {
             throw new CompletionException(Failures.unwrap(earlierFailure));

@@ -146,7 +146,7 @@ final class HttpExchange {
             TransportLimits.ANONYMOUS_BODY.check(HttpBodyReader.announcedLength(request));
             return CompletableFuture.completedFuture(TransportLimits.ANONYMOUS_BODY.maxInt());
         }
-        return dispatcher.replica().authenticate(effectiveCaller()).thenApply(any -> Integer.MAX_VALUE);
+        return dispatcher.replica().require(effectiveCaller(), Need.USER).thenApply(any -> Integer.MAX_VALUE);
     }
 
     /** Whether the request has no token, but a form or a query that may contain credentials. */
@@ -163,10 +163,14 @@ final class HttpExchange {
         } else {
             // Some requests need no leader. The others report its absence in the terms of their protocol.
             step(
-                    () -> dispatcher.replica().awaitInitialFeatureLevel().handle((any, noLeader) -> {
-                        caller.setFeatureLevelFailure(noLeader);
-                        return body;
-                    }),
+                    () -> dispatcher
+                            .replica()
+                            .admission()
+                            .awaitInitialFeatureLevel()
+                            .handle((any, noLeader) -> {
+                                caller.setFeatureLevelFailure(noLeader);
+                                return body;
+                            }),
                     same -> handle(same, maxBytes));
         }
     }

@@ -83,7 +83,7 @@ class DocumentInputTest {
     @Test
     @Tag("extended")
     void largest_documents_can_be_searched_and_cloned() {
-        String text = "x".repeat(member.replica().documentSizes().contentBytes());
+        String text = "x".repeat(member.replica().admission().sizes().contentBytes());
         for (int i = 0; i < 4; i++) {
             assertThat(http.send("PUT", DOCUMENTS + i + "?namespace=large", text)
                             .status())

@@ -87,7 +87,7 @@ class ClusterCreationTest {
 
     private void awaitReady() {
         running.forEach((member, server) -> await().ignoreExceptions()
-                .until(() -> server.replica().isWhole()
+                .until(() -> server.replica().hasCaughtUp()
                         && send(member, "", "GET", "/readyz", "").status() == 200));
     }
 

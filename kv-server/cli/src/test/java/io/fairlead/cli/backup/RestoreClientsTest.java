@@ -411,7 +411,7 @@ class RestoreClientsTest {
 
             member.kill();
             member.start();
-            assertThat(member.server().replica().isWhole()).isFalse();
+            assertThat(member.server().replica().hasCaughtUp()).isFalse();
             assertThat(httpClientFor(member).send("GET", "/eureka/apps").status())
                     .isEqualTo(503);
 

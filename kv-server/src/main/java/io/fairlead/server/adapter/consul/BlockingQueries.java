@@ -155,7 +155,8 @@ final class BlockingQueries {
         CompletionStage<WebResponse> start() {
             // A query that will block defers its read barrier until it wakes, and then shares it with the others.
             Freshness freshness = replica.standing().hasLeader() ? Freshness.LOCAL : options.freshness(replica);
-            CompletionStage<Result> read = reader.read(caller, replica.isWhole() ? freshness : Freshness.LINEARIZABLE)
+            CompletionStage<Result> read = reader.read(
+                            caller, replica.hasCaughtUp() ? freshness : Freshness.LINEARIZABLE)
                     .thenCompose(first -> first.revision >= options.index()
                             ? completedFuture(first)
                             : reader.read(caller, Freshness.LINEARIZABLE)); // This member may be lagging.

@@ -76,7 +76,7 @@ record BlockingQueryOptions(
         Duration allowed = maxStaleness != null || replica.standing().hasLeader() ? maxStaleness : maxAgeWithoutLeader;
         boolean isLocal = allowed != null && replica.sinceLeaderContact().compareTo(allowed) <= 0;
         // An empty store is not stale data: it would report every key as deleted.
-        return isLocal && !replica.isInRepair() ? Freshness.LOCAL : Freshness.LINEARIZABLE;
+        return isLocal && !replica.catchUp().isInRepair() ? Freshness.LOCAL : Freshness.LINEARIZABLE;
     }
 
     private static long index(RequestFields query) {

@@ -66,7 +66,7 @@ public final class ConsulModule implements AdapterModule {
         consul.addTo(routes);
         consul.startJobs(context.jobs(), context.clock());
         new AutopilotRoutes(context.replica(), context.peers()).addTo(routes);
-        context.replica().checkDirectWrites(SystemKeys.CONSUL_ROOT, new ConsulWriteCheck());
+        context.replica().admission().checkDirectWrites(SystemKeys.CONSUL_ROOT, new ConsulWriteCheck());
         context.host().serveOnly(rules.port(), ConsulRoutes.BASE);
     }
 }

@@ -30,7 +30,7 @@ record KvImportRoutes(Replica replica, KvTxnExecutor executor) {
                 operations,
                 KvOperation::key,
                 operation -> operation.value().size() + 16L * operation.key().length(),
-                Math.min(BATCH_BYTES, replica.maxRequestBytes() / 3));
+                Math.min(BATCH_BYTES, replica.admission().sizes().maxRequestBytes() / 3));
         WritePlan plan = new WritePlan(replica, request.caller());
         Function<List<KvOperation>, CompletionStage<?>> check =
                 batch -> executor.plan(plan, batch, snapshot -> compare(batch, snapshot, report));

@@ -302,7 +302,7 @@ final class KvRoutes {
         }
         Replica replica = reads.replica();
         boolean isReadOnly = operations.stream().allMatch(KvOperation::isRead) && catalog.isReadOnly();
-        Freshness freshness = isReadOnly && catalog.isEmpty() && replica.isWhole()
+        Freshness freshness = isReadOnly && catalog.isEmpty() && replica.hasCaughtUp()
                 ? BlockingQueryOptions.of(request).freshness(replica)
                 : Freshness.LINEARIZABLE;
         BiFunction<KvTxnResult, CatalogTxn.Outcome, WebResponse> render = (outcome, ofCatalog) ->

@@ -342,7 +342,7 @@ final class AuthService {
 
     private void changePassword(Caller caller, AuthUserChangePasswordRequest request, Reply reply) {
         // Authenticating first lets a lagging member catch up with the caller's login.
-        var unused = replica.authenticate(caller).whenComplete((any, failure) -> {
+        var unused = replica.require(caller, Need.USER).whenComplete((any, failure) -> {
             Rights rights = replica.rights(caller);
             if (!rights.isRoot()
                     && rights.user().equals(request.getName())

@@ -210,7 +210,7 @@ final class KvService {
      */
     private Freshness freshnessOf(boolean serializable, long revision) {
         boolean isApplied = revision <= 0 || revision <= replica.revision();
-        return serializable && isApplied && replica.isWhole() ? Freshness.LOCAL : Freshness.LINEARIZABLE;
+        return serializable && isApplied && replica.hasCaughtUp() ? Freshness.LOCAL : Freshness.LINEARIZABLE;
     }
 
     private static long newestRevision(TxnRequest request) {

@@ -69,8 +69,7 @@ final class MaintenanceService {
                 DefragmentRequest.getDefaultInstance(),
                 DefragmentResponse.getDefaultInstance(),
                 (caller, request, reply) -> responder.sendMessage(
-                        replica.giveRoomBack(caller).thenApply(done -> DefragmentResponse.getDefaultInstance()),
-                        reply));
+                        replica.defragment(caller).thenApply(done -> DefragmentResponse.getDefaultInstance()), reply));
         rpcs.unary(
                 SERVICE + "MoveLeader",
                 MoveLeaderRequest.getDefaultInstance(),

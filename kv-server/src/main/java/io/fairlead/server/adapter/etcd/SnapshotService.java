@@ -138,7 +138,7 @@ final class SnapshotService {
             }
             hasStarted = true;
             replica.read(caller, Need.ROOT, Freshness.LOCAL, Length.SHORT, store -> takePlace())
-                    .thenCompose(admitted -> replica.backupRefusal())
+                    .thenCompose(admitted -> replica.catchUp().backupRefusal())
                     .thenAccept(refusal -> refusal.ifPresent(SnapshotService::refuse))
                     .thenCompose(accepted -> replica.members(Caller.SERVER, Freshness.LOCAL))
                     .thenCompose(members -> replica.read(

@@ -52,7 +52,7 @@ public final class Etcd2Module implements AdapterModule {
                                         : "the etcd v2 API is disabled; start the members with --enable-v2"));
         if (isEnabled) {
             new KeysRoutes(context.replica(), context.metrics()).addTo(context.routes());
-            context.replica().checkDirectWrites(NodeTree.DIRECTORY_MARKERS, new MarkerWriteCheck());
+            context.replica().admission().checkDirectWrites(NodeTree.DIRECTORY_MARKERS, new MarkerWriteCheck());
         }
     }
 

@@ -2,6 +2,7 @@ package io.fairlead.server.adapter.nacos;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.fairlead.kv.auth.Need;
 import io.fairlead.server.adapter.nacos.proto.Payload;
 import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.BasicAuthenticator;
@@ -78,7 +79,7 @@ final class NacosRpcs {
                 empty,
                 (caller, payload, reply) -> handleUnary(passwords, caller, payload, reply));
         rpcs.setMaxRequestBytes(
-                "Request/request", access.replica().documentSizes().requestBytes());
+                "Request/request", access.replica().admission().sizes().requestBytes());
         rpcs.streaming("BiRequestStream/requestBiStream", empty, empty, ClientStream::new);
     }
 
@@ -256,7 +257,8 @@ final class NacosRpcs {
     private CompletionStage<Caller> authenticate(BasicAuthenticator passwords, Caller caller, Payload payload) {
         return findToken(passwords, caller, payload)
                 .thenApply(token -> TokenCaller.of(caller, token))
-                .thenCompose(sender -> access.replica().authenticate(sender).thenApply(any -> sender));
+                .thenCompose(
+                        sender -> access.replica().require(sender, Need.USER).thenApply(any -> sender));
     }
 
     private static String abbreviate(String type) {

@@ -114,7 +114,7 @@ final class OidcRoutes {
             }
         };
         return context.replica()
-                .written(
+                .auditWrite(
                         signedIn,
                         Empty.getDefaultInstance(),
                         user.thenCompose(name -> sessions.sessions().open(request.caller(), name, value)))

@@ -94,7 +94,7 @@ final class TreeCache {
     /** The tree, for decisions that depend on the absence of a node. Throws if it is not loaded. */
     DataTree loadedTree() {
         if (!isLoaded) {
-            throw index.isDropped() ? index.unavailable() : replica.loading("the ZooKeeper tree");
+            throw index.isDropped() ? index.unavailable() : replica.catchUp().loading("the ZooKeeper tree");
         }
         return tree;
     }

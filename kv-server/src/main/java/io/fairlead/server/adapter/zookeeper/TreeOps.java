@@ -68,7 +68,7 @@ final class TreeOps {
         return replica.read(caller, Need.NOTHING, Freshness.LINEARIZABLE, Length.SHORT, any -> need)
                 .thenCompose(same -> replica.allows(caller, need)
                         ? treeCache.write(caller, request)
-                        : replica.written(
+                        : replica.auditWrite(
                                 caller,
                                 request.build(),
                                 CompletableFuture.failedFuture(new AuthException(denial(replica, caller)))));

@@ -67,7 +67,7 @@ record ZnodeImportRoutes(Replica replica, TreeCache treeCache, ZooKeeperOptions 
         Limit limit = store.limits().effective(DefaultLimit.ZNODES);
         Usage used = store.limits().usage(DefaultLimit.ZNODES);
         long quota = replica.quotaBytes();
-        long requestBytes = Math.max(replica.maxRequestBytes(), options.raisedCommandBytes());
+        long requestBytes = Math.max(replica.admission().sizes().maxRequestBytes(), options.raisedCommandBytes());
         return respond(Json.MAPPER
                 .createObjectNode()
                 .put("revision", store.currentRevision())

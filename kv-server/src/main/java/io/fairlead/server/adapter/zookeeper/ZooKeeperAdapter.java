@@ -72,7 +72,7 @@ public final class ZooKeeperAdapter {
         saslAuthenticator = context.authenticator();
         authenticator = new BasicAuthenticator(saslAuthenticator);
         services = new ServiceTree(rules.servicesPath());
-        replica.checkDirectWrites(TreePaths.ROOT, new DirectZnodeWrites(services));
+        replica.admission().checkDirectWrites(TreePaths.ROOT, new DirectZnodeWrites(services));
         SessionOwners owners = new SessionOwners(replica, treeCache, services);
         shared = new ConnectionContext(
                 replica,

@@ -71,7 +71,7 @@ public final class ZooKeeperModule implements AdapterModule {
         }
         ZooKeeperOptions options = ZooKeeperOptions.read(
                 context.options(), context.replica().memory().maxResponseBytes());
-        context.replica().allowTreeRequests(options.raisedCommandBytes());
+        context.replica().admission().allowTreeRequests(options.raisedCommandBytes());
         if (options.hasSasl()) {
             context.authenticator().storeSaslSecrets();
         }

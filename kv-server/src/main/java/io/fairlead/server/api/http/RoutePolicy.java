@@ -73,7 +73,7 @@ public record RoutePolicy(
 
     /** Returns a copy for a route whose body carries configuration documents. */
     public RoutePolicy withDocuments() {
-        return withBodyBytes(replica -> replica.documentSizes().requestBytes());
+        return withBodyBytes(replica -> replica.admission().sizes().requestBytes());
     }
 
     /** Returns a copy for a route whose body may be larger than that of other requests. */

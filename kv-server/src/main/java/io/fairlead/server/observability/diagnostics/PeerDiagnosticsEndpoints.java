@@ -82,7 +82,7 @@ public final class PeerDiagnosticsEndpoints {
                 .put("storeBytes", stats.storeBytes())
                 .put("freeBytes", stats.freeBytes())
                 .put("otherHistoryBackups", stats.otherHistoryBackups())
-                .put("isInRepair", replica.isInRepair())
+                .put("isInRepair", replica.catchUp().isInRepair())
                 .put("version", stats.version())
                 .put("startedMillis", stats.startedMillis())
                 .put("clockMillis", System.currentTimeMillis())

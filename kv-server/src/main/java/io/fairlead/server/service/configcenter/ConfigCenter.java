@@ -60,7 +60,7 @@ public final class ConfigCenter {
         this.versionTracker = new ClientVersionTracker(Clock.systemUTC(), replica.memory());
         this.cache = new DocumentCache(replica.memory());
         this.documents = new DocumentStore(replica, cache, trimsAtQuota);
-        replica.checkDirectWrites(ConfigKeys.ROOT.toStringUtf8(), new AuthorCheck(replica));
+        replica.admission().checkDirectWrites(ConfigKeys.ROOT.toStringUtf8(), new AuthorCheck(replica));
     }
 
     /** Fails unless the caller may change the documents. Call it before their content is parsed. */
@@ -70,7 +70,7 @@ public final class ConfigCenter {
 
     /** Rejects content that is too long to be published. Call it before the content is parsed. */
     public void checkLength(long bytes) {
-        int max = replica.documentSizes().contentBytes();
+        int max = replica.admission().sizes().contentBytes();
         if (bytes > max) {
             throw ConfigLimits.DOCUMENT.tooLarge(
                     max + " bytes; document too large: split it, or raise --max-request-bytes");

@@ -62,7 +62,7 @@ final class DocumentStore {
         this.cache = cache;
         this.trimmer = new HistoryTrimmer(replica, trimsAtQuota);
         if (trimsAtQuota) {
-            replica.setOldVersions(new NamespaceTrimmer(replica, trimmer));
+            replica.admission().setOldVersions(new NamespaceTrimmer(replica, trimmer));
         }
     }
 

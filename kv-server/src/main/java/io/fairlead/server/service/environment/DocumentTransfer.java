@@ -298,7 +298,7 @@ public record DocumentTransfer(Replica replica, ConfigCenter center, ReleaseServ
                 changes,
                 document -> document.id().path(),
                 document -> document.writtenBytes() + 12L * options.comment().length(),
-                Math.min(WORKING_BYTES, replica.maxRequestBytes()));
+                Math.min(WORKING_BYTES, replica.admission().sizes().maxRequestBytes()));
         return center.authorizeEdits(caller, List.copyOf(versions.keySet()))
                 .thenCompose(allowed -> batches.write(
                         plan,

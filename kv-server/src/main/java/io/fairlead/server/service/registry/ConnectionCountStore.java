@@ -10,12 +10,12 @@ import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.watch.WatchEvents;
-import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.limits.MalformedRecords;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.ChangeListener;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.ServerReads;
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threads:</b> any.
  */
-final class ConnectionCountStore implements WatchListener {
+final class ConnectionCountStore implements ChangeListener {
     static final String KEY_PREFIX = SystemKeys.INSTANCE_LOADS;
     private static final KeyRange ALL = KeyRange.ofPrefix(KEY_PREFIX.getBytes(StandardCharsets.UTF_8));
 
@@ -153,18 +153,4 @@ final class ConnectionCountStore implements WatchListener {
         loads.clear(); // Some instances may have been removed in the meantime.
         stream.create(WatchSpec.of(ALL, 0));
     }
-
-    @Override
-    public boolean isReady() {
-        return true;
-    }
-
-    @Override
-    public void refused(Refusal refusal, long revision) {}
-
-    @Override
-    public void cancelled(long watchId, long revision) {}
-
-    @Override
-    public void progress(long watchId, long revision) {}
 }

@@ -17,25 +17,22 @@ final class DirectRegistryWrites {
 
     /** Installs the checks. */
     static void install(Replica replica, RegistryCache cache) {
-        replica.checkDirectWrites(InstanceKey.KEY_PREFIX, (rights, put) -> {
+        replica.admission().checkDirectWrites(InstanceKey.KEY_PREFIX, (rights, put) -> {
             InstanceKey key = InstanceKey.parseOrNull(put.getKey());
             return key == null ? Optional.empty() : checkInstance(rights, put, stored(replica, key), cache.latest());
         });
         for (String prefix : List.of(
                 StoredInstance.OVERRIDES_PREFIX, ConnectionCountStore.KEY_PREFIX, LostServices.DISMISSED_PREFIX)) {
-            replica.checkDirectWrites(prefix, (rights, put) -> checkCompanion(rights, put, prefix));
+            replica.admission().checkDirectWrites(prefix, (rights, put) -> checkCompanion(rights, put, prefix));
         }
     }
 
-    /** A short local read completes at once. */
     private static @Nullable Instance stored(Replica replica, InstanceKey key) {
-        return ServerReads.localShort(
+        return ServerReads.localOr(
                         replica,
+                        Optional.<Instance>empty(),
                         store -> Optional.ofNullable(
                                 StoredInstance.read(store, key).instance()))
-                .exceptionally(unreadable -> Optional.empty())
-                .toCompletableFuture()
-                .getNow(Optional.empty())
                 .orElse(null);
     }
 

@@ -17,6 +17,7 @@ import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.replica.UpdateQueues;
 import java.util.List;
 import java.util.Optional;
@@ -117,15 +118,11 @@ final class InstanceWriter {
             @Nullable FencingToken fencingToken,
             Function<StoredInstance, @Nullable Instance> update) {
         // After a failed attempt this member has applied whatever made it fail, so a local read is recent enough.
-        Supplier<CompletionStage<Optional<UpdateResult>>> attempt = () -> replica.read(
-                        Caller.SERVER,
-                        Need.NOTHING,
-                        Freshness.LOCAL,
-                        Length.SHORT,
-                        store -> StoredInstance.read(store, key))
-                .thenCompose(stored -> fencingToken == null || stored.revision() == fencingToken.revision()
-                        ? attempt(caller, kind, fencingToken, stored, update.apply(stored))
-                        : completedFuture(Optional.empty()));
+        Supplier<CompletionStage<Optional<UpdateResult>>> attempt =
+                () -> ServerReads.localShort(replica, store -> StoredInstance.read(store, key))
+                        .thenCompose(stored -> fencingToken == null || stored.revision() == fencingToken.revision()
+                                ? attempt(caller, kind, fencingToken, stored, update.apply(stored))
+                                : completedFuture(Optional.empty()));
         if (fencingToken != null) {
             // One attempt, outside the queue: queued updates may be waiting for this one, see LeaseKeeper.ifIdle.
             return attempt.get().thenApply(result -> result.orElse(UpdateResult.NONE));
@@ -134,7 +131,7 @@ final class InstanceWriter {
             return retry(key, attempt);
         }
         // The cluster may have raised its level already. An override that is written in the old form would not last.
-        return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LINEARIZABLE, Length.SHORT, store -> key)
+        return ServerReads.read(replica, Freshness.LINEARIZABLE, Length.SHORT, store -> key)
                 .thenCompose(any -> retry(key, attempt));
     }
 

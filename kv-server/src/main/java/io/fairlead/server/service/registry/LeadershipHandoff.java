@@ -70,7 +70,7 @@ final class LeadershipHandoff {
         long self = replica.memberId();
         return read(store -> hasMarker(store, self)).thenCompose(hasMarker -> {
             if (!cache.isDropped()) {
-                return hasMarker && !cache.isLoading() && replica.isWhole()
+                return hasMarker && !cache.isLoading() && replica.hasCaughtUp()
                         ? write(StoreOps.delete(markerOf(self)))
                         : completedFuture(null);
             }

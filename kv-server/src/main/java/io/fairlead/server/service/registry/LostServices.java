@@ -98,15 +98,13 @@ public final class LostServices {
         return new InstanceKey(key.namespace(), key.group(), key.service(), "*");
     }
 
-    /** Returns 0 if there is no dismissal. A short local read completes at once. */
+    /** Returns 0 if there is no dismissal.  */
     private long dismissedRevision(ServiceKey key) {
-        return ServerReads.localShort(
-                        replica,
-                        store -> StoredInstance.revisionOf(
-                                store, DISMISSED_PREFIX + markerOf(key).path()))
-                .exceptionally(unreadable -> 0L)
-                .toCompletableFuture()
-                .getNow(0L);
+        return ServerReads.localOr(
+                replica,
+                0L,
+                store -> StoredInstance.revisionOf(
+                        store, DISMISSED_PREFIX + markerOf(key).path()));
     }
 
     private synchronized void remember(ServiceKey key, long millis, long revision) {

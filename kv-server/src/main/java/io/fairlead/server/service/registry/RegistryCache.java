@@ -4,11 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvStore;
-import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.watch.WatchEvents;
-import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.raft.spi.Worker;
@@ -16,10 +14,10 @@ import io.fairlead.server.limits.CallerExecutor;
 import io.fairlead.server.limits.IndexAllowance;
 import io.fairlead.server.limits.RetainedVersions;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.ChangeListener;
 import io.fairlead.server.replica.Replica;
-import io.fairlead.server.replica.Replica.Freshness;
-import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.ReplicaException;
+import io.fairlead.server.replica.ServerReads;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +38,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threads:</b> updated on the store's watch thread; its snapshots are immutable and may be read on any.
  */
-final class RegistryCache implements WatchListener {
+final class RegistryCache implements ChangeListener {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryCache.class);
 
     private static final long RETRY_NANOS = 1_000_000_000;
@@ -122,12 +120,11 @@ final class RegistryCache implements WatchListener {
 
     private void load() {
         isReading = true;
-        var unused = replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, this::loadFrom)
-                .exceptionally(failure -> {
-                    LOG.warn("cannot load the registry yet; will retry: cause={}", failure.toString());
-                    worker.schedule(RETRY_NANOS, this::load);
-                    return false;
-                });
+        var unused = ServerReads.localLong(replica, this::loadFrom).exceptionally(failure -> {
+            LOG.warn("cannot load the registry yet; will retry: cause={}", failure.toString());
+            worker.schedule(RETRY_NANOS, this::load);
+            return false;
+        });
     }
 
     private boolean loadFrom(KvStore store) {
@@ -203,7 +200,7 @@ final class RegistryCache implements WatchListener {
 
     /** The error for a request that needs a snapshot while there is none. */
     RuntimeException unavailable() {
-        return index.isDropped() ? index.unavailable() : replica.loading("the service registry");
+        return index.isDropped() ? index.unavailable() : replica.catchUp().loading("the service registry");
     }
 
     /** The current snapshot; null until the instances are loaded and the watch has started. */
@@ -360,22 +357,11 @@ final class RegistryCache implements WatchListener {
     }
 
     @Override
-    public boolean isReady() {
-        return true;
-    }
-
-    @Override
     public void created(long watchId, long revision) {
         isWatching = true;
         index.setLoading(false);
         listeners.forEach(listener -> listener.accept(List.of()));
     }
-
-    @Override
-    public void refused(Refusal refusal, long revision) {}
-
-    @Override
-    public void cancelled(long watchId, long revision) {}
 
     @Override
     public void progress(long watchId, long revision) {

@@ -5,10 +5,10 @@ import io.fairlead.kv.KvError;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.watch.WatchEvents;
-import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.ChangeListener;
 import io.fairlead.server.replica.ClientWatch;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
@@ -81,7 +81,7 @@ public final class RegistryEventStream implements AutoCloseable {
         stream.close();
     }
 
-    private final class WatchForwarder implements WatchListener {
+    private final class WatchForwarder implements ChangeListener {
         /** Closing is asynchronous, and a later event would let the client resume beyond the one that it has missed. */
         private boolean hasEnded;
 
@@ -160,14 +160,6 @@ public final class RegistryEventStream implements AutoCloseable {
         public void refused(Refusal refusal, long revision) {
             end(KvError.MALFORMED_COMMAND);
         }
-
-        @Override
-        public void cancelled(long watchId, long revision) {
-            // This watch is never canceled by ID.
-        }
-
-        @Override
-        public void progress(long watchId, long revision) {}
     }
 
     private long timeOf(long revision) {

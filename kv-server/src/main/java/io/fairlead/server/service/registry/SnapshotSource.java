@@ -34,7 +34,7 @@ final class SnapshotSource {
 
     /** All instances. Fails while the cache has none, or while this member may be missing data. */
     CompletionStage<RegistrySnapshot> all() {
-        if (cache.snapshot() == null || !replica.isWhole()) {
+        if (cache.snapshot() == null || !replica.hasCaughtUp()) {
             return CompletableFuture.failedFuture(cache.unavailable());
         }
         if (!hasServedCache) {
@@ -47,7 +47,7 @@ final class SnapshotSource {
 
     /** Whether the instances of a range have to be read with {@link #fromStore}. */
     boolean needsStore(KeyRange range) {
-        return cache.isLoading() && replica.isWhole() && InstanceKey.isWithinService(range);
+        return cache.isLoading() && replica.hasCaughtUp() && InstanceKey.isWithinService(range);
     }
 
     /** Only the instances of a range, as the store has them now. */

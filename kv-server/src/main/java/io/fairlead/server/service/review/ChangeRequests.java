@@ -440,7 +440,7 @@ public final class ChangeRequests {
 
     /** Fails with an entry in the audit log. */
     private CompletionStage<Optional<View>> refuse(Caller caller, String reason) {
-        return replica.written(
+        return replica.auditWrite(
                 caller,
                 TxnRequest.getDefaultInstance(),
                 CompletableFuture.failedFuture(RefusedException.of(KvError.PERMISSION_DENIED, reason)));
