@@ -2,7 +2,6 @@ package io.fairlead.server.observability.metrics;
 
 import io.fairlead.kv.KvStore;
 import io.fairlead.server.tls.TlsPort;
-import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
@@ -31,22 +30,21 @@ public final class ExpiryMetrics {
 
     /** Registers the metrics of API tokens. */
     public static void register(PrometheusRegistry registry, KvStore store, Clock clock) {
-        GaugeWithCallback.builder()
-                .name("fairlead_api_token_next_expiry_timestamp_seconds")
-                .help("Unix time at which the next API token expires; +Inf if none will.")
-                .callback(Exports.unlessStoreIsClosed(callback -> callback.call(tokenExpiries(store)
+        Exports exports = new Exports(registry);
+        exports.doubleGauge(
+                "fairlead_api_token_next_expiry_timestamp_seconds",
+                "Unix time at which the next API token expires; +Inf if none will.",
+                () -> tokenExpiries(store)
                         .filter(millis -> millis > clock.millis())
                         .mapToDouble(millis -> millis / 1e3)
                         .min()
-                        .orElse(Double.POSITIVE_INFINITY))))
-                .register(registry);
-        new Exports(registry)
-                .gauge(
-                        "fairlead_api_tokens_expired",
-                        "Number of API tokens that have expired and are not revoked.",
-                        () -> tokenExpiries(store)
-                                .filter(millis -> millis <= clock.millis())
-                                .count());
+                        .orElse(Double.POSITIVE_INFINITY));
+        exports.gauge(
+                "fairlead_api_tokens_expired",
+                "Number of API tokens that have expired and are not revoked.",
+                () -> tokenExpiries(store)
+                        .filter(millis -> millis <= clock.millis())
+                        .count());
     }
 
     private static void add(Exports.Series series, String port, TlsPort tls) {

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 /** Registers metrics whose values are read when they are scraped. A counter's name is given without {@code _total}. */
@@ -25,6 +26,14 @@ record Exports(PrometheusRegistry registry) {
 
     void gauge(String name, String help, LongSupplier value) {
         gauges(name, help, List.of(), series -> series.add(value.getAsLong()));
+    }
+
+    void doubleGauge(String name, String help, DoubleSupplier value) {
+        GaugeWithCallback.builder()
+                .name(name)
+                .help(help)
+                .callback(unlessStoreIsClosed(callback -> callback.call(value.getAsDouble())))
+                .register(registry);
     }
 
     void counter(String name, String help, LongSupplier value) {
@@ -52,7 +61,7 @@ record Exports(PrometheusRegistry registry) {
     }
 
     /** Omits a metric while the store is closed, instead of failing the scrape. */
-    static <T> Consumer<T> unlessStoreIsClosed(Consumer<T> metric) {
+    private static <T> Consumer<T> unlessStoreIsClosed(Consumer<T> metric) {
         return callback -> {
             try {
                 metric.accept(callback);

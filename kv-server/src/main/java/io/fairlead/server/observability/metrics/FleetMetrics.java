@@ -6,8 +6,6 @@ import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.RegistryLimits;
 import io.fairlead.server.service.registry.ServiceHealth;
 import io.fairlead.server.service.registry.ServiceKey;
-import io.prometheus.metrics.core.metrics.CounterWithCallback;
-import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -31,24 +29,20 @@ public final class FleetMetrics {
     public static void register(
             PrometheusRegistry metrics, Registry registry, ChangeFeed changes, SubscriberCounts subscribers) {
         metrics.register((MultiCollector) () -> ofServices(registry));
-        CounterWithCallback.builder()
-                .name("fairlead_config_publications")
-                .help(
-                        "Number of new versions of documents that this member has applied: publications, rollbacks, canary"
-                                + " releases and deletions.")
-                .callback(callback -> callback.call((double) changes.count()))
-                .register(metrics);
-        GaugeWithCallback.builder()
-                .name("fairlead_config_listeners")
-                .help("Number of listeners, long polls and streams on documents at this member, in all protocols.")
-                .callback(callback -> callback.call((double) subscribers.ofDocuments()))
-                .register(metrics);
-        GaugeWithCallback.builder()
-                .name("fairlead_registry_subscribers")
-                .help(
-                        "Number of subscriptions, blocking queries and streams on services at this member, in all protocols.")
-                .callback(callback -> callback.call((double) subscribers.ofServices()))
-                .register(metrics);
+        Exports exports = new Exports(metrics);
+        exports.counter(
+                "fairlead_config_publications",
+                "Number of new versions of documents that this member has applied: publications, rollbacks, canary"
+                        + " releases and deletions.",
+                changes::count);
+        exports.gauge(
+                "fairlead_config_listeners",
+                "Number of listeners, long polls and streams on documents at this member, in all protocols.",
+                subscribers::ofDocuments);
+        exports.gauge(
+                "fairlead_registry_subscribers",
+                "Number of subscriptions, blocking queries and streams on services at this member, in all protocols.",
+                subscribers::ofServices);
     }
 
     /** One collector, so that a scrape visits the services once and its figures agree. */

@@ -6,8 +6,6 @@ import io.fairlead.server.common.DurationCounts;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.metrics.Counter;
-import io.prometheus.metrics.core.metrics.CounterWithCallback;
-import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -43,63 +41,34 @@ public final class RaftMetrics implements Metrics {
         if (groupId != observedGroup) {
             return NONE.open(groupId, gauges);
         }
-        Gauges shown = new Gauges(registry, gauges);
-        shown.etcd(
-                "etcd_server_has_leader",
-                "1 if this member knows a leader, otherwise 0.",
-                Metric.LEADER,
-                v -> v == 0 ? 0 : 1);
-        shown.etcd("etcd_server_is_leader", "1 if this member is the leader, otherwise 0.", Metric.IS_LEADER, v -> v);
-        shown.total(
-                "etcd_server_proposals_committed",
-                "Number of Raft log entries that this member knows to be committed (its commit index).",
-                Metric.COMMIT_INDEX);
-        shown.total(
-                "etcd_server_proposals_applied",
-                "Number of Raft log entries that this member has applied to its store (its applied index).",
-                Metric.APPLIED_INDEX);
-        shown.etcd(
-                "etcd_server_proposals_pending",
-                "Number of writes proposed on this member that are waiting for their result.",
-                Metric.PENDING_PROPOSALS,
-                v -> v);
-        return new PrometheusRecorder(registry);
-    }
-
-    private record Gauges(PrometheusRegistry registry, ToLongFunction<Metric> values) {
-        private interface ValueMapper {
-            long of(long value);
-        }
-
-        Gauges {
-            for (Metric metric : Metric.values()) {
-                if (metric.kind() == Metric.Kind.GAUGE) {
-                    double unit = metric.unit() == Metric.Unit.NANOSECONDS ? NANOS : 1;
-                    gauge(registry, nameOf(metric), metric.help(), () -> values.applyAsLong(metric) * unit);
-                }
+        Exports exports = new Exports(registry);
+        for (Metric metric : Metric.values()) {
+            if (metric.kind() == Metric.Kind.GAUGE) {
+                double unit = metric.unit() == Metric.Unit.NANOSECONDS ? NANOS : 1;
+                exports.doubleGauge(nameOf(metric), metric.help(), () -> gauges.applyAsLong(metric) * unit);
             }
         }
-
-        void etcd(String name, String help, Metric metric, ValueMapper shown) {
-            gauge(registry, name, help, () -> shown.of(values.applyAsLong(metric)));
-        }
-
-        void total(String name, String help, Metric metric) {
-            CounterWithCallback.builder()
-                    .name(name)
-                    .help(help)
-                    .callback(callback -> callback.call((double) values.applyAsLong(metric)))
-                    .register(registry);
-        }
-
-        private static void gauge(
-                PrometheusRegistry registry, String name, String help, java.util.function.DoubleSupplier value) {
-            GaugeWithCallback.builder()
-                    .name(name)
-                    .help(help)
-                    .callback(callback -> callback.call(value.getAsDouble()))
-                    .register(registry);
-        }
+        exports.gauge(
+                "etcd_server_has_leader",
+                "1 if this member knows a leader, otherwise 0.",
+                () -> gauges.applyAsLong(Metric.LEADER) == 0 ? 0 : 1);
+        exports.gauge(
+                "etcd_server_is_leader",
+                "1 if this member is the leader, otherwise 0.",
+                () -> gauges.applyAsLong(Metric.IS_LEADER));
+        exports.counter(
+                "etcd_server_proposals_committed",
+                "Number of Raft log entries that this member knows to be committed (its commit index).",
+                () -> gauges.applyAsLong(Metric.COMMIT_INDEX));
+        exports.counter(
+                "etcd_server_proposals_applied",
+                "Number of Raft log entries that this member has applied to its store (its applied index).",
+                () -> gauges.applyAsLong(Metric.APPLIED_INDEX));
+        exports.gauge(
+                "etcd_server_proposals_pending",
+                "Number of writes proposed on this member that are waiting for their result.",
+                () -> gauges.applyAsLong(Metric.PENDING_PROPOSALS));
+        return new PrometheusRecorder(registry);
     }
 
     private static String nameOf(Metric metric) {

@@ -2,8 +2,8 @@ package io.fairlead.server.observability.metrics;
 
 import io.fairlead.server.replica.Refusals;
 import io.fairlead.server.replica.ReplicaException;
-import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.LongSupplier;
 
@@ -37,26 +37,23 @@ public final class RejectionMetrics {
                 "etcd_server_slow_read_indexes",
                 "Number of linearizable reads that timed out while they waited for the leader's confirmation.",
                 refusals::timedOutBarriers);
-        CounterWithCallback.builder()
-                .name("fairlead_refused_requests")
-                .help("Number of rejected or dropped requests, by reason: no_room (request queue full),"
+        exports.counters(
+                "fairlead_refused_requests",
+                "Number of rejected or dropped requests, by reason: no_room (request queue full),"
                         + " no_leader, leader_changed, timed_out, overloaded (too many in flight), limited (rate"
                         + " limit), too_large, given_up (canceled by the client), incomplete (member not caught"
-                        + " up), stopped (member stopping or store unusable).")
-                .labelNames("reason")
-                .callback(callback -> {
-                    callback.call((double) queueFullRejections.getAsLong(), "no_room");
+                        + " up), stopped (member stopping or store unusable).",
+                List.of("reason"),
+                series -> {
+                    series.add(queueFullRejections.getAsLong(), "no_room");
                     for (ReplicaException.Reason reason : ReplicaException.Reason.values()) {
-                        callback.call(
-                                (double) refusals.count(reason), reason.name().toLowerCase(Locale.ROOT));
+                        series.add(refusals.count(reason), reason.name().toLowerCase(Locale.ROOT));
                     }
-                })
-                .register(registry);
-        CounterWithCallback.builder()
-                .name("fairlead_unread_connections_closed")
-                .help("Number of connections closed because the client did not read its responses while other"
-                        + " clients waited for buffer memory.")
-                .callback(callback -> callback.call((double) stalledConnectionsClosed.getAsLong()))
-                .register(registry);
+                });
+        exports.counter(
+                "fairlead_unread_connections_closed",
+                "Number of connections closed because the client did not read its responses while other"
+                        + " clients waited for buffer memory.",
+                stalledConnectionsClosed);
     }
 }
