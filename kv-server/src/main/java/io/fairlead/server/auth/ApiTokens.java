@@ -4,9 +4,8 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.proto.ApiToken;
 import io.fairlead.kv.proto.User;
+import io.fairlead.server.common.Hashes;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
@@ -51,12 +50,7 @@ public final class ApiTokens {
 
     /** Returns what is stored of a token. */
     public static ByteString hash(String token) {
-        try {
-            return ByteString.copyFrom(
-                    MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this JVM lacks the algorithm SHA-256: check its security providers", e);
-        }
+        return ByteString.copyFrom(Hashes.sha256().digest(token.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Returns the record of a token, even if it has expired; null if the text is not an API token. */

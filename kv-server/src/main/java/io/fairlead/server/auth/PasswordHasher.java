@@ -1,11 +1,11 @@
 package io.fairlead.server.auth;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.server.common.Hashes;
 import io.fairlead.server.common.Internal;
 import io.fairlead.server.limits.CallerExecutor;
 import io.fairlead.server.limits.Limit;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
@@ -24,7 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.jspecify.annotations.Nullable;
 
@@ -44,11 +43,10 @@ public final class PasswordHasher {
     private static final int MAX_CACHE_SIZE = 10_000;
     private static final long IDLE_SECONDS = 30;
     private static final int SALT_BYTES = 16;
-    private static final String HASH = "HmacSHA256";
 
     private final int cost;
     private final SecureRandom random = new SecureRandom();
-    private final SecretKeySpec key;
+    private final byte[] key = new byte[32];
     private final Map<ByteString, byte[]> verifiedCache = new ConcurrentHashMap<>();
     private final ThreadPoolExecutor executor;
 
@@ -60,9 +58,7 @@ public final class PasswordHasher {
     /** Creates a hasher that uses 2 to the power of {@code cost} bcrypt rounds. */
     public PasswordHasher(int cost) {
         this.cost = cost;
-        byte[] secret = new byte[32];
-        random.nextBytes(secret);
-        this.key = new SecretKeySpec(secret, HASH);
+        random.nextBytes(key);
         int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         this.executor = new ThreadPoolExecutor(
                 count, count, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
@@ -146,15 +142,9 @@ public final class PasswordHasher {
     }
 
     private byte[] cacheDigest(String password, ByteString bcryptHash) {
-        try {
-            Mac mac = Mac.getInstance(HASH);
-            mac.init(key);
-            mac.update(bcryptHash.asReadOnlyByteBuffer());
-            return mac.doFinal(bytes(password));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(
-                    "this JVM lacks the algorithm " + HASH + ": check its security providers", e);
-        }
+        Mac mac = Hashes.hmacSha256(key);
+        mac.update(bcryptHash.asReadOnlyByteBuffer());
+        return mac.doFinal(bytes(password));
     }
 
     private <T> CompletionStage<T> submitFairly(String source, BooleanSupplier isCancelled, Supplier<T> work) {

@@ -5,8 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.proto.User;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.fairlead.server.common.Hashes;
 import java.util.Optional;
 
 /**
@@ -43,10 +42,6 @@ public final class SaslSecrets {
 
     /** Returns the MD5 hash of some bytes. */
     public static ByteString md5(ByteString input) {
-        try {
-            return ByteString.copyFrom(MessageDigest.getInstance("MD5").digest(input.toByteArray()));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this JVM lacks the algorithm MD5: check its security providers", e);
-        }
+        return ByteString.copyFrom(Hashes.of("MD5").digest(input.toByteArray()));
     }
 }

@@ -5,9 +5,9 @@ import io.fairlead.kv.KvError;
 import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.proto.AuthState;
 import io.fairlead.kv.proto.User;
+import io.fairlead.server.common.Hashes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Clock;
 import java.time.Duration;
@@ -24,7 +24,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Self-contained tokens that any member can verify. A token holds the user name, auth revision and issue time. It is
@@ -37,7 +36,7 @@ import javax.crypto.spec.SecretKeySpec;
  * clock.
  */
 final class SimpleTokens implements Tokens {
-    private static final String ALGORITHM = "HmacSHA256";
+
     private static final int SIGNATURE_BYTES = 16;
     private static final int TIMES_BYTES = 16;
     private static final int MIN_SWEEP_BYTES = 256 << 10;
@@ -92,17 +91,10 @@ final class SimpleTokens implements Tokens {
     }
 
     private static byte[] sign(byte[] content, ByteString password, ByteString key) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(key.toByteArray(), ALGORITHM));
-            mac.update(
-                    ByteBuffer.allocate(Integer.BYTES).putInt(password.size()).flip());
-            mac.update(password.asReadOnlyByteBuffer());
-            return Arrays.copyOf(mac.doFinal(content), SIGNATURE_BYTES);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(
-                    "this JVM lacks the algorithm " + ALGORITHM + ": check its security providers", e);
-        }
+        Mac mac = Hashes.hmacSha256(key.toByteArray());
+        mac.update(ByteBuffer.allocate(Integer.BYTES).putInt(password.size()).flip());
+        mac.update(password.asReadOnlyByteBuffer());
+        return Arrays.copyOf(mac.doFinal(content), SIGNATURE_BYTES);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.fairlead.raft.ClusterSeed;
 import io.fairlead.raft.message.Member;
 import io.fairlead.raft.spi.StateMachine;
 import io.fairlead.server.ClusterMember;
+import io.fairlead.server.common.Hashes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -17,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.function.Function;
@@ -38,12 +38,10 @@ public final class MemberSeeder {
         String parameters = terms.revision() + " " + terms.skipped() + " " + terms.skipsToClock() + " "
                 + ClusterMember.clusterId(all) + " " + FeatureLevel.SUPPORTED;
         try (InputStream file = Files.newInputStream(backup)) {
-            MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
+            MessageDigest sha256 = Hashes.sha256();
             file.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), sha256));
             return ByteBuffer.wrap(sha256.digest(parameters.getBytes(StandardCharsets.UTF_8)))
                     .getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this JVM lacks the algorithm SHA-256: check its security providers", e);
         }
     }
 

@@ -10,6 +10,7 @@ import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.server.common.Hashes;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.MalformedRecords;
 import io.fairlead.server.replica.StoreOps;
@@ -17,8 +18,6 @@ import io.fairlead.server.service.configcenter.ConfigLimits;
 import io.fairlead.server.service.configcenter.ProposedChange;
 import java.io.IOException;
 import java.net.URLEncoder;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -174,10 +173,6 @@ final class RequestRecords {
     }
 
     static String digest(ByteString texts) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(texts.toByteArray()));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this JVM lacks the algorithm SHA-256: check its security providers", e);
-        }
+        return HexFormat.of().formatHex(Hashes.sha256().digest(texts.toByteArray()));
     }
 }

@@ -2,6 +2,7 @@ package io.fairlead.server.service.secrets;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fairlead.server.common.Hashes;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.security.GeneralSecurityException;
@@ -53,15 +54,10 @@ final class AesKey {
      * digits. It is unpredictable without this key.
      */
     String encryptAgain(String text, String oldDigits) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(key.getEncoded(), mac.getAlgorithm()));
-            return HexFormat.of()
-                    .formatHex(encrypt(
-                            text, Arrays.copyOf(mac.doFinal((oldDigits + " " + text).getBytes(UTF_8)), BLOCK_BYTES)));
-        } catch (GeneralSecurityException e) {
-            throw unsupported(e);
-        }
+        Mac mac = Hashes.hmacSha256(key.getEncoded());
+        return HexFormat.of()
+                .formatHex(encrypt(
+                        text, Arrays.copyOf(mac.doFinal((oldDigits + " " + text).getBytes(UTF_8)), BLOCK_BYTES)));
     }
 
     boolean isSameAs(AesKey other) {
