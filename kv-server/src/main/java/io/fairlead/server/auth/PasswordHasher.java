@@ -1,6 +1,7 @@
 package io.fairlead.server.auth;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.server.common.DaemonThreads;
 import io.fairlead.server.common.Hashes;
 import io.fairlead.server.common.Internal;
 import io.fairlead.server.limits.CallerExecutor;
@@ -17,10 +18,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.crypto.Mac;
@@ -48,7 +47,7 @@ public final class PasswordHasher {
     private final SecureRandom random = new SecureRandom();
     private final byte[] key = new byte[32];
     private final Map<ByteString, byte[]> verifiedCache = new ConcurrentHashMap<>();
-    private final ThreadPoolExecutor executor;
+    private final Executor executor;
 
     /** The pending tasks by source; the first source is served next. Guarded by itself. */
     private final Map<String, Queue<Runnable>> queuesBySource = new LinkedHashMap<>();
@@ -60,13 +59,7 @@ public final class PasswordHasher {
         this.cost = cost;
         random.nextBytes(key);
         int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-        this.executor = new ThreadPoolExecutor(
-                count, count, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, "passwords");
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        executor.allowCoreThreadTimeOut(true);
+        this.executor = DaemonThreads.pool("passwords", count, IDLE_SECONDS, Integer.MAX_VALUE);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.fairlead.server.bootstrap;
 
 import io.fairlead.kv.rocks.NativeLibrary;
+import io.fairlead.server.common.DaemonThreads;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,9 +19,7 @@ public final class NativePreloader {
 
     public static void start() {
         if (Runtime.getRuntime().availableProcessors() > 1 && !STARTED.getAndSet(true)) {
-            Thread thread = new Thread(NativePreloader::loadLibrary, "preload-rocksdb");
-            thread.setDaemon(true);
-            thread.start();
+            DaemonThreads.perTask("preload-rocksdb").execute(NativePreloader::loadLibrary);
         }
     }
 

@@ -7,6 +7,7 @@ import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Member;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.ClusterMember;
+import io.fairlead.server.common.DaemonThreads;
 import io.fairlead.server.members.MembershipCoordinator;
 import io.fairlead.server.members.PeerAddressPlan;
 import io.fairlead.server.members.PeerAddressPlan.Occupant;
@@ -149,11 +150,7 @@ final class PeerAddressUpdater implements AutoCloseable {
         if (isClosed) {
             return Optional.empty();
         }
-        return own.completeAsync(() -> Occupant.at(candidate, tls), request -> {
-                    Thread thread = new Thread(request, "peer-address-probe");
-                    thread.setDaemon(true);
-                    thread.start();
-                })
+        return own.completeAsync(() -> Occupant.at(candidate, tls), DaemonThreads.perTask("peer-address-probe"))
                 .exceptionally(failure -> Optional.empty())
                 .join();
     }

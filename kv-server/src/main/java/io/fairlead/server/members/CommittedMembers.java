@@ -28,7 +28,7 @@ public final class CommittedMembers {
     public static CompletableFuture<Optional<JoinInfo>> fetch(List<String> urls, Optional<TlsPort> tls) {
         CompletableFuture<Optional<JoinInfo>> first = new CompletableFuture<>();
         CompletableFuture<?>[] queries = urls.stream()
-                .map(url -> CompletableFuture.runAsync(() -> query(url, tls, first), PeerQuery::startThread))
+                .map(url -> CompletableFuture.runAsync(() -> query(url, tls, first), PeerQuery.THREADS))
                 .toArray(CompletableFuture<?>[]::new);
         var unused = CompletableFuture.allOf(queries).thenRun(() -> first.complete(Optional.empty()));
         return first.completeOnTimeout(Optional.empty(), TIMEOUT_SECONDS, TimeUnit.SECONDS);

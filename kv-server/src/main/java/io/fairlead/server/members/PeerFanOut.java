@@ -1,6 +1,7 @@
 package io.fairlead.server.members;
 
 import io.fairlead.kv.proto.Member;
+import io.fairlead.server.common.DaemonThreads;
 import io.fairlead.server.limits.CallerExecutor;
 import io.fairlead.server.tls.TlsPort;
 import java.io.IOException;
@@ -12,9 +13,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -33,7 +33,7 @@ public final class PeerFanOut {
     private final long self;
     private final PeerHttpHandler localHandler;
     private final Optional<TlsPort> tls;
-    private final ThreadPoolExecutor executor;
+    private final Executor executor = DaemonThreads.pool("peer-fan-out", MAX_THREADS, IDLE_SECONDS, MAX_WAITING);
 
     /** The members whose last poll failed, and for each of them the poll that is in flight. */
     private final Set<Long> failing = ConcurrentHashMap.newKeySet();
@@ -52,18 +52,6 @@ public final class PeerFanOut {
         this.self = self;
         this.localHandler = localHandler;
         this.tls = tls;
-        this.executor = new ThreadPoolExecutor(
-                MAX_THREADS,
-                MAX_THREADS,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(MAX_WAITING),
-                task -> {
-                    Thread thread = new Thread(task, "peer-fan-out");
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        executor.allowCoreThreadTimeOut(true);
     }
 
     /** Returns the members, ordered by id. */

@@ -2,6 +2,7 @@ package io.fairlead.server.members;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.ClusterMember;
+import io.fairlead.server.common.DaemonThreads;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.tls.TlsPort;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -29,6 +31,8 @@ import java.util.concurrent.TimeoutException;
 public final class PeerQuery {
     /** Each request has its own timeout, but a DNS lookup has none. */
     private static final long TIMEOUT_SECONDS = 10;
+
+    static final Executor THREADS = DaemonThreads.perTask("peer-query");
 
     private final ClusterMember self;
     private final Map<String, String> namesByUrl = new LinkedHashMap<>();
@@ -79,7 +83,7 @@ public final class PeerQuery {
         Map<String, CompletableFuture<PeerReply>> responses = new LinkedHashMap<>();
         names.forEach((url, name) -> responses.put(
                 url,
-                CompletableFuture.supplyAsync(() -> query(url, name), PeerQuery::startThread)
+                CompletableFuture.supplyAsync(() -> query(url, name), THREADS)
                         .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)));
         return CompletableFuture.allOf(responses.values().toArray(CompletableFuture<?>[]::new))
                 .handle((all, anyFailure) -> {
@@ -102,12 +106,6 @@ public final class PeerQuery {
             hasTimedOut = true;
         }
         return failure.getMessage() == null ? failure.toString() : failure.getMessage();
-    }
-
-    static void startThread(Runnable query) {
-        Thread thread = new Thread(query, "peer-query");
-        thread.setDaemon(true);
-        thread.start();
     }
 
     private PeerReply query(String url, String name) {

@@ -2,6 +2,7 @@ package io.fairlead.server.tls;
 
 import io.fairlead.raft.netty.Tls;
 import io.fairlead.server.StartException;
+import io.fairlead.server.common.DaemonThreads;
 import io.fairlead.server.common.Internal;
 import io.fairlead.server.common.JitCompiler;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
@@ -20,9 +21,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
@@ -41,10 +39,10 @@ public final class TlsPort {
             "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
     private static final int MAX_THREADS = 4;
     private static final long IDLE_SECONDS = 10;
-    /** Runs peer handshakes. Few members connect at a time, and idle threads exit. */
     /** Runs the slow parts of handshakes, which would delay the other connections of an event loop. */
     @Internal
-    public static final Executor HANDSHAKES = newHandshakeExecutor();
+    public static final Executor HANDSHAKES =
+            DaemonThreads.pool("tls-handshake", MAX_THREADS, IDLE_SECONDS, Integer.MAX_VALUE);
 
     private final TlsRules rules;
     private final Encryption encryption;
@@ -62,17 +60,6 @@ public final class TlsPort {
         this.files = files;
         this.identity = identity(files);
         this.keyManager = new ReloadingKeyManager(identity);
-    }
-
-    private static Executor newHandshakeExecutor() {
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                MAX_THREADS, MAX_THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, "tls-handshake");
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
     }
 
     /**
