@@ -9,10 +9,10 @@ import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.watch.WatchEvents;
-import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.ChangeListener;
 import io.fairlead.server.replica.PagedScan;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
@@ -107,7 +107,7 @@ public final class ChangeFeed {
         return PagedScan.entries(store, request).stream().findFirst().flatMap(ChangeFeed::decode);
     }
 
-    private final class Counter implements WatchListener {
+    private final class Counter implements ChangeListener {
         private static final int MAX_BATCH_BYTES = 1 << 20;
 
         private final WatchStream stream = replica.watch(Caller.SERVER, this);
@@ -125,22 +125,5 @@ public final class ChangeFeed {
         public void compacted(long watchId, long compactedRevision) {
             watch();
         }
-
-        @Override
-        public boolean isReady() {
-            return true;
-        }
-
-        @Override
-        public void created(long watchId, long revision) {}
-
-        @Override
-        public void refused(Refusal refusal, long revision) {}
-
-        @Override
-        public void cancelled(long watchId, long revision) {}
-
-        @Override
-        public void progress(long watchId, long revision) {}
     }
 }

@@ -1,9 +1,5 @@
 package io.fairlead.server.service.configcenter;
 
-import com.google.protobuf.ByteString;
-import io.fairlead.kv.proto.DeleteRangeRequest;
-import io.fairlead.kv.proto.PutRequest;
-import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.server.replica.StoreOps;
 import org.jspecify.annotations.Nullable;
@@ -71,31 +67,20 @@ public final class ConfigChange {
 
     /** Adds the compares and, unless the document is unchanged, the writes. */
     public void addTo(TxnRequest.Builder txn) {
-        txn.addCompare(StoreOps.unchanged(ConfigKeys.documentKey(id()).toStringUtf8(), storeState.modRevision()));
-        if (!isUnchanged()) {
-            // Also detects a document that was created and deleted meanwhile.
-            txn.addCompare(StoreOps.unchanged(
-                    ConfigKeys.versionKey(id(), version.number()).toStringUtf8(), 0));
-            addWritesTo(txn);
+        String document = ConfigKeys.documentKey(id).toStringUtf8();
+        txn.addCompare(StoreOps.unchanged(document, storeState.modRevision()));
+        if (isUnchanged) {
+            return;
         }
+        // Also detects a document that was created and deleted meanwhile.
+        txn.addCompare(StoreOps.unchanged(versionKey(version.number()), 0));
+        txn.addSuccess(StoreOps.put(versionKey(version.number()), DocumentCodec.encode(version), 0));
+        txn.addSuccess(
+                after == null ? StoreOps.delete(document) : StoreOps.put(document, DocumentCodec.encode(after), 0));
+        storeState.obsoleteVersions().forEach(number -> txn.addSuccess(StoreOps.delete(versionKey(number))));
     }
 
-    private void addWritesTo(TxnRequest.Builder txn) {
-        ByteString document = ConfigKeys.documentKey(id());
-        txn.addSuccess(put(ConfigKeys.versionKey(id(), version.number()), DocumentCodec.encode(version)));
-        txn.addSuccess(after == null ? delete(document) : put(document, DocumentCodec.encode(after)));
-        storeState.obsoleteVersions().forEach(number -> txn.addSuccess(delete(ConfigKeys.versionKey(id(), number))));
-    }
-
-    private static RequestOp put(ByteString key, ByteString value) {
-        return RequestOp.newBuilder()
-                .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value))
-                .build();
-    }
-
-    private static RequestOp delete(ByteString key) {
-        return RequestOp.newBuilder()
-                .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))
-                .build();
+    private String versionKey(long number) {
+        return ConfigKeys.versionKey(id, number).toStringUtf8();
     }
 }

@@ -6,11 +6,11 @@ import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.watch.WatchEvents;
-import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.ChangeListener;
 import io.fairlead.server.replica.ClientWatch;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
@@ -24,7 +24,7 @@ import java.util.function.Function;
  *
  * <p><b>Threads:</b> callbacks run as in a {@link ClientWatch}.
  */
-final class ConfigWatch implements WatchListener {
+final class ConfigWatch implements ChangeListener {
     private final Replica replica;
     private final Caller owner;
     private final DocumentCache cache;
@@ -138,15 +138,5 @@ final class ConfigWatch implements WatchListener {
     private void end(RuntimeException cause) {
         listener.onEnd(cause);
         stream.close();
-    }
-
-    @Override
-    public void cancelled(long watchId, long revision) {
-        // This watch is never cancelled by ID.
-    }
-
-    @Override
-    public void progress(long watchId, long revision) {
-        // Progress notifications are never requested.
     }
 }

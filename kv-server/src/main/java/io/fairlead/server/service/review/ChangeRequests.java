@@ -144,7 +144,7 @@ public final class ChangeRequests {
     public CompletionStage<Creation> create(
             Caller client, String namespace, String comment, List<ChangeResolver.Input> inputs) {
         Caller caller = WritePlan.counted(client);
-        return authorize(client, inputs.stream().map(ChangeResolver.Input::id).toList())
+        return authorize(client, inputs)
                 .thenCompose(allowed -> resolver.resolve(
                         caller,
                         inputs,
@@ -220,9 +220,7 @@ public final class ChangeRequests {
                 return replace(caller, old, comment, requireChanges(old.view));
             }
             List<ChangeResolver.Input> inputs = inputsIn.apply(old.view.request.namespace());
-            return authorize(
-                            caller,
-                            inputs.stream().map(ChangeResolver.Input::id).toList())
+            return authorize(caller, inputs)
                     .thenCompose(allowed ->
                             resolver.resolve(caller, inputs, changes -> replace(caller, old, comment, changes)));
         });
@@ -429,7 +427,9 @@ public final class ChangeRequests {
         return ServerReads.localLong(replica, action).thenCompose(stage -> stage);
     }
 
-    private CompletionStage<?> authorize(Caller caller, List<DocumentId> documents) {
+    private CompletionStage<?> authorize(Caller caller, List<ChangeResolver.Input> inputs) {
+        List<DocumentId> documents =
+                inputs.stream().map(ChangeResolver.Input::id).toList();
         return replica.read(
                 caller,
                 (rights, attached) -> Participant.mayWrite(rights, documents),
