@@ -1,6 +1,5 @@
 package io.fairlead.server.bootstrap;
 
-import io.fairlead.raft.Membership;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftStatus;
 import io.fairlead.raft.message.Configuration;
@@ -12,7 +11,6 @@ import io.fairlead.server.members.MembershipCoordinator;
 import io.fairlead.server.members.PeerAddressPlan;
 import io.fairlead.server.members.PeerAddressPlan.Occupant;
 import io.fairlead.server.tls.TlsPort;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -136,10 +134,7 @@ final class PeerAddressUpdater implements AutoCloseable {
                 || !moves.values().stream().allMatch(moved -> MembershipCoordinator.canRecord(moved, featureLevel))) {
             return;
         }
-        Membership corrected = new Membership(
-                        members(current, current.voters(), moves), members(current, current.learners(), moves))
-                .withLeaderLease(current.leaderLease());
-        change = group.changeMembershipIfLeader(corrected, version)
+        change = group.changeMembershipIfLeader(MembershipCoordinator.withAddresses(current, moves), version)
                 .thenRun(() -> moves.forEach((member, to) -> logMove(member, recorded, to)));
     }
 
@@ -168,17 +163,6 @@ final class PeerAddressUpdater implements AutoCloseable {
                     recorded.get(member),
                     to);
         }
-    }
-
-    private static List<Member> members(Configuration current, Collection<Long> ids, Map<Long, String> moves) {
-        return current.members().stream()
-                .filter(member -> ids.contains(member.id()))
-                .map(member -> new Member(
-                        member.id(),
-                        moves.getOrDefault(member.id(), member.address()),
-                        member.incarnation(),
-                        member.priority()))
-                .toList();
     }
 
     @Override

@@ -23,9 +23,8 @@ public final class StoreResync {
                 .filter(member -> member.id() != config.self().id())
                 .flatMap(member -> HostPort.urlsOf(member.address(), tls.isPresent()).stream());
         // The options have the current addresses if all members have moved.
-        Stream<String> configured = config.members().stream()
-                .filter(member -> !member.name().equals(config.name()))
-                .flatMap(member -> member.peerUrls().stream());
+        Stream<String> configured =
+                ClusterSearch.peersOf(config).stream().flatMap(member -> member.peerUrls().stream());
         List<String> urls = Stream.concat(recorded, configured).distinct().toList();
         PeerHealthProbe probe = new PeerHealthProbe(config.self().id(), config.clusterId(), urls, tls);
         return urls.isEmpty() ? Optional.empty() : Optional.of(probe::anyFollowsOtherLeader);

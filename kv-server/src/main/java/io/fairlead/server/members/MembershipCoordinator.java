@@ -19,14 +19,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -168,7 +169,7 @@ public final class MembershipCoordinator {
             case UPDATE -> {
                 long id = find(change.member(), known).getID();
                 String address = newAddress(change.peerUrls(), id, current);
-                yield change(id, replaced(current, id, old -> withAddress(old, address)), version);
+                yield change(id, withAddresses(current, Map.of(id, address)), version);
             }
             case PROMOTE -> promote(find(change.member(), known), current, known, version);
         };
@@ -179,10 +180,6 @@ public final class MembershipCoordinator {
                 .filter(member -> member.getID() == id)
                 .findFirst()
                 .orElseThrow(() -> new MemberException(Reason.NOT_FOUND));
-    }
-
-    private static Member withAddress(Member member, String address) {
-        return new Member(member.id(), address, member.incarnation(), member.priority());
     }
 
     /** Validates the URLs, and returns them as an address for the Raft configuration. */
@@ -324,16 +321,17 @@ public final class MembershipCoordinator {
                 .toList());
     }
 
-    private static Membership replaced(Configuration current, long id, Function<Member, Member> by) {
+    /** Returns the membership in which the given members have new addresses. */
+    public static Membership withAddresses(Configuration current, Map<Long, String> addresses) {
+        UnaryOperator<Member> move = member -> new Member(
+                member.id(),
+                addresses.getOrDefault(member.id(), member.address()),
+                member.incarnation(),
+                member.priority());
         return new Membership(
-                replaced(members(current, current.voters()), id, by),
-                replaced(members(current, current.learners()), id, by));
-    }
-
-    private static List<Member> replaced(List<Member> members, long id, Function<Member, Member> by) {
-        return members.stream()
-                .map(member -> member.id() == id ? by.apply(member) : member)
-                .toList();
+                        members(current, current.voters()).stream().map(move).toList(),
+                        members(current, current.learners()).stream().map(move).toList())
+                .withLeaderLease(current.leaderLease());
     }
 
     /** Returns the membership with the given learners promoted to voters. */
