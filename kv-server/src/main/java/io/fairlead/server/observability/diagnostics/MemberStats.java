@@ -1,8 +1,12 @@
 package io.fairlead.server.observability.diagnostics;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.Standing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +20,7 @@ import java.util.function.LongSupplier;
  * <p><b>Threads:</b> any.
  */
 public final class MemberStats implements AutoCloseable {
+    private final Replica replica;
     private final LeaderJobs jobs;
     private final LongSupplier storeBytes;
     private final IntSupplier otherHistoryBackups;
@@ -44,6 +49,7 @@ public final class MemberStats implements AutoCloseable {
             LatencyTracker latencyTracker,
             Clock clock,
             Worker worker) {
+        this.replica = replica;
         this.jobs = jobs;
         this.storeBytes = storeBytes;
         this.otherHistoryBackups = otherHistoryBackups;
@@ -55,37 +61,47 @@ public final class MemberStats implements AutoCloseable {
         history.start();
     }
 
-    LeaderJobs jobs() {
-        return jobs;
+    /** Returns what {@link PeerDiagnosticsEndpoints#STATE} reports. */
+    ObjectNode state() {
+        Standing standing = replica.standing();
+        ArrayNode alarms = JsonNodeFactory.instance.arrayNode();
+        replica.alarms().forEach(alarm -> alarms.add(alarm.name()));
+        ArrayNode failingJobs = JsonNodeFactory.instance.arrayNode();
+        jobs.statuses().stream()
+                .filter(LeaderJobs.Status::isFailing)
+                .forEach(job -> failingJobs
+                        .addObject()
+                        .put("name", job.name())
+                        .put("seconds", job.stalled().toSeconds())
+                        .put("cause", job.cause()));
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("leader", Long.toHexString(standing.leader()))
+                .put("term", standing.term())
+                .put("applied", standing.appliedIndex())
+                .put("revision", replica.revision())
+                .put("storeBytes", storeBytes.getAsLong())
+                .put("freeBytes", freeBytes())
+                .put("otherHistoryBackups", otherHistoryBackups.getAsInt())
+                .put("isInRepair", replica.catchUp().isInRepair())
+                .put("version", version)
+                .put("startedMillis", startedMillis)
+                .put("clockMillis", System.currentTimeMillis())
+                .<ObjectNode>set("alarms", alarms)
+                .set("failingJobs", failingJobs);
     }
 
     StatsHistory history() {
         return history;
     }
 
-    long storeBytes() {
-        return storeBytes.getAsLong();
-    }
-
     /** Returns the free disk space, or 0 if it cannot be determined. */
-    long freeBytes() {
+    private long freeBytes() {
         try {
             return Files.getFileStore(directory).getUsableSpace();
         } catch (IOException e) {
             return 0;
         }
-    }
-
-    int otherHistoryBackups() {
-        return otherHistoryBackups.getAsInt();
-    }
-
-    String version() {
-        return version;
-    }
-
-    long startedMillis() {
-        return startedMillis;
     }
 
     @Override

@@ -1,15 +1,14 @@
 package io.fairlead.server.observability.diagnostics;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.members.PeerHttpHandler;
 import io.fairlead.server.replica.Caller;
-import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.Replica;
-import io.fairlead.server.replica.Standing;
 import io.fairlead.server.service.configcenter.ClientVersionTracker;
 import io.fairlead.server.service.configcenter.DocumentId;
 import java.util.Base64;
@@ -44,10 +43,10 @@ public final class PeerDiagnosticsEndpoints {
     }
 
     public void addTo(PeerHttpHandler peerHandler) {
-        peerHandler.add(STATE, query -> completed(state().toString()));
+        peerHandler.add(STATE, query -> completedFuture(stats.state().toString()));
         peerHandler.add(
                 HOUR,
-                query -> completed(stats.history()
+                query -> completedFuture(stats.history()
                         .samplesAfter(Long.parseLong(query.getOrDefault("after", "0")))
                         .toString()));
         peerHandler.add(SLOW, query -> slowCalls());
@@ -55,39 +54,6 @@ public final class PeerDiagnosticsEndpoints {
         peerHandler.add(
                 READERS,
                 query -> CompletableFuture.supplyAsync(() -> readers(query).toString(), WorkerPools.RENDER));
-    }
-
-    private static CompletionStage<String> completed(String json) {
-        return CompletableFuture.completedFuture(json);
-    }
-
-    private ObjectNode state() {
-        Standing standing = replica.standing();
-        ArrayNode alarms = JsonNodeFactory.instance.arrayNode();
-        replica.alarms().forEach(alarm -> alarms.add(alarm.name()));
-        ArrayNode failingJobs = JsonNodeFactory.instance.arrayNode();
-        stats.jobs().statuses().stream()
-                .filter(LeaderJobs.Status::isFailing)
-                .forEach(job -> failingJobs
-                        .addObject()
-                        .put("name", job.name())
-                        .put("seconds", job.stalled().toSeconds())
-                        .put("cause", job.cause()));
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("leader", Long.toHexString(standing.leader()))
-                .put("term", standing.term())
-                .put("applied", standing.appliedIndex())
-                .put("revision", replica.revision())
-                .put("storeBytes", stats.storeBytes())
-                .put("freeBytes", stats.freeBytes())
-                .put("otherHistoryBackups", stats.otherHistoryBackups())
-                .put("isInRepair", replica.catchUp().isInRepair())
-                .put("version", stats.version())
-                .put("startedMillis", stats.startedMillis())
-                .put("clockMillis", System.currentTimeMillis())
-                .<ObjectNode>set("alarms", alarms)
-                .set("failingJobs", failingJobs);
     }
 
     private CompletionStage<String> slowCalls() {
