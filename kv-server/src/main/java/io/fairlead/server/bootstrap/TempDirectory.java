@@ -2,7 +2,6 @@ package io.fairlead.server.bootstrap;
 
 import io.fairlead.kv.maintenance.DurableFiles;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -29,7 +28,7 @@ public final class TempDirectory implements AutoCloseable {
         for (int i = 0; i < DELETE_ATTEMPTS && Files.exists(path); i++) {
             try {
                 DurableFiles.deleteTree(path);
-            } catch (IOException | UncheckedIOException e) {
+            } catch (IOException e) {
                 // A file was created concurrently; retry.
             }
         }

@@ -1,17 +1,13 @@
 package io.fairlead.kv.maintenance;
 
+import io.fairlead.kv.rocks.Directories;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.FileVisitResult;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** File operations that survive a power loss once they have returned. They block. */
 public final class DurableFiles {
@@ -43,20 +39,11 @@ public final class DurableFiles {
         if (!Files.isDirectory(tree)) {
             return;
         }
-        Files.walkFileTree(tree, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Files.delete(file);
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure)
-                    throws IOException {
-                Files.delete(directory);
-                return FileVisitResult.CONTINUE;
-            }
-        });
+        try {
+            Directories.delete(tree);
+        } catch (UncheckedIOException e) {
+            throw e.getCause(); // From listing a subdirectory.
+        }
     }
 
     /** Creates a directory and its missing parents. */
@@ -72,9 +59,7 @@ public final class DurableFiles {
 
     /** Syncs the content of a file, or the entries of a directory. */
     public static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        Directories.sync(path);
     }
 
     /** A directory can be writable but not readable, and then it cannot be synced. */

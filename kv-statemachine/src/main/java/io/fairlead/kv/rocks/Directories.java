@@ -53,7 +53,7 @@ public final class Directories {
             } else {
                 Files.createDirectories(directories.currentDatabasePath());
                 directories.writeCurrentFile();
-                syncDirectory(base.resolve(".."));
+                sync(base.resolve(".."));
             }
             directories.deleteObsolete();
             return directories;
@@ -82,8 +82,8 @@ public final class Directories {
 
     /** Activates the next database generation. Its files must already be synced. */
     public void switchToNextGeneration() throws IOException {
-        syncDirectory(base.resolve(GENERATION + (generation + 1)));
-        syncDirectory(base); // CURRENT must never name a directory that a crash can lose.
+        sync(base.resolve(GENERATION + (generation + 1)));
+        sync(base); // CURRENT must never name a directory that a crash can lose.
         generation++;
         writeCurrentFile();
     }
@@ -104,7 +104,7 @@ public final class Directories {
     public static void moveFiles(Path source, Path target) throws IOException {
         try (Stream<Path> files = Files.list(source)) {
             for (Path file : files.toList()) {
-                syncFile(Files.move(file, target.resolve(source.relativize(file))));
+                sync(Files.move(file, target.resolve(source.relativize(file))));
             }
         }
     }
@@ -126,19 +126,14 @@ public final class Directories {
     private void writeCurrentFile() throws IOException {
         Path draft = base.resolve(CURRENT + ".new");
         Files.writeString(draft, GENERATION + generation + "\n", StandardCharsets.US_ASCII);
-        syncFile(draft);
+        sync(draft);
         Files.move(draft, base.resolve(CURRENT), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        syncDirectory(base);
+        sync(base);
     }
 
-    static void syncFile(Path file) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.force(true);
-        }
-    }
-
-    private static void syncDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+    /** Syncs the content of a file, or the entries of a directory. */
+    public static void sync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }

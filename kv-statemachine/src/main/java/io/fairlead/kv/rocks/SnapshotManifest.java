@@ -53,7 +53,7 @@ public record SnapshotManifest(long lastIncludedIndex, long appliedIndex) {
                         claimed, "its last command has index " + found + " instead of " + expected);
             }
         } else if (found < claimed && claimed > 1) { // Index 1 is a restored cluster's snapshot, not a command.
-            Directories.syncFile(Files.writeString(database.resolve(UNVERIFIED), Long.toString(claimed)));
+            Directories.sync(Files.writeString(database.resolve(UNVERIFIED), Long.toString(claimed)));
         }
     }
 

@@ -2,6 +2,7 @@ package io.fairlead.server.service.backup;
 
 import io.fairlead.kv.KvBackup;
 import io.fairlead.kv.backup.BackupLabel;
+import io.fairlead.kv.maintenance.DurableFiles;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -168,9 +169,7 @@ final class BackupFiles {
         } finally {
             Files.deleteIfExists(tempFile);
         }
-        try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
-            names.force(true);
-        }
+        DurableFiles.sync(directory);
         deleteOldest(file, owner);
         return file;
     }
