@@ -3,6 +3,7 @@ package io.fairlead.kv;
 import static io.fairlead.kv.TestStore.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.apply.StoreWriter;
 import io.fairlead.kv.mvcc.MvccWriter;
 import io.fairlead.kv.proto.DeleteRangeRequest;
@@ -51,7 +52,7 @@ class InterruptedWriteTest {
         keys.put(keyBytes("created"), bytes("new"), LEASE);
         keys.put(keyBytes("overwritten"), bytes("new"), LEASE);
         keys.delete(KeyRange.of(keyBytes("leased")));
-        keys.put(keyBytes("large"), new byte[5 << 20], 0, 5 << 20, 0);
+        keys.put(keyBytes("large"), ByteString.copyFrom(new byte[5 << 20]), 0);
         db.flush(true);
         try (RocksIterator changes = db.iterator(Family.REV, null)) {
             changes.seekToLast();

@@ -181,8 +181,8 @@ class LargeCommandsTest {
         KvDatabase db = KvDatabase.open(Directories.open(directory).currentDatabasePath(), smallOptions());
         StoreWriter uncommitted = new StoreWriter(db, smallOptions());
         uncommitted.mvccWriter().beginLargeWrite();
-        uncommitted.mvccWriter().put(new byte[] {'n'}, new byte[2000], 0, 2000, 0);
-        uncommitted.mvccWriter().put(new byte[] {'k', '7'}, new byte[2000], 0, 2000, 7);
+        uncommitted.mvccWriter().put(new byte[] {'n'}, ByteString.copyFrom(new byte[2000]), 0);
+        uncommitted.mvccWriter().put(new byte[] {'k', '7'}, ByteString.copyFrom(new byte[2000]), 7);
         uncommitted.mvccWriter().delete(KeyRange.ofPrefix(new byte[] {'k'}));
         db.flush(true);
         uncommitted.lastWrittenView().release();

@@ -9,7 +9,7 @@ public final class VersionInput {
         StoredVersion version = new StoredVersion();
         version.parseFrom(input, 0, input.length, 0, false);
         if (version.key().length + version.value().length > input.length
-                || version.toBytesWithoutValue().length > input.length) {
+                || version.serializedSize(false) > input.length) {
             throw new IllegalStateException("the decoded version is larger than its input");
         }
         return version.toBytes();

@@ -59,9 +59,4 @@ public final class ChangeBatch {
     public List<Change> changes() {
         return changes;
     }
-
-    /** Returns the approximate memory size of the changes. */
-    public long estimatedBytes() {
-        return complete ? bytes : 0;
-    }
 }

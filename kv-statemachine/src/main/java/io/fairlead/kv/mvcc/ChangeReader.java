@@ -34,17 +34,9 @@ public final class ChangeReader {
 
     /**
      * Emits the events of a key range from revision {@code from}, which must not be compacted, up to the view's
-     * revision.
+     * revision. Stops at the end of the revision in which it has passed {@code maxChanges} changes of any keys.
      *
      * @param withPrevious whether each event includes the key's previous version, if that is still readable
-     */
-    public void read(KeyRange range, long from, boolean withPrevious, Consumer<Event> events) {
-        read(range, from, withPrevious, Long.MAX_VALUE, events);
-    }
-
-    /**
-     * Stops at the end of the revision in which it has passed {@code maxChanges} changes of any keys.
-     *
      * @return that revision; {@link Long#MAX_VALUE} if no change follows it
      */
     public long read(KeyRange range, long from, boolean withPrevious, long maxChanges, Consumer<Event> events) {

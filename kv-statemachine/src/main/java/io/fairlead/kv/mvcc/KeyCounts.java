@@ -53,23 +53,6 @@ final class KeyCounts {
         return new KeyCounts(List.of(new Chunk(new byte[][] {FIRST_FENCE}, new int[] {0})));
     }
 
-    /** Returns the total number of live keys. */
-    long total() {
-        long total = 0;
-        for (Chunk chunk : chunks) {
-            total += chunk.total;
-        }
-        return total;
-    }
-
-    int bucketCount() {
-        int buckets = 0;
-        for (Chunk chunk : chunks) {
-            buckets += chunk.fences.length;
-        }
-        return buckets;
-    }
-
     /**
      * Returns the number of live keys in a range. {@code counter} scans the buckets that the range covers only in part.
      */

@@ -189,11 +189,6 @@ public final class MvccWriter implements KeySpace {
         flushIfLarge();
     }
 
-    /** Puts a key whose value is a slice of an array. */
-    public void put(byte[] key, byte[] value, int valueOffset, int valueLength, long lease) {
-        put(key, ByteString.copyFrom(value, valueOffset, valueLength), lease);
-    }
-
     /** Deletes the live keys of a range in key order, and returns their number. */
     public long delete(KeyRange range) {
         counters.add(StoreCounters.Kind.DELETES, 1);

@@ -144,15 +144,6 @@ public final class StoredVersion {
                 .build();
     }
 
-    /** A copy of the serialized key-value without its value. */
-    public byte[] toBytesWithoutValue() {
-        byte[] copy = new byte[length - (valueFieldTo - valueFieldFrom)];
-        int before = valueFieldFrom - offset;
-        System.arraycopy(bytes, offset, copy, 0, before);
-        System.arraycopy(bytes, valueFieldTo, copy, before, copy.length - before);
-        return copy;
-    }
-
     /** Compares this key with another, as unsigned bytes. */
     public int compareKey(byte[] other) {
         return Arrays.compareUnsigned(bytes, keyOffset, keyOffset + keyLength, other, 0, other.length);

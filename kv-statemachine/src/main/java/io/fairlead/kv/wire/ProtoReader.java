@@ -68,11 +68,6 @@ public final class ProtoReader {
         return wireType == VARINT ? number : 0;
     }
 
-    /** Returns the current field's value as a boolean. */
-    public boolean boolValue() {
-        return int64Value() != 0;
-    }
-
     /** Returns the array offset of the current field's contents. */
     public int valueOffset() {
         return offset;

@@ -52,13 +52,6 @@ public final class ProtoWriter {
         return size;
     }
 
-    /**
-     * Returns the internal buffer, whose first {@link #size} bytes are the output. It is valid until the next write.
-     */
-    public byte[] array() {
-        return buffer;
-    }
-
     /** Empties the writer and sets a new size limit. The buffer is reused unless it has grown very large. */
     public void clear(int newMaxBytes) {
         if (buffer.length > MAX_RETAINED_BYTES) {

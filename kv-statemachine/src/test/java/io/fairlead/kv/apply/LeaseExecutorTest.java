@@ -3,6 +3,7 @@ package io.fairlead.kv.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvOptions;
 import io.fairlead.kv.mvcc.StoreHash;
 import io.fairlead.kv.mvcc.View;
@@ -73,7 +74,7 @@ class LeaseExecutorTest {
             writer.mvccWriter().beginWrite();
             for (int i = 0; i < KEYS; i++) {
                 String key = i < NODES ? TreePaths.NODES + "/node-" + i : "key-" + i;
-                writer.mvccWriter().put(key.getBytes(StandardCharsets.US_ASCII), new byte[0], 0, 0, 7);
+                writer.mvccWriter().put(key.getBytes(StandardCharsets.US_ASCII), ByteString.EMPTY, 7);
             }
             writer.mvccWriter().endWrite();
             writeBatchAndFlush();

@@ -32,7 +32,6 @@ class StoredVersionOffsetTest {
 
         assertThat(version.toMessage()).isEqualTo(expected);
         assertThat(version.toBytes()).isEqualTo(expected.toByteArray());
-        assertThat(version.toBytesWithoutValue()).isEqualTo(withoutValue.toByteArray());
         assertThat(version.serializedSize(false)).isEqualTo(withoutValue.getSerializedSize());
         assertThat(version.compareKey(expected.getKey().toByteArray())).isZero();
         assertThat(version.compareValue(expected.getValue().toByteArray())).isZero();

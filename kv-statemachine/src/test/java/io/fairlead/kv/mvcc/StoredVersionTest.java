@@ -42,7 +42,7 @@ class StoredVersionTest {
         assertThat(version.value()).isEmpty();
         assertThat(version.compareValue(new byte[0])).isZero();
         assertThat(version.lease()).isZero();
-        assertThat(version.toBytesWithoutValue()).isEqualTo(version.toBytes());
+        assertThat(version.serializedSize(false)).isEqualTo(version.toBytes().length);
     }
 
     @Test
@@ -53,7 +53,6 @@ class StoredVersionTest {
 
         version.writeTo(out, 2, false);
 
-        assertThat(version.toBytesWithoutValue()).isEqualTo(expected);
         assertThat(Arrays.copyOfRange(out.toByteArray(), 2, out.size())).isEqualTo(expected);
     }
 
