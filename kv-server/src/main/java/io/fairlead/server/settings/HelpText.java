@@ -4,19 +4,16 @@ import io.fairlead.server.Version;
 import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionGroup;
 import io.fairlead.server.common.option.SupportLevel.Level;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Generates {@code --help}, {@code --version} and the manual's tables of settings. */
+/** Generates {@code --help} and {@code --version}. */
 final class HelpText {
     private static final int WIDTH = 100;
     private static final String INDENT = "      ";
-    private static final String UNSUPPORTED_HEADER =
-            "| Flag | Default in etcd | Meaning in etcd | Reason |\n|---|---|---|---|\n";
 
     private HelpText() {}
 
@@ -88,41 +85,12 @@ final class HelpText {
                 + machine + "\n";
     }
 
-    /** The tables of {@code docs/reference/flags.md}: supported options by group, then ignored and rejected ones. */
-    static String tables() {
-        StringBuilder text = new StringBuilder();
-        supportedByGroup().forEach((group, options) -> {
-            text.append("## " + group.heading() + "\n\n| Flag | Default | Description |\n|---|---|---|\n");
-            options.forEach(option -> appendRow(text, option, option.description()));
-            text.append('\n');
-        });
-        text.append("## Ignored etcd flags\n\n").append(UNSUPPORTED_HEADER);
-        withLevel(Level.NEEDLESS).forEach(option -> appendRow(text, option, descriptionAndReason(option)));
-        text.append("\n## Rejected etcd flags\n\n").append(UNSUPPORTED_HEADER);
-        withLevel(Level.REFUSED).forEach(option -> appendRow(text, option, descriptionAndReason(option)));
-        return text.toString();
-    }
-
-    private static String descriptionAndReason(Option option) {
-        return option.description() + " | " + option.support().reason();
-    }
-
-    private static void appendRow(StringBuilder text, Option option, String description) {
-        String defaults = Arrays.stream(Program.values())
-                .map(program -> program.defaultOf(option))
-                .distinct()
-                .map(each -> each.isEmpty() ? "" : "`" + each + "`")
-                .collect(Collectors.joining(", "));
-        String markdown = description.replaceAll("--[a-z][a-z0-9=-]*|\\*", "`$0`");
-        text.append("| `--" + option.label() + "` | " + defaults + " | " + markdown + " |\n");
-    }
-
-    private static Map<OptionGroup, List<Option>> supportedByGroup() {
+    static Map<OptionGroup, List<Option>> supportedByGroup() {
         return withLevel(Level.DONE).stream()
                 .collect(Collectors.groupingBy(Option::group, TreeMap::new, Collectors.toList()));
     }
 
-    private static List<Option> withLevel(Level level) {
+    static List<Option> withLevel(Level level) {
         return OptionTable.ALL.stream()
                 .filter(option -> option.support().level() == level)
                 .toList();

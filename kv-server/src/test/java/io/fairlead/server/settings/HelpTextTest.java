@@ -25,7 +25,7 @@ class HelpTextTest {
     /** If this test fails, copy the tables from the failure message into {@code docs/reference/flags.md}. */
     @Test
     void flag_reference_contains_the_generated_tables() throws IOException {
-        assertThat(Files.readString(PAGE)).contains(HelpText.tables());
+        assertThat(Files.readString(PAGE)).contains(FlagReference.tables());
     }
 
     @ParameterizedTest

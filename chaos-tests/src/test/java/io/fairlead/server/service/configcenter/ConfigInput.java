@@ -57,7 +57,8 @@ public final class ConfigInput {
                 ConfigException.class,
                 input -> {
                     try {
-                        var unused = DocumentDraft.ofFile(type, input, "");
+                        var unused = DocumentDraft.unchecked(type, DecodedText.read(input, ""))
+                                .checked();
                     } catch (LimitExceededException e) {
                         throw ConfigException.invalid(e.getMessage());
                     }

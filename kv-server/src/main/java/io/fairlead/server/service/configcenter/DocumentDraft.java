@@ -38,16 +38,6 @@ public final class DocumentDraft {
         return this;
     }
 
-    /**
-     * Decodes and validates a file, see {@link #of}.
-     *
-     * @param charset the charset that the sender declared; empty if none
-     * @throws ConfigException if the file is not text, or not valid for {@code type}
-     */
-    public static DocumentDraft ofFile(ContentType type, byte[] file, String charset) {
-        return unchecked(type, DecodedText.read(file, charset)).checked();
-    }
-
     /** The format of the content. */
     public ContentType type() {
         return type;

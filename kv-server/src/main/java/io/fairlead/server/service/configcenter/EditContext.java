@@ -37,24 +37,6 @@ record EditContext(
      */
     record StoreState(long modRevision, long highestVersion, List<Long> obsoleteVersions) {}
 
-    /** Creates a context for a document whose key does not exist and whose history needs no trimming. */
-    EditContext(
-            DocumentId id,
-            @Nullable Document document,
-            long highestVersion,
-            Author author,
-            OptionalLong expectedVersion) {
-        this(
-                id,
-                document,
-                new StoreState(0, highestVersion, List.of()),
-                author,
-                expectedVersion,
-                Map.of(),
-                OptionalLong.empty(),
-                true);
-    }
-
     ConfigChange publish(ContentType type, String content) {
         checkExpectedVersion(document == null ? 0 : document.current().number());
         checkKnownGray();

@@ -10,6 +10,8 @@ import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +20,15 @@ class ConfigChangeTest {
     private static final DocumentId ID = new DocumentId("public", "DEFAULT_GROUP", "release.yml");
 
     private static ConfigChange newPublishChange(String text) {
-        return new EditContext(ID, null, 0, new Author("ann", "", "release 7"), OptionalLong.empty())
+        return new EditContext(
+                        ID,
+                        null,
+                        new EditContext.StoreState(0, 0, List.of()),
+                        new Author("ann", "", "release 7"),
+                        OptionalLong.empty(),
+                        Map.of(),
+                        OptionalLong.empty(),
+                        true)
                 .publish(ContentType.YAML, text);
     }
 
