@@ -67,7 +67,8 @@ final class FlagParser {
             action = name.equals("version") ? Action.VERSION : Action.HELP;
             return 0;
         }
-        Option setting = SettingNames.find(name).orElseThrow(() -> unknownOption(name));
+        Option setting =
+                SettingNames.find(name).orElseThrow(() -> new UsageException(SettingNames.describeUnknown(name)));
         String value = flag.group(2);
         boolean canStandAlone = setting.type() == ValueType.SWITCH
                 && (at + 1 == arguments.length || !ValueType.SWITCH.isValid(arguments[at + 1]));
@@ -90,13 +91,6 @@ final class FlagParser {
         Matcher flag = FLAG.matcher(word);
         return flag.matches()
                 && (word.startsWith("--") || SettingNames.find(flag.group(1)).isPresent());
-    }
-
-    private static UsageException unknownOption(String name) {
-        return new UsageException("unknown option --" + name
-                + SettingNames.nearest(name)
-                        .map(setting -> "; did you mean --" + setting.label() + "?")
-                        .orElse("; see --help"));
     }
 
     Map<Option, SettingAssignment> assignments() {

@@ -70,6 +70,14 @@ final class SettingNames {
         return Optional.ofNullable(GATES.get(name));
     }
 
+    /** The message for an option that does not exist. */
+    static String describeUnknown(String name) {
+        return "unknown option --" + name
+                + nearest(name)
+                        .map(setting -> "; did you mean --" + setting.label() + "?")
+                        .orElse("; see --help");
+    }
+
     /** The setting with the most similar name; empty if none is close. */
     static Optional<Option> nearest(String name) {
         String label = normalize(name.substring(name.lastIndexOf('.') + 1));

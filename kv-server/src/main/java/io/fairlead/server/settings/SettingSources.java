@@ -114,10 +114,7 @@ public final class SettingSources {
 
     /** etcd ignores unknown names in a file, so typos go unnoticed. Fails, or warns under etcd's name. */
     private void reportUnknown(String path, String name) {
-        String problem = "--config-file " + path + ": unknown option --" + name
-                + SettingNames.nearest(name)
-                        .map(setting -> "; did you mean --" + setting.label() + "?")
-                        .orElse("; see --help");
+        String problem = "--config-file " + path + ": " + SettingNames.describeUnknown(name);
         if (program == Program.KV_SERVER) {
             throw new StartException(problem);
         }
