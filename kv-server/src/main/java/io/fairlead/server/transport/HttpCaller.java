@@ -3,7 +3,6 @@ package io.fairlead.server.transport;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.ScopePrefix;
 import io.fairlead.server.limits.RetainedVersions;
-import io.fairlead.server.replica.BuiltInCaller;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Protocol;
 import io.vertx.core.http.HttpServerRequest;
@@ -12,24 +11,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Caller} of one HTTP request. <b>Threads:</b> any. */
-final class HttpCaller implements BuiltInCaller {
+final class HttpCaller extends AbstractHttpCaller {
     private static final Pattern BEARER_SCHEME = Pattern.compile("(?i)^bearer( +|$)");
 
-    private final String call;
     private final @Nullable Protocol protocol;
     private final String path;
-    private final TrustedProxies.Origin origin;
-    private final String commonName;
-    private final String traceParent;
     private final UnreadResponses.Client unread;
     private final LongConsumer onWait;
     private volatile String token;
-    private boolean isDone;
-    private volatile boolean isCancelled;
     private volatile boolean hasWritten;
     private volatile @Nullable Throwable featureLevelFailure;
     private volatile RetainedVersions.@Nullable Version versionRead;
-    private @Nullable Runnable onCancelled;
 
     /** {@code call} is the requested route or method; {@code onWait} implements {@link #reserveForWait}. */
     HttpCaller(
@@ -38,15 +30,11 @@ final class HttpCaller implements BuiltInCaller {
             HttpServerRequest request,
             UnreadResponses.Client unread,
             LongConsumer onWait) {
+        super(call, request);
         this.unread = unread;
         this.onWait = onWait;
-        this.call = call;
         this.protocol = protocol;
         this.path = String.valueOf(request.path());
-        this.origin = TrustedProxies.originOf(request);
-        String parent = request.getHeader("traceparent");
-        this.traceParent = parent == null ? "" : parent;
-        this.commonName = ClientCertificate.commonName(VertxInternals.channel(request));
         String authorization = authorization(request);
         this.token =
                 authorization == null || BasicAuthenticator.isBasic(authorization) ? "" : Caller.tokenIn(authorization);
@@ -87,12 +75,6 @@ final class HttpCaller implements BuiltInCaller {
         token = newToken;
     }
 
-    /** Marks the request as completed, so that it can no longer be cancelled. */
-    synchronized void markCompleted() {
-        isDone = true;
-        onCancelled = null;
-    }
-
     @Override
     public void noteWrite() {
         hasWritten = true;
@@ -122,33 +104,6 @@ final class HttpCaller implements BuiltInCaller {
         return versionRead;
     }
 
-    /** Cancels the request because the client has disconnected. */
-    void cancel() {
-        Runnable action;
-        synchronized (this) {
-            if (isDone) {
-                return;
-            }
-            isDone = true;
-            isCancelled = true;
-            action = onCancelled;
-        }
-        if (action != null) {
-            action.run();
-        }
-    }
-
-    @Override
-    public void whenCancelled(Runnable action) {
-        synchronized (this) {
-            if (!isCancelled) {
-                onCancelled = isDone ? null : action;
-                return;
-            }
-        }
-        action.run();
-    }
-
     @Override
     public boolean hasBackpressure() {
         return unread.isBehind();
@@ -165,23 +120,8 @@ final class HttpCaller implements BuiltInCaller {
     }
 
     @Override
-    public String traceParent() {
-        return traceParent;
-    }
-
-    @Override
     public String token() {
         return token;
-    }
-
-    @Override
-    public String commonName() {
-        return commonName;
-    }
-
-    @Override
-    public String call() {
-        return call;
     }
 
     @Override
@@ -195,17 +135,7 @@ final class HttpCaller implements BuiltInCaller {
     }
 
     @Override
-    public String address() {
-        return origin.address();
-    }
-
-    @Override
     public boolean isProxy() {
         return origin.isProxy();
-    }
-
-    @Override
-    public boolean isCancelled() {
-        return isCancelled;
     }
 }

@@ -34,10 +34,10 @@ final class SseStream implements EventSink {
         this.context = context;
         response.setChunked(true);
         response.putHeader("x-accel-buffering", "no"); // nginx would hold the events back
-        write(": \n\n"); // sends the response headers immediately
+        write(counted(": \n\n")); // sends the response headers immediately
         timer = context.owner().setPeriodic(KEEP_ALIVE_MILLIS, id -> {
             if (!hasSent) {
-                write(": \n\n");
+                write(counted(": \n\n"));
             }
             hasSent = false;
         });
@@ -55,20 +55,18 @@ final class SseStream implements EventSink {
 
     @Override
     public void send(String text) {
-        Buffer bytes = Buffer.buffer(text);
-        pendingBytes.addAndGet(bytes.length());
-        unread.add(bytes.length());
+        Buffer bytes = counted(text);
         context.runOnContext(now -> {
             hasSent = true;
             write(bytes);
         });
     }
 
-    private void write(String text) {
+    private Buffer counted(String text) {
         Buffer bytes = Buffer.buffer(text);
         pendingBytes.addAndGet(bytes.length());
         unread.add(bytes.length());
-        write(bytes);
+        return bytes;
     }
 
     private void write(Buffer bytes) {

@@ -2,11 +2,10 @@ package io.fairlead.server.adapter.nacos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fairlead.server.adapter.shared.WaitGuard;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.replica.Caller;
-import io.fairlead.server.replica.ForwardingCaller;
 import io.fairlead.server.replica.LongPoll;
-import io.fairlead.server.replica.Owner;
 import io.fairlead.server.replica.Replica;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -18,7 +17,6 @@ import java.util.Map;
 import java.util.StringTokenizer;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Handles Nacos 1 long polling: a client sends document digests and gets a response when one differs. No thread is
@@ -43,8 +41,8 @@ record LongPollHandler(Replica replica, ConfigListenerRegistry listeners) {
         long waitMillis = request.headers().isEnabled("Long-Pulling-Timeout-No-Hangup")
                 ? 0
                 : Math.min(timeout - RESPONSE_MARGIN_MILLIS, MAX_WAIT_MILLIS);
-        NacosConfigClient reader =
-                request.withCaller(outlivingToken(request.caller())).reader();
+        NacosConfigClient reader = request.withCaller(WaitGuard.withOwner(replica, request.caller()))
+                .reader();
         if (waitMillis > 0) {
             reader.caller()
                     .reserveForWait(digests.keySet().stream()
@@ -69,17 +67,6 @@ record LongPollHandler(Replica replica, ConfigListenerRegistry listeners) {
                             .withHeader("Probe-Modify-Response", old)
                             .withHeader("Probe-Modify-Response-New", encode(changed));
                 });
-    }
-
-    /** The login token may expire during the wait. Unlike its bare owner, this caller can still be canceled. */
-    private Caller outlivingToken(Caller request) {
-        Owner owner = replica.ownerOf(request).owner();
-        return new ForwardingCaller(request) {
-            @Override
-            public @Nullable Owner owner() {
-                return owner;
-            }
-        };
     }
 
     static Map<DataId, String> parseDigests(String input) {

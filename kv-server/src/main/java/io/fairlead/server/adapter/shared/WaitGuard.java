@@ -65,14 +65,16 @@ public final class WaitGuard {
 
     /** Returns the caller of a request that may wait for longer than its login token is valid. */
     public Caller outlivingLogin(Caller caller) {
-        if (caller.token().isEmpty()) {
-            return caller;
-        }
-        Caller owner = replica.ownerOf(caller);
+        return caller.token().isEmpty() ? caller : withOwner(replica, caller);
+    }
+
+    /** Returns a caller whose permissions outlive its login token. Unlike its bare owner, it can still be canceled. */
+    public static Caller withOwner(Replica replica, Caller caller) {
+        Owner owner = replica.ownerOf(caller).owner();
         return new ForwardingCaller(caller) {
             @Override
             public @Nullable Owner owner() {
-                return owner.owner();
+                return owner;
             }
         };
     }

@@ -1,11 +1,9 @@
 package io.fairlead.server.adapter.etcd.gateway;
 
-import io.fairlead.server.replica.BuiltInCaller;
 import io.fairlead.server.replica.Caller;
-import io.fairlead.server.transport.ClientCertificate;
+import io.fairlead.server.transport.AbstractHttpCaller;
 import io.fairlead.server.transport.ClientMemory;
 import io.fairlead.server.transport.ConnectionLimiter;
-import io.fairlead.server.transport.TrustedProxies;
 import io.fairlead.server.transport.UnreadResponses;
 import io.fairlead.server.transport.VertxInternals;
 import io.fairlead.server.transport.WaitAccount;
@@ -24,16 +22,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> its connection's event loop; as a {@link Caller}, any.
  */
-abstract class GatewayClient implements BuiltInCaller {
-    private final String call;
-    private final String address;
+abstract class GatewayClient extends AbstractHttpCaller {
     private final String token;
-    private final String commonName;
-    private final String traceParent;
     private final boolean requiresLeader;
-    private volatile boolean isCancelled;
-    private boolean isCompleted;
-    private @Nullable Runnable onCancel;
     private final List<Runnable> finishActions = new ArrayList<>(2);
     private final Channel channel;
     private UnreadResponses.@Nullable Client unread;
@@ -47,14 +38,10 @@ abstract class GatewayClient implements BuiltInCaller {
      * @param request the initial HTTP request, which supplies the address and credentials
      */
     GatewayClient(String call, HttpServerRequest request) {
-        this.call = call;
+        super(call, request);
         this.channel = VertxInternals.channel(request);
-        this.address = TrustedProxies.originOf(request).address();
-        String parent = request.getHeader("traceparent");
-        this.traceParent = parent == null ? "" : parent;
         this.token = tokenOf(request);
         this.requiresLeader = "true".equals(request.getHeader("grpc-metadata-hasleader"));
-        this.commonName = ClientCertificate.commonName(channel);
     }
 
     /** Extracts the token. Browsers cannot set WebSocket headers, so they send subprotocols: {@code Bearer, TOKEN}. */
@@ -167,44 +154,12 @@ abstract class GatewayClient implements BuiltInCaller {
         }
     }
 
-    private void release() {
+    @Override
+    protected final void onEnded() {
         if (unread != null) {
             unread.end();
         }
         finishActions.forEach(Runnable::run);
-    }
-
-    /** Marks the call as completed, after which it cannot be cancelled. */
-    final void markCompleted() {
-        synchronized (this) {
-            if (isCompleted || isCancelled) {
-                return;
-            }
-            isCompleted = true;
-            onCancel = null;
-        }
-        release();
-    }
-
-    /** Cancels the call, because the client has disconnected or its deadline has passed. */
-    final void cancel() {
-        Runnable action;
-        synchronized (this) {
-            if (isCompleted || isCancelled) {
-                return;
-            }
-            isCancelled = true;
-            action = onCancel;
-        }
-        if (action != null) {
-            action.run();
-        }
-        release();
-    }
-
-    @Override
-    public final String traceParent() {
-        return traceParent;
     }
 
     @Override
@@ -222,38 +177,7 @@ abstract class GatewayClient implements BuiltInCaller {
     }
 
     @Override
-    public final void whenCancelled(Runnable action) {
-        synchronized (this) {
-            if (!isCancelled) {
-                onCancel = isCompleted ? null : action;
-                return;
-            }
-        }
-        action.run();
-    }
-
-    @Override
-    public final String address() {
-        return address;
-    }
-
-    @Override
-    public final String call() {
-        return call;
-    }
-
-    @Override
     public final String token() {
         return token;
-    }
-
-    @Override
-    public final String commonName() {
-        return commonName;
-    }
-
-    @Override
-    public final boolean isCancelled() {
-        return isCancelled;
     }
 }
