@@ -1,10 +1,9 @@
 package io.fairlead.server;
 
+import io.fairlead.server.common.Hashes;
 import io.fairlead.server.common.Internal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
 import java.util.List;
 
@@ -33,12 +32,7 @@ public record ClusterMember(String name, List<String> peerUrls, long id) {
     }
 
     private static long firstEightBytes(byte[] bytes) {
-        try {
-            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-1").digest(bytes))
-                    .getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this JVM lacks the algorithm SHA-1: check its security providers", e);
-        }
+        return ByteBuffer.wrap(Hashes.of("SHA-1").digest(bytes)).getLong();
     }
 
     /** The member's address for the Raft configuration, with all its peer URLs. */

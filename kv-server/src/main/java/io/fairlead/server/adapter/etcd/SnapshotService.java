@@ -6,6 +6,7 @@ import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.SnapshotRequest;
 import io.fairlead.kv.proto.SnapshotResponse;
 import io.fairlead.server.common.Failures;
+import io.fairlead.server.common.Hashes;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
@@ -17,7 +18,6 @@ import io.fairlead.server.rpc.Responses;
 import io.fairlead.server.rpc.RpcError;
 import io.fairlead.server.rpc.Rpcs;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -105,7 +105,7 @@ final class SnapshotService {
     private final class Transfer implements Requests<SnapshotRequest> {
         private final Caller caller;
         private final Responses responses;
-        private final MessageDigest digest = sha256();
+        private final MessageDigest digest = Hashes.sha256();
         private boolean hasStarted;
         private long remainingBytes;
         private volatile long lastProgressNanos = System.nanoTime();
@@ -116,15 +116,6 @@ final class SnapshotService {
         Transfer(Caller caller, Responses responses) {
             this.caller = caller;
             this.responses = responses;
-        }
-
-        private static MessageDigest sha256() {
-            try {
-                return MessageDigest.getInstance("SHA-256");
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException(
-                        "this JVM lacks the algorithm SHA-256: check its security providers", e);
-            }
         }
 
         long idleNanos() {

@@ -18,6 +18,7 @@ import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.auth.ApiTokens;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.common.Failures;
+import io.fairlead.server.common.Hashes;
 import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.replica.Authenticator;
 import io.fairlead.server.replica.BuiltInCaller;
@@ -32,8 +33,6 @@ import io.fairlead.server.replica.ReplicaException;
 import io.netty.channel.Channel;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -97,13 +96,7 @@ final class ConnectionCredentials implements BuiltInCaller {
     }
 
     static String digest(String algorithm, ByteString secret) {
-        try {
-            return Base64.getEncoder()
-                    .encodeToString(MessageDigest.getInstance(algorithm).digest(secret.toByteArray()));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(
-                    "this JVM lacks the algorithm " + algorithm + ": check its security providers", e);
-        }
+        return Base64.getEncoder().encodeToString(Hashes.of(algorithm).digest(secret.toByteArray()));
     }
 
     /** Takes over the client's certificate. The TLS handshake is complete once a request has arrived. */

@@ -4,12 +4,12 @@ import io.fairlead.kv.KvError;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.auth.NoTokenException;
 import io.fairlead.server.common.Failures;
+import io.fairlead.server.common.Hashes;
 import io.fairlead.server.replica.Authenticator;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.ReplicaException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Map;
@@ -122,12 +122,8 @@ public final class BasicAuthenticator {
     }
 
     private String cacheKey(String authorization) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(salt);
-            return Base64.getEncoder().encodeToString(digest.digest(authorization.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this JVM lacks the algorithm SHA-256: check its security providers", e);
-        }
+        MessageDigest digest = Hashes.sha256();
+        digest.update(salt);
+        return Base64.getEncoder().encodeToString(digest.digest(authorization.getBytes(StandardCharsets.UTF_8)));
     }
 }

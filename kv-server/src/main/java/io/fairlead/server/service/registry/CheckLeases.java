@@ -5,10 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.AtomicWriteRequest;
+import io.fairlead.server.common.Hashes;
 import io.fairlead.server.replica.StoreOps;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -38,15 +37,8 @@ public final class CheckLeases {
         if (check.timer() <= 0) {
             return 0;
         }
-        try {
-            byte[] name = (check.timer() + "/" + instance.key().path()).getBytes(UTF_8);
-            return (ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(name))
-                                    .getLong()
-                            >>> 1)
-                    | 1;
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-256", e);
-        }
+        byte[] name = (check.timer() + "/" + instance.key().path()).getBytes(UTF_8);
+        return (ByteBuffer.wrap(Hashes.sha256().digest(name)).getLong() >>> 1) | 1;
     }
 
     /** Gives a new timer to each TTL check that needs one and does not continue with that of its stored form. */
