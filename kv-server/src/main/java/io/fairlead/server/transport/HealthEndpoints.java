@@ -3,16 +3,15 @@ package io.fairlead.server.transport;
 import static java.util.Objects.requireNonNull;
 
 import io.fairlead.kv.KvStore;
-import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AlarmMember;
 import io.fairlead.kv.proto.AlarmType;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.IndexAllowance;
 import io.fairlead.server.observability.metrics.HealthMetrics;
-import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -173,8 +172,7 @@ final class HealthEndpoints implements Handler<HttpServerRequest> {
     /** Reads from the store and resumes on the request's context. A failed read is reported as the problem. */
     private Future<String> queryStore(Freshness freshness, Function<KvStore, String> query) {
         Context context = requireNonNull(Vertx.currentContext());
-        return Future.fromCompletionStage(
-                        replica.read(Caller.SERVER, Need.NOTHING, freshness, Length.SHORT, query), context)
+        return Future.fromCompletionStage(ServerReads.read(replica, freshness, Length.SHORT, query), context)
                 .otherwise(failure -> "etcdserver: " + failure.getMessage());
     }
 }

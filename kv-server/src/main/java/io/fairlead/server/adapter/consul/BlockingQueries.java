@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvStore;
-import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RangeRequest;
@@ -20,6 +19,7 @@ import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -223,7 +223,7 @@ final class BlockingQueries {
         if (now.index <= clientIndex) {
             return completedFuture(true);
         }
-        return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, comparison, store -> {
+        return ServerReads.read(replica, Freshness.LOCAL, comparison, store -> {
             try {
                 return watched.stream().allMatch(range -> hasSameKeys(store, range, clientIndex, now.revision));
             } catch (RefusedException e) {

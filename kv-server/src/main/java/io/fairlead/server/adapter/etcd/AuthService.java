@@ -105,12 +105,12 @@ final class AuthService {
                 SERVICE + "Authenticate",
                 AuthenticateRequest.getDefaultInstance(),
                 AuthenticateResponse.getDefaultInstance(),
-                (caller, request, reply) -> responder.sendMessage(authenticate(caller, request), reply));
+                responder.message(this::authenticate));
         rpcs.unary(
                 SERVICE + "AuthStatus",
                 AuthStatusRequest.getDefaultInstance(),
                 AuthStatusResponse.getDefaultInstance(),
-                (caller, request, reply) -> read(caller, Need.NOTHING, this::status, reply));
+                responder.message((caller, request) -> read(caller, Need.NOTHING, this::status)));
         rpcs.unary(
                 SERVICE + "AuthEnable",
                 AuthEnableRequest.getDefaultInstance(),
@@ -154,17 +154,16 @@ final class AuthService {
                 SERVICE + "UserGet",
                 AuthUserGetRequest.getDefaultInstance(),
                 AuthUserGetResponse.getDefaultInstance(),
-                (caller, request, reply) -> read(
+                responder.message((caller, request) -> read(
                         caller,
                         Need.aboutUser(request.getName()),
-                        accounts -> user(replica.rights(caller), accounts, request.getName()),
-                        reply));
+                        accounts -> user(replica.rights(caller), accounts, request.getName()))));
         rpcs.unary(
                 SERVICE + "UserList",
                 AuthUserListRequest.getDefaultInstance(),
                 AuthUserListResponse.getDefaultInstance(),
-                (caller, request, reply) ->
-                        read(caller, Need.ADMINISTRATOR, accounts -> users(replica.rights(caller), accounts), reply));
+                responder.message((caller, request) ->
+                        read(caller, Need.ADMINISTRATOR, accounts -> users(replica.rights(caller), accounts))));
         addChangeMethod(
                 rpcs,
                 "UserDelete",
@@ -190,17 +189,16 @@ final class AuthService {
                 SERVICE + "RoleGet",
                 AuthRoleGetRequest.getDefaultInstance(),
                 AuthRoleGetResponse.getDefaultInstance(),
-                (caller, request, reply) -> read(
+                responder.message((caller, request) -> read(
                         caller,
                         Need.aboutRole(request.getRole()),
-                        accounts -> role(replica.rights(caller), accounts, request.getRole()),
-                        reply));
+                        accounts -> role(replica.rights(caller), accounts, request.getRole()))));
         rpcs.unary(
                 SERVICE + "RoleList",
                 AuthRoleListRequest.getDefaultInstance(),
                 AuthRoleListResponse.getDefaultInstance(),
-                (caller, request, reply) ->
-                        read(caller, Need.ADMINISTRATOR, accounts -> roles(replica.rights(caller), accounts), reply));
+                responder.message((caller, request) ->
+                        read(caller, Need.ADMINISTRATOR, accounts -> roles(replica.rights(caller), accounts))));
         addChangeMethod(
                 rpcs,
                 "RoleAdd",
@@ -249,11 +247,9 @@ final class AuthService {
 
     // -------------------------------------------------------------------------------------------------------- reads
 
-    private void read(Caller caller, Need need, Function<Accounts, ? extends Message> toResponse, Reply reply) {
-        responder.sendMessage(
-                replica.read(caller, need, Freshness.LINEARIZABLE, Length.SHORT, store ->
-                        (Message) toResponse.apply(store.accounts())),
-                reply);
+    private <M extends Message> CompletionStage<M> read(Caller caller, Need need, Function<Accounts, M> toResponse) {
+        return replica.read(
+                caller, need, Freshness.LINEARIZABLE, Length.SHORT, store -> toResponse.apply(store.accounts()));
     }
 
     private AuthStatusResponse status(Accounts accounts) {
@@ -266,23 +262,18 @@ final class AuthService {
 
     private AuthUserGetResponse user(Rights viewer, Accounts accounts, String name) {
         User user = accounts.user(name);
+        AuthUserGetResponse.Builder response = AuthUserGetResponse.newBuilder().setHeader(responder.header());
         if (!viewer.isRoot() && !viewer.user().equals(name)) {
             List<String> managed = user == null ? List.of() : Delegation.managedRoles(viewer, user, accounts);
             if (managed.isEmpty()) {
                 throw RefusedException.of(KvError.PERMISSION_DENIED);
             }
-            return AuthUserGetResponse.newBuilder()
-                    .setHeader(responder.header())
-                    .addAllRoles(managed)
-                    .build();
+            return response.addAllRoles(managed).build();
         }
         if (user == null) {
             throw new RequestException(EtcdErrors.of(KvError.USER_NOT_FOUND));
         }
-        return AuthUserGetResponse.newBuilder()
-                .setHeader(responder.header())
-                .addAllRoles(user.getRolesList())
-                .build();
+        return response.addAllRoles(user.getRolesList()).build();
     }
 
     private AuthUserListResponse users(Rights viewer, Accounts accounts) {

@@ -1,6 +1,5 @@
 package io.fairlead.server.adapter.etcd;
 
-import com.google.protobuf.MessageLite;
 import io.fairlead.kv.proto.Member;
 import io.fairlead.kv.proto.MemberAddRequest;
 import io.fairlead.kv.proto.MemberAddResponse;
@@ -13,14 +12,12 @@ import io.fairlead.kv.proto.MemberRemoveResponse;
 import io.fairlead.kv.proto.MemberUpdateRequest;
 import io.fairlead.kv.proto.MemberUpdateResponse;
 import io.fairlead.server.members.MemberChange;
-import io.fairlead.server.members.Members.Changed;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
-import io.fairlead.server.rpc.Reply;
 import io.fairlead.server.rpc.Rpcs;
 import java.util.List;
-import java.util.function.Function;
+import java.util.concurrent.CompletionStage;
 
 /** etcd's Cluster service: lists and changes the cluster's members. */
 final class ClusterService {
@@ -41,79 +38,64 @@ final class ClusterService {
                 SERVICE + "MemberList",
                 MemberListRequest.getDefaultInstance(),
                 MemberListResponse.getDefaultInstance(),
-                this::memberList);
+                responder.message(this::memberList));
         rpcs.unary(
                 SERVICE + "MemberAdd",
                 MemberAddRequest.getDefaultInstance(),
                 MemberAddResponse.getDefaultInstance(),
-                this::memberAdd);
+                responder.message(this::memberAdd));
         rpcs.unary(
                 SERVICE + "MemberRemove",
                 MemberRemoveRequest.getDefaultInstance(),
                 MemberRemoveResponse.getDefaultInstance(),
-                (caller, request, reply) -> changeMembers(
-                        caller,
-                        new MemberChange(MemberChange.Kind.REMOVE, request.getID(), List.of()),
-                        changed -> MemberRemoveResponse.newBuilder()
+                responder.message((caller, request) -> replica.changeMembers(
+                                caller, new MemberChange(MemberChange.Kind.REMOVE, request.getID(), List.of()))
+                        .thenApply(changed -> MemberRemoveResponse.newBuilder()
                                 .setHeader(responder.header(0))
                                 .addAllMembers(changed.members())
-                                .build(),
-                        reply));
+                                .build())));
         rpcs.unary(
                 SERVICE + "MemberUpdate",
                 MemberUpdateRequest.getDefaultInstance(),
                 MemberUpdateResponse.getDefaultInstance(),
-                (caller, request, reply) -> changeMembers(
-                        caller,
-                        new MemberChange(MemberChange.Kind.UPDATE, request.getID(), request.getPeerURLsList()),
-                        changed -> MemberUpdateResponse.newBuilder()
+                responder.message((caller, request) -> replica.changeMembers(
+                                caller,
+                                new MemberChange(MemberChange.Kind.UPDATE, request.getID(), request.getPeerURLsList()))
+                        .thenApply(changed -> MemberUpdateResponse.newBuilder()
                                 .setHeader(responder.header(0))
                                 .addAllMembers(changed.members())
-                                .build(),
-                        reply));
+                                .build())));
         rpcs.unary(
                 SERVICE + "MemberPromote",
                 MemberPromoteRequest.getDefaultInstance(),
                 MemberPromoteResponse.getDefaultInstance(),
-                (caller, request, reply) -> changeMembers(
-                        caller,
-                        new MemberChange(MemberChange.Kind.PROMOTE, request.getID(), List.of()),
-                        changed -> MemberPromoteResponse.newBuilder()
+                responder.message((caller, request) -> replica.changeMembers(
+                                caller, new MemberChange(MemberChange.Kind.PROMOTE, request.getID(), List.of()))
+                        .thenApply(changed -> MemberPromoteResponse.newBuilder()
                                 .setHeader(responder.header(0))
                                 .addAllMembers(changed.members())
-                                .build(),
-                        reply));
+                                .build())));
     }
 
-    private void memberList(Caller caller, MemberListRequest request, Reply reply) {
+    private CompletionStage<MemberListResponse> memberList(Caller caller, MemberListRequest request) {
         Freshness freshness = request.getLinearizable() ? Freshness.LINEARIZABLE : Freshness.LOCAL;
-        responder.sendMessage(
-                replica.members(caller, freshness)
-                        .thenApply(members -> MemberListResponse.newBuilder()
-                                .setHeader(responder.header(0))
-                                .addAllMembers(members)
-                                .build()),
-                reply);
+        return replica.members(caller, freshness)
+                .thenApply(members -> MemberListResponse.newBuilder()
+                        .setHeader(responder.header(0))
+                        .addAllMembers(members)
+                        .build());
     }
 
-    private void memberAdd(Caller caller, MemberAddRequest request, Reply reply) {
+    private CompletionStage<MemberAddResponse> memberAdd(Caller caller, MemberAddRequest request) {
         MemberChange.Kind kind = request.getIsLearner() ? MemberChange.Kind.ADD_LEARNER : MemberChange.Kind.ADD;
-        changeMembers(
-                caller,
-                new MemberChange(kind, 0, request.getPeerURLsList()),
-                changed -> MemberAddResponse.newBuilder()
+        return replica.changeMembers(caller, new MemberChange(kind, 0, request.getPeerURLsList()))
+                .thenApply(changed -> MemberAddResponse.newBuilder()
                         .setHeader(responder.header(0))
                         .setMember(Member.newBuilder()
                                 .setID(changed.member())
                                 .addAllPeerURLs(request.getPeerURLsList())
                                 .setIsLearner(request.getIsLearner()))
                         .addAllMembers(changed.members())
-                        .build(),
-                reply);
-    }
-
-    private void changeMembers(
-            Caller caller, MemberChange change, Function<Changed, MessageLite> response, Reply reply) {
-        responder.sendMessage(replica.changeMembers(caller, change).thenApply(response), reply);
+                        .build());
     }
 }

@@ -16,7 +16,6 @@ import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.rpc.Code;
-import io.fairlead.server.rpc.Reply;
 import io.fairlead.server.rpc.RpcError;
 import io.fairlead.server.rpc.Rpcs;
 import java.util.concurrent.CompletableFuture;
@@ -48,22 +47,22 @@ final class ElectionService {
                 SERVICE + "Campaign",
                 CampaignRequest.getDefaultInstance(),
                 CampaignResponse.getDefaultInstance(),
-                this::campaign);
+                SessionLeases.method(this::campaign));
         rpcs.unary(
                 SERVICE + "Proclaim",
                 ProclaimRequest.getDefaultInstance(),
                 ProclaimResponse.getDefaultInstance(),
-                this::proclaim);
+                SessionLeases.method(this::proclaim));
         rpcs.unary(
                 SERVICE + "Leader",
                 LeaderRequest.getDefaultInstance(),
                 LeaderResponse.getDefaultInstance(),
-                this::leader);
+                SessionLeases.method(this::leader));
         rpcs.unary(
                 SERVICE + "Resign",
                 ResignRequest.getDefaultInstance(),
                 ResignResponse.getDefaultInstance(),
-                this::resign);
+                SessionLeases.method(this::resign));
         rpcs.streaming(
                 SERVICE + "Observe",
                 LeaderRequest.getDefaultInstance(),
@@ -71,9 +70,8 @@ final class ElectionService {
                 observers::observe);
     }
 
-    private void campaign(Caller caller, CampaignRequest request, Reply reply) {
-        SessionLeases.respond(
-                queue.withMemory(request.getName(), request.getValue(), () -> win(caller, request)), reply);
+    private CompletionStage<CampaignResponse> campaign(Caller caller, CampaignRequest request) {
+        return queue.withMemory(request.getName(), request.getValue(), () -> win(caller, request));
     }
 
     private CompletionStage<CampaignResponse> win(Caller caller, CampaignRequest request) {
@@ -94,11 +92,7 @@ final class ElectionService {
                                             .setHeader(entry.header())
                                             .setLeader(leader)
                                             .build())
-                                    .whenComplete((response, failure) -> {
-                                        if (failure != null) {
-                                            queue.abandon(entry, failure);
-                                        }
-                                    });
+                                    .whenComplete((response, failure) -> queue.abandonIfFailed(entry, failure));
                         }));
     }
 
@@ -110,17 +104,14 @@ final class ElectionService {
                 : putLeaderValue(caller, leader, value);
     }
 
-    private void proclaim(Caller caller, ProclaimRequest request, Reply reply) {
+    private CompletionStage<ProclaimResponse> proclaim(Caller caller, ProclaimRequest request) {
         if (!request.hasLeader()) {
-            reply.fail(NO_LEADER_FIELD);
-            return;
+            return CompletableFuture.failedFuture(new RequestException(NO_LEADER_FIELD));
         }
-        SessionLeases.respond(
-                putLeaderValue(caller, request.getLeader(), request.getValue())
-                        .thenApply(txnResponse -> ProclaimResponse.newBuilder()
-                                .setHeader(txnResponse.getHeader())
-                                .build()),
-                reply);
+        return putLeaderValue(caller, request.getLeader(), request.getValue())
+                .thenApply(txnResponse -> ProclaimResponse.newBuilder()
+                        .setHeader(txnResponse.getHeader())
+                        .build());
     }
 
     private CompletionStage<TxnResponse> putLeaderValue(Caller caller, LeaderKey leader, ByteString value) {
@@ -133,20 +124,17 @@ final class ElectionService {
         });
     }
 
-    private void resign(Caller caller, ResignRequest request, Reply reply) {
+    private CompletionStage<ResignResponse> resign(Caller caller, ResignRequest request) {
         if (!request.hasLeader()) {
-            reply.fail(NO_LEADER_FIELD);
-            return;
+            return CompletableFuture.failedFuture(new RequestException(NO_LEADER_FIELD));
         }
-        SessionLeases.respond(
-                updateIfUnchanged(
-                                caller,
-                                request.getLeader(),
-                                LockKeys.delete(request.getLeader().getKey()))
-                        .thenApply(txnResponse -> ResignResponse.newBuilder()
-                                .setHeader(txnResponse.getHeader())
-                                .build()),
-                reply);
+        return updateIfUnchanged(
+                        caller,
+                        request.getLeader(),
+                        LockKeys.delete(request.getLeader().getKey()))
+                .thenApply(txnResponse -> ResignResponse.newBuilder()
+                        .setHeader(txnResponse.getHeader())
+                        .build());
     }
 
     /** Applies an operation to a candidate's key if the key still has the same create revision. */
@@ -159,17 +147,15 @@ final class ElectionService {
                         .build());
     }
 
-    private void leader(Caller caller, LeaderRequest request, Reply reply) {
-        SessionLeases.respond(
-                queue.head(caller, request.getName()).thenApply(first -> {
-                    if (first.getKvsCount() == 0) {
-                        throw new RequestException(NO_LEADER);
-                    }
-                    return LeaderResponse.newBuilder()
-                            .setHeader(first.getHeader())
-                            .setKv(first.getKvs(0))
-                            .build();
-                }),
-                reply);
+    private CompletionStage<LeaderResponse> leader(Caller caller, LeaderRequest request) {
+        return queue.head(caller, request.getName()).thenApply(first -> {
+            if (first.getKvsCount() == 0) {
+                throw new RequestException(NO_LEADER);
+            }
+            return LeaderResponse.newBuilder()
+                    .setHeader(first.getHeader())
+                    .setKv(first.getKvs(0))
+                    .build();
+        });
     }
 }

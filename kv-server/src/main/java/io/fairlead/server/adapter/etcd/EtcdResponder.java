@@ -1,11 +1,16 @@
 package io.fairlead.server.adapter.etcd;
 
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.proto.ResponseHeader;
+import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Reply;
+import io.fairlead.server.rpc.Unary;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 
 /** Builds etcd response headers and sends results and errors to clients. <b>Threads:</b> any. */
 final class EtcdResponder {
@@ -44,9 +49,9 @@ final class EtcdResponder {
         });
     }
 
-    /** Sends a message, or the failure, when the stage completes. */
-    void sendMessage(CompletionStage<? extends MessageLite> message, Reply reply) {
-        message.whenComplete((answer, failure) -> {
+    /** Returns a method that responds with the message of {@code call}, or with its failure. */
+    <Q> Unary<Q> message(BiFunction<Caller, Q, CompletionStage<? extends MessageLite>> call) {
+        return (caller, request, reply) -> call.apply(caller, request).whenComplete((answer, failure) -> {
             if (failure == null) {
                 reply.send(answer.toByteArray());
             } else {
@@ -62,5 +67,13 @@ final class EtcdResponder {
         } else {
             reply.send(result.toBytes(header(result.revision())));
         }
+    }
+
+    /** Returns a store result as a message with a header. Throws a {@link RequestException} if it is an error. */
+    <M extends Message> M toMessage(KvResult result, Parser<M> parser) {
+        if (result.isError()) {
+            throw new RequestException(EtcdErrors.of(result));
+        }
+        return result.toMessage(header(result.revision()), parser);
     }
 }

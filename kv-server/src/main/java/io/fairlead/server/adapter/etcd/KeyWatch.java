@@ -4,10 +4,10 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.watch.WatchEvents;
-import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.ChangeListener;
 import io.fairlead.server.replica.ClientWatch;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Code;
@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  *
  * <p><b>Threads:</b> any thread may close it; events arrive as in a {@link ClientWatch}.
  */
-final class KeyWatch implements WatchListener, AutoCloseable {
+final class KeyWatch implements ChangeListener, AutoCloseable {
     private final Consumer<Event> onEvent;
     private final Runnable onLost;
     private final Consumer<RpcError> onRejected;
@@ -58,11 +58,6 @@ final class KeyWatch implements WatchListener, AutoCloseable {
     }
 
     @Override
-    public void created(long watchId, long revision) {
-        // Only the events that follow matter.
-    }
-
-    @Override
     public void refused(Refusal refusal, long revision) {
         onLost.run();
     }
@@ -90,16 +85,6 @@ final class KeyWatch implements WatchListener, AutoCloseable {
     @Override
     public void compacted(long watchId, long compactedRevision) {
         onLost.run();
-    }
-
-    @Override
-    public void cancelled(long watchId, long revision) {
-        // Never requested.
-    }
-
-    @Override
-    public void progress(long watchId, long revision) {
-        // Never requested.
     }
 
     @Override

@@ -1,17 +1,12 @@
 package io.fairlead.server.adapter.etcd;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
-import com.google.protobuf.Parser;
 import io.fairlead.kv.KvCommand;
-import io.fairlead.kv.KvResult;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.DeleteRangeResponse;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RangeResponse;
-import io.fairlead.kv.proto.ResponseHeader;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
 import io.fairlead.server.replica.Caller;
@@ -35,30 +30,18 @@ final class KvOperations {
 
     CompletionStage<TxnResponse> txn(Caller caller, TxnRequest request) {
         return replica.write(caller, KvCommand.Kind.TXN, request)
-                .thenApply(result -> parseResult(result, TxnResponse.parser()));
+                .thenApply(result -> responder.toMessage(result, TxnResponse.parser()));
     }
 
     CompletionStage<DeleteRangeResponse> delete(Caller caller, ByteString key) {
         DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(key).build();
         return replica.write(caller, KvCommand.Kind.DELETE_RANGE, request)
-                .thenApply(result -> parseResult(result, DeleteRangeResponse.parser()));
+                .thenApply(result -> responder.toMessage(result, DeleteRangeResponse.parser()));
     }
 
     CompletionStage<RangeResponse> range(Caller caller, RangeRequest request) {
         return replica.read(
                         caller, Need.of(request), Freshness.LINEARIZABLE, Length.LONG, store -> store.range(request))
-                .thenApply(result -> parseResult(result, RangeResponse.parser()));
-    }
-
-    private <M extends Message> M parseResult(KvResult result, Parser<M> parser) {
-        if (result.isError()) {
-            throw new RequestException(EtcdErrors.of(result));
-        }
-        ResponseHeader header = responder.header(result.revision());
-        try {
-            return parser.parseFrom(result.toBytes(header));
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("cannot parse a response from the store", e);
-        }
+                .thenApply(result -> responder.toMessage(result, RangeResponse.parser()));
     }
 }

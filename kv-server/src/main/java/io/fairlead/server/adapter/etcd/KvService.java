@@ -1,6 +1,5 @@
 package io.fairlead.server.adapter.etcd;
 
-import com.google.protobuf.MessageLite;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvRequests;
@@ -23,12 +22,15 @@ import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.rpc.Reply;
 import io.fairlead.server.rpc.Rpcs;
+import io.fairlead.server.rpc.Unary;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** etcd's KV service. Validates requests and classifies reads as short or long. */
@@ -60,24 +62,40 @@ final class KvService {
     /** Registers this service's methods. */
     void addTo(Rpcs rpcs) {
         rpcs.unary(
-                SERVICE + "Range", RangeRequest.getDefaultInstance(), RangeResponse.getDefaultInstance(), this::range);
+                SERVICE + "Range",
+                RangeRequest.getDefaultInstance(),
+                RangeResponse.getDefaultInstance(),
+                validating(KvRequests::validate, this::range));
         rpcs.unary(
                 SERVICE + "Put",
                 PutRequest.getDefaultInstance(),
                 PutResponse.getDefaultInstance(),
-                (caller, request, reply) ->
-                        write(caller, KvCommand.Kind.PUT, request, KvRequests.validate(request), reply));
+                validating(KvRequests::validate, this::put));
         rpcs.unary(
                 SERVICE + "DeleteRange",
                 DeleteRangeRequest.getDefaultInstance(),
                 DeleteRangeResponse.getDefaultInstance(),
-                this::delete);
-        rpcs.unary(SERVICE + "Txn", TxnRequest.getDefaultInstance(), TxnResponse.getDefaultInstance(), this::txn);
+                validating(KvRequests::validate, this::delete));
+        rpcs.unary(
+                SERVICE + "Txn",
+                TxnRequest.getDefaultInstance(),
+                TxnResponse.getDefaultInstance(),
+                validating(request -> KvRequests.validate(request, maxTxnOps), this::txn));
         rpcs.unary(
                 SERVICE + "Compact",
                 CompactionRequest.getDefaultInstance(),
                 CompactionResponse.getDefaultInstance(),
                 this::compact);
+    }
+
+    /** Refuses a request that is invalid whatever the store holds. */
+    private static <Q> Unary<Q> validating(Function<Q, Optional<KvError>> validate, Unary<Q> method) {
+        return (caller, request, reply) -> validate.apply(request)
+                .ifPresentOrElse(error -> reply.fail(EtcdErrors.of(error)), () -> method.call(caller, request, reply));
+    }
+
+    private void put(Caller caller, PutRequest request, Reply reply) {
+        responder.sendResult(replica.write(caller, KvCommand.Kind.PUT, request), reply);
     }
 
     private void compact(Caller caller, CompactionRequest request, Reply reply) {
@@ -94,22 +112,12 @@ final class KvService {
         if (result.isError()) {
             return CompletableFuture.completedFuture(result);
         }
-        return replica.read(
-                        Caller.SERVER,
-                        Need.NOTHING,
-                        Freshness.LOCAL,
-                        Length.SHORT,
-                        store -> store.compacted(request.getRevision()))
+        return ServerReads.localShort(replica, store -> store.compacted(request.getRevision()))
                 .thenCompose(CallerExecutor::resume)
                 .handle((nothing, failure) -> result);
     }
 
     private void range(Caller caller, RangeRequest request, Reply reply) {
-        Optional<KvError> validationError = KvRequests.validate(request);
-        if (validationError.isPresent()) {
-            reply.fail(EtcdErrors.of(validationError.get()));
-            return;
-        }
         Freshness freshness = freshnessOf(request.getSerializable(), request.getRevision());
         if (request.getRangeEnd().isEmpty() || request.getCountOnly()) {
             responder.sendResult(
@@ -128,11 +136,6 @@ final class KvService {
 
     /** Deletes a range. If the previous values exceed the response size limit, they are streamed from history. */
     private void delete(Caller caller, DeleteRangeRequest request, Reply reply) {
-        Optional<KvError> validationError = KvRequests.validate(request);
-        if (validationError.isPresent()) {
-            reply.fail(EtcdErrors.of(validationError.get()));
-            return;
-        }
         replica.write(caller, KvCommand.Kind.DELETE_RANGE, request).whenComplete((result, failure) -> {
             if (failure != null) {
                 reply.fail(EtcdErrors.of(failure));
@@ -159,11 +162,6 @@ final class KvService {
     }
 
     private void txn(Caller caller, TxnRequest request, Reply reply) {
-        Optional<KvError> validationError = KvRequests.validate(request, maxTxnOps);
-        if (validationError.isPresent()) {
-            reply.fail(EtcdErrors.of(validationError.get()));
-            return;
-        }
         // The transport accounts for the serialized size, which is close enough unless most entries are nearly empty.
         long excessBytes = PARSED_ENTRY_BYTES * countEntries(request) - 4L * request.getSerializedSize();
         responder.sendResult(
@@ -230,14 +228,5 @@ final class KvService {
             }
         }
         return false;
-    }
-
-    private void write(
-            Caller caller, KvCommand.Kind kind, MessageLite request, Optional<KvError> validationError, Reply reply) {
-        if (validationError.isPresent()) {
-            reply.fail(EtcdErrors.of(validationError.get()));
-        } else {
-            responder.sendResult(replica.write(caller, kind, request), reply);
-        }
     }
 }

@@ -47,11 +47,7 @@ final class LeaseOperations {
             if (id == 0 && result.isError() && result.error() == KvError.LEASE_EXISTS) {
                 return grant(caller, id, ttlSeconds);
             }
-            if (result.isError()) {
-                throw new RequestException(EtcdErrors.of(result));
-            }
-            return CompletableFuture.completedFuture(
-                    result.toMessage(responder.header(result.revision()), LeaseGrantResponse.parser()));
+            return CompletableFuture.completedFuture(responder.toMessage(result, LeaseGrantResponse.parser()));
         });
     }
 

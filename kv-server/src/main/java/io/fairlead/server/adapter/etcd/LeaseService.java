@@ -47,8 +47,7 @@ final class LeaseService {
                 SERVICE + "LeaseGrant",
                 LeaseGrantRequest.getDefaultInstance(),
                 LeaseGrantResponse.getDefaultInstance(),
-                (caller, request, reply) ->
-                        responder.sendMessage(leases.grant(caller, request.getID(), request.getTTL()), reply));
+                responder.message((caller, request) -> leases.grant(caller, request.getID(), request.getTTL())));
         rpcs.unary(
                 SERVICE + "LeaseRevoke",
                 LeaseRevokeRequest.getDefaultInstance(),

@@ -22,6 +22,7 @@ import io.fairlead.server.rpc.RpcError;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The wait queues of etcd's locks and elections. {@link LockKeys} defines their keys. Every read and watch
@@ -126,7 +127,10 @@ final class LockQueue {
      * if this member is cut off or stopping: the client resumes with it on another member, and a late removal would take
      * away the lock that it gets there.
      */
-    void abandon(QueueEntry entry, Throwable failure) {
+    void abandonIfFailed(QueueEntry entry, @Nullable Throwable failure) {
+        if (failure == null) {
+            return;
+        }
         if (Failures.unwrap(failure) instanceof ReplicaException known
                 && (known.reason() == Reason.NO_LEADER || known.reason() == Reason.STOPPED)) {
             return;

@@ -7,7 +7,6 @@ import io.fairlead.kv.proto.UnlockRequest;
 import io.fairlead.kv.proto.UnlockResponse;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.rpc.Code;
-import io.fairlead.server.rpc.Reply;
 import io.fairlead.server.rpc.RpcError;
 import io.fairlead.server.rpc.Rpcs;
 import java.util.concurrent.CompletionStage;
@@ -30,17 +29,20 @@ final class LockService {
 
     /** Registers this service's methods. */
     void addTo(Rpcs rpcs) {
-        rpcs.unary(SERVICE + "Lock", LockRequest.getDefaultInstance(), LockResponse.getDefaultInstance(), this::lock);
+        rpcs.unary(
+                SERVICE + "Lock",
+                LockRequest.getDefaultInstance(),
+                LockResponse.getDefaultInstance(),
+                SessionLeases.method(this::lock));
         rpcs.unary(
                 SERVICE + "Unlock",
                 UnlockRequest.getDefaultInstance(),
                 UnlockResponse.getDefaultInstance(),
-                this::unlock);
+                SessionLeases.method(this::unlock));
     }
 
-    private void lock(Caller caller, LockRequest request, Reply reply) {
-        SessionLeases.respond(
-                queue.withMemory(request.getName(), ByteString.EMPTY, () -> acquire(caller, request)), reply);
+    private CompletionStage<LockResponse> lock(Caller caller, LockRequest request) {
+        return queue.withMemory(request.getName(), ByteString.EMPTY, () -> acquire(caller, request));
     }
 
     private CompletionStage<LockResponse> acquire(Caller caller, LockRequest request) {
@@ -53,19 +55,13 @@ final class LockService {
                                         .setHeader(header)
                                         .setKey(entry.key())
                                         .build())
-                                .whenComplete((response, failure) -> {
-                                    if (failure != null) {
-                                        queue.abandon(entry, failure);
-                                    }
-                                })));
+                                .whenComplete((response, failure) -> queue.abandonIfFailed(entry, failure))));
     }
 
-    private void unlock(Caller caller, UnlockRequest request, Reply reply) {
-        SessionLeases.respond(
-                kv.delete(caller, request.getKey())
-                        .thenApply(deleted -> UnlockResponse.newBuilder()
-                                .setHeader(deleted.getHeader())
-                                .build()),
-                reply);
+    private CompletionStage<UnlockResponse> unlock(Caller caller, UnlockRequest request) {
+        return kv.delete(caller, request.getKey())
+                .thenApply(deleted -> UnlockResponse.newBuilder()
+                        .setHeader(deleted.getHeader())
+                        .build());
     }
 }

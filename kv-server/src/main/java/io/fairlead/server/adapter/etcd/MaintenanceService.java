@@ -28,6 +28,7 @@ import io.fairlead.server.rpc.Code;
 import io.fairlead.server.rpc.Reply;
 import io.fairlead.server.rpc.RpcError;
 import io.fairlead.server.rpc.Rpcs;
+import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
 /** etcd's Maintenance service: status, hashes, alarms, defragmentation, leader transfer and downgrade. */
@@ -50,7 +51,7 @@ final class MaintenanceService {
                 SERVICE + "Status",
                 StatusRequest.getDefaultInstance(),
                 StatusResponse.getDefaultInstance(),
-                this::status);
+                responder.message(this::status));
         rpcs.unary(
                 SERVICE + "HashKV",
                 HashKVRequest.getDefaultInstance(),
@@ -63,31 +64,33 @@ final class MaintenanceService {
                                 Length.LONG,
                                 store -> store.hashKv(request.getRevision())),
                         reply));
-        rpcs.unary(SERVICE + "Hash", HashRequest.getDefaultInstance(), HashResponse.getDefaultInstance(), this::hash);
+        rpcs.unary(
+                SERVICE + "Hash",
+                HashRequest.getDefaultInstance(),
+                HashResponse.getDefaultInstance(),
+                responder.message(this::hash));
         rpcs.unary(
                 SERVICE + "Defragment",
                 DefragmentRequest.getDefaultInstance(),
                 DefragmentResponse.getDefaultInstance(),
-                (caller, request, reply) -> responder.sendMessage(
-                        replica.defragment(caller).thenApply(done -> DefragmentResponse.getDefaultInstance()), reply));
+                responder.message((caller, request) ->
+                        replica.defragment(caller).thenApply(done -> DefragmentResponse.getDefaultInstance())));
         rpcs.unary(
                 SERVICE + "MoveLeader",
                 MoveLeaderRequest.getDefaultInstance(),
                 MoveLeaderResponse.getDefaultInstance(),
-                (caller, request, reply) -> responder.sendMessage(
-                        replica.moveLeader(caller, request.getTargetID())
-                                .thenApply(done -> MoveLeaderResponse.getDefaultInstance()),
-                        reply));
+                responder.message((caller, request) -> replica.moveLeader(caller, request.getTargetID())
+                        .thenApply(done -> MoveLeaderResponse.getDefaultInstance())));
         rpcs.unary(
                 SERVICE + "Alarm", AlarmRequest.getDefaultInstance(), AlarmResponse.getDefaultInstance(), this::alarm);
         rpcs.unary(
                 SERVICE + "Downgrade",
                 DowngradeRequest.getDefaultInstance(),
                 DowngradeResponse.getDefaultInstance(),
-                this::downgrade);
+                responder.message(this::downgrade));
     }
 
-    private void status(Caller caller, StatusRequest request, Reply reply) {
+    private CompletionStage<StatusResponse> status(Caller caller, StatusRequest request) {
         Standing replicaStatus = replica.standing();
         StatusResponse.Builder response = StatusResponse.newBuilder()
                 .setVersion(Version.ETCD)
@@ -102,35 +105,31 @@ final class MaintenanceService {
         if (!replicaStatus.hasLeader()) {
             response.addErrors(EtcdErrors.NO_LEADER.message());
         }
-        responder.sendMessage(
-                replica.read(caller, Need.USER, Freshness.LOCAL, Length.SHORT, store -> {
-                    store.alarms()
-                            .forEach(alarm -> response.addErrors("memberID:"
-                                    + Long.toUnsignedString(alarm.getMemberID()) + " alarm:" + alarm.getAlarm()));
-                    store.differingMembers()
-                            .forEach(member -> response.addErrors(
-                                    "memberID:" + Long.toUnsignedString(member) + " alarm:" + AlarmType.CORRUPT));
-                    return response.setHeader(responder.header(store.currentRevision()))
-                            .setDbSize(store.dbSizeBytes())
-                            .setDbSizeInUse(store.dbSizeInUseBytes())
-                            .build();
-                }),
-                reply);
+        return replica.read(caller, Need.USER, Freshness.LOCAL, Length.SHORT, store -> {
+            store.alarms()
+                    .forEach(alarm -> response.addErrors(
+                            "memberID:" + Long.toUnsignedString(alarm.getMemberID()) + " alarm:" + alarm.getAlarm()));
+            store.differingMembers()
+                    .forEach(member -> response.addErrors(
+                            "memberID:" + Long.toUnsignedString(member) + " alarm:" + AlarmType.CORRUPT));
+            return response.setHeader(responder.header(store.currentRevision()))
+                    .setDbSize(store.dbSizeBytes())
+                    .setDbSizeInUse(store.dbSizeInUseBytes())
+                    .build();
+        });
     }
 
     /** Hashes all replicated state, including leases. The hash is comparable between members, but not with etcd. */
-    private void hash(Caller caller, HashRequest request, Reply reply) {
-        responder.sendMessage(
-                replica.read(
-                        caller,
-                        Need.ROOT,
-                        Freshness.LOCAL,
-                        Length.LONG,
-                        store -> HashResponse.newBuilder()
-                                .setHash(Long.hashCode(store.hash()))
-                                .setHeader(responder.header())
-                                .build()),
-                reply);
+    private CompletionStage<HashResponse> hash(Caller caller, HashRequest request) {
+        return replica.read(
+                caller,
+                Need.ROOT,
+                Freshness.LOCAL,
+                Length.LONG,
+                store -> HashResponse.newBuilder()
+                        .setHash(Long.hashCode(store.hash()))
+                        .setHeader(responder.header())
+                        .build());
     }
 
     /** Handles an alarm request. The store enforces alarms, so they are part of its state and go through the log. */
@@ -148,27 +147,25 @@ final class MaintenanceService {
      * Responds as etcd does when no downgrade is possible. All releases use the same log format, so a downgrade needs
      * no preparation.
      */
-    private void downgrade(Caller caller, DowngradeRequest request, Reply reply) {
-        responder.sendMessage(
-                replica.read(caller, Need.ROOT, Freshness.LOCAL, Length.SHORT, store -> {
-                    switch (request.getAction()) {
-                        case CANCEL -> {
-                            return DowngradeResponse.newBuilder()
-                                    .setHeader(responder.header())
-                                    .setVersion(Version.CLUSTER)
-                                    .build();
-                        }
-                        case VALIDATE, ENABLE ->
-                            throw new RequestException(new RpcError(
-                                    Code.INVALID_ARGUMENT,
-                                    VERSION.matcher(request.getVersion()).matches()
-                                            ? "etcdserver: invalid downgrade target version"
-                                            : "etcdserver: wrong downgrade target version format"));
-                        default ->
-                            throw new RequestException(new RpcError(
-                                    Code.INVALID_ARGUMENT, "unknown downgrade action " + request.getActionValue()));
-                    }
-                }),
-                reply);
+    private CompletionStage<DowngradeResponse> downgrade(Caller caller, DowngradeRequest request) {
+        return replica.read(caller, Need.ROOT, Freshness.LOCAL, Length.SHORT, store -> {
+            switch (request.getAction()) {
+                case CANCEL -> {
+                    return DowngradeResponse.newBuilder()
+                            .setHeader(responder.header())
+                            .setVersion(Version.CLUSTER)
+                            .build();
+                }
+                case VALIDATE, ENABLE ->
+                    throw new RequestException(new RpcError(
+                            Code.INVALID_ARGUMENT,
+                            VERSION.matcher(request.getVersion()).matches()
+                                    ? "etcdserver: invalid downgrade target version"
+                                    : "etcdserver: wrong downgrade target version format"));
+                default ->
+                    throw new RequestException(new RpcError(
+                            Code.INVALID_ARGUMENT, "unknown downgrade action " + request.getActionValue()));
+            }
+        });
     }
 }

@@ -3,11 +3,12 @@ package io.fairlead.server.adapter.etcd;
 import com.google.protobuf.MessageLite;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.rpc.Code;
-import io.fairlead.server.rpc.Reply;
 import io.fairlead.server.rpc.RpcError;
+import io.fairlead.server.rpc.Unary;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 
 /**
@@ -52,11 +53,11 @@ final class SessionLeases {
     }
 
     /**
-     * Responds to a lock or election call. As in etcd, errors have the code UNKNOWN. UNAUTHENTICATED is kept, so that
+     * Returns a lock or election method. As in etcd, errors have the code UNKNOWN. UNAUTHENTICATED is kept, so that
      * clients replace an expired token.
      */
-    static void respond(CompletionStage<? extends MessageLite> result, Reply reply) {
-        result.whenComplete((response, failure) -> {
+    static <Q> Unary<Q> method(BiFunction<Caller, Q, CompletionStage<? extends MessageLite>> call) {
+        return (caller, request, reply) -> call.apply(caller, request).whenComplete((response, failure) -> {
             if (failure == null) {
                 reply.send(response.toByteArray());
                 return;

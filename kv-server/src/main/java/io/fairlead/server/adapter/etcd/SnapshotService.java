@@ -2,6 +2,7 @@ package io.fairlead.server.adapter.etcd;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.fairlead.kv.KvBackup;
+import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.SnapshotRequest;
 import io.fairlead.kv.proto.SnapshotResponse;
@@ -23,6 +24,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,23 +132,28 @@ final class SnapshotService {
                 return;
             }
             hasStarted = true;
-            replica.read(caller, Need.ROOT, Freshness.LOCAL, Length.SHORT, store -> takePlace())
+            CompletionStage<KvBackup> opened = replica.read(
+                            caller, Need.ROOT, Freshness.LOCAL, Length.SHORT, store -> takePlace())
                     .thenCompose(admitted -> replica.catchUp().backupRefusal())
                     .thenAccept(refusal -> refusal.ifPresent(SnapshotService::refuse))
                     .thenCompose(accepted -> replica.members(Caller.SERVER, Freshness.LOCAL))
-                    .thenCompose(members -> replica.read(
-                            caller,
-                            Need.NOTHING,
-                            Freshness.LOCAL,
-                            Length.LONG,
-                            store -> retain(store.backup(members, BLOB_BYTES))))
-                    .whenComplete((opened, failure) -> {
-                        if (failure != null) {
-                            responses.fail(errorOf(failure));
-                        } else {
-                            measure(opened);
-                        }
-                    });
+                    .thenCompose(members -> read(store -> retain(store.backup(members, BLOB_BYTES))));
+            then(opened, this::measure);
+        }
+
+        private <T> CompletionStage<T> read(Function<KvStore, T> step) {
+            return replica.read(caller, Need.NOTHING, Freshness.LOCAL, Length.LONG, step);
+        }
+
+        /** Continues with the result of a step, or ends the call with its failure. */
+        private <T> void then(CompletionStage<T> step, Consumer<T> next) {
+            step.whenComplete((result, failure) -> {
+                if (failure != null) {
+                    responses.fail(errorOf(failure));
+                } else {
+                    next.accept(result);
+                }
+            });
         }
 
         private boolean takePlace() {
@@ -173,35 +182,27 @@ final class SnapshotService {
 
         private void measure(KvBackup opened) {
             lastProgressNanos = System.nanoTime(); // not idle: the client has nothing to read yet
-            replica.read(caller, Need.NOTHING, Freshness.LOCAL, Length.LONG, store -> opened.measure())
-                    .whenComplete((hasMore, failure) -> {
-                        if (failure != null) {
-                            responses.fail(errorOf(failure));
-                        } else if (hasMore) {
-                            measure(opened);
-                        } else if (!isClosed()) {
-                            remainingBytes = opened.bytes();
-                            send(opened);
-                        }
-                    });
+            then(read(store -> opened.measure()), hasMore -> {
+                if (hasMore) {
+                    measure(opened);
+                } else if (!isClosed()) {
+                    remainingBytes = opened.bytes();
+                    send(opened);
+                }
+            });
         }
 
         private void send(KvBackup opened) {
             lastProgressNanos = System.nanoTime();
-            replica.read(caller, Need.NOTHING, Freshness.LOCAL, Length.LONG, store -> messages(opened.next()))
-                    .whenComplete((messages, failure) -> {
-                        if (failure != null) {
-                            responses.fail(errorOf(failure));
-                            return;
-                        }
-                        messages.forEach(responses::send);
-                        if (remainingBytes > 0) {
-                            responses.whenDrained(() -> send(opened));
-                        } else {
-                            responses.send(message(digest.digest()));
-                            responses.end();
-                        }
-                    });
+            then(read(store -> messages(opened.next())), messages -> {
+                messages.forEach(responses::send);
+                if (remainingBytes > 0) {
+                    responses.whenDrained(() -> send(opened));
+                } else {
+                    responses.send(message(digest.digest()));
+                    responses.end();
+                }
+            });
         }
 
         private List<byte[]> messages(List<byte[]> blobs) {

@@ -4,13 +4,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fairlead.kv.auth.Need;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.limits.WorkerPools;
-import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -90,9 +89,8 @@ record NacosServiceRoutes(Replica replica, NacosCatalog catalog) {
         // Nacos keeps a service for a while after its last instance has gone, and scripts delete it then.
         return catalog.metadataStore()
                 .authorizeWrite(request.caller(), name)
-                .thenCompose(allowed -> replica.read(
-                        Caller.SERVER,
-                        Need.NOTHING,
+                .thenCompose(allowed -> ServerReads.read(
+                        replica,
                         Freshness.LINEARIZABLE,
                         Length.LONG,
                         store -> store.lastChange(List.of(name.range())) != 0))

@@ -3,7 +3,6 @@ package io.fairlead.server.adapter.rest;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.watch.WatchEvents;
-import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.adapter.spi.AdapterContext;
@@ -13,6 +12,7 @@ import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.ChangeListener;
 import io.fairlead.server.replica.ClientWatch;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.service.configcenter.DocumentSnapshot;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> the state is sent on the render pool, under this object's lock; the changes as in a {@link ClientWatch}.
  */
-final class SubscriptionStream implements WatchListener {
+final class SubscriptionStream implements ChangeListener {
     private final AdapterContext context;
     private final SubscriptionEvents events;
     private final SubscriptionRequest request;
@@ -217,10 +217,5 @@ final class SubscriptionStream implements WatchListener {
     @Override
     public void aborted() {
         end(new WebException(503, "this member could not deliver the events; subscribe again"));
-    }
-
-    @Override
-    public void cancelled(long watchId, long revision) {
-        // No watcher is canceled by ID.
     }
 }
