@@ -85,7 +85,8 @@ final class HealthEndpoints implements Handler<HttpServerRequest> {
     @Override
     public void handle(HttpServerRequest request) {
         String path = requireNonNull(request.path());
-        List<String> excluded = new ArrayList<>(QueryFields.of(request).getAll("exclude"));
+        List<String> excluded =
+                new ArrayList<>(QueryFields.of(request).getAll("exclude").toList());
         String stale = QueryFields.of(request).get("stale");
         if (stale != null && !stale.equals("false") && replica.staleReads().isServing()) {
             excluded.addAll(List.of("linearizable_read", "indexes_loaded"));

@@ -35,11 +35,4 @@ record QueryFields(List<Map.Entry<String, String>> all) implements RequestFields
         }
         return null;
     }
-
-    List<String> getAll(String name) {
-        return all.stream()
-                .filter(field -> field.getKey().equalsIgnoreCase(name))
-                .map(Map.Entry::getValue)
-                .toList();
-    }
 }

@@ -1,5 +1,7 @@
 package io.fairlead.server.adapter.rest;
 
+import static io.fairlead.server.api.http.WebException.validated;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.chaos.input.Decoder;
 import io.fairlead.server.api.http.HttpBody;
@@ -30,7 +32,7 @@ public final class RestInput {
                         WebException.class,
                         input -> {
                             ObjectNode patch = RegistryJson.read(HttpBody.of(input));
-                            var unused = RegistryRoutes.validated(() -> InstancePatcher.apply(INSTANCE, patch));
+                            var unused = validated(() -> InstancePatcher.apply(INSTANCE, patch));
                             return null;
                         },
                         "{\"weight\":2.5,\"zone\":\"a\",\"metadata\":{\"a\":null,\"b\":\"c\"}}"));

@@ -8,21 +8,11 @@ import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.RequestJson;
 import io.fairlead.server.service.registry.Instance;
 import java.io.IOException;
-import java.util.function.Supplier;
 import javax.xml.stream.XMLStreamException;
 
 /** Parses JSON and XML request bodies. The format is detected from the content, because not all clients declare it. */
 final class EurekaBodyParser {
     private EurekaBodyParser() {}
-
-    /** Runs a parser and converts its {@code IllegalArgumentException} to a 400 error. */
-    static <T> T orBadRequest(Supplier<T> parser) {
-        try {
-            return parser.get();
-        } catch (IllegalArgumentException e) {
-            throw new WebException(400, String.valueOf(e.getMessage()));
-        }
-    }
 
     /** The instance that a request registers. */
     static Instance parseInstance(WebRequest request) {

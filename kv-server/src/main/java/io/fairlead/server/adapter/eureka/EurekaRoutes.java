@@ -1,5 +1,7 @@
 package io.fairlead.server.adapter.eureka;
 
+import static io.fairlead.server.api.http.WebException.validated;
+
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.server.adapter.shared.RequestScopes;
@@ -101,7 +103,7 @@ public final class EurekaRoutes {
     private WebHandler onInstance(BiFunction<WebRequest, InstanceKey, CompletionStage<WebResponse>> handler) {
         return request -> handler.apply(
                 request,
-                EurekaBodyParser.orBadRequest(() -> RequestScopes.of(replica, request)
+                validated(() -> RequestScopes.of(replica, request)
                         .instance(request.parameter("app"), request.parameter("id"))));
     }
 
@@ -181,8 +183,7 @@ public final class EurekaRoutes {
     }
 
     private static InstanceStatus requestedStatus(WebRequest request, String defaultStatus) {
-        return EurekaBodyParser.orBadRequest(
-                () -> InstanceStatus.of(request.query().find("value").orElse(defaultStatus)));
+        return validated(() -> InstanceStatus.of(request.query().find("value").orElse(defaultStatus)));
     }
 
     private CompletionStage<WebResponse> overrideStatus(WebRequest request, InstanceKey key) {

@@ -1,5 +1,7 @@
 package io.fairlead.server.adapter.eureka;
 
+import static io.fairlead.server.api.http.WebException.validated;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.service.registry.Instance;
@@ -43,7 +45,7 @@ final class InstanceInfoParser {
      * @throws WebException if the document is invalid
      */
     static Instance parse(String app, JsonNode json) {
-        return EurekaBodyParser.orBadRequest(() -> new InstanceInfoParser(json).parse(app));
+        return validated(() -> new InstanceInfoParser(json).parse(app));
     }
 
     private Instance parse(String app) {

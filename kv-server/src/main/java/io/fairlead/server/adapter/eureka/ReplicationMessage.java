@@ -1,5 +1,7 @@
 package io.fairlead.server.adapter.eureka;
 
+import static io.fairlead.server.api.http.WebException.validated;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.service.registry.Instance;
@@ -29,8 +31,7 @@ record ReplicationMessage(
      */
     static ReplicationMessage parse(RegistryScope scope, JsonNode json) {
         String app = json.path("appName").asText();
-        InstanceKey key = EurekaBodyParser.orBadRequest(
-                () -> scope.instance(app, json.path("id").asText()));
+        InstanceKey key = validated(() -> scope.instance(app, json.path("id").asText()));
         ReplicationAction action = ReplicationAction.of(json.path("action").asText())
                 .orElseThrow(() -> new WebException(400, "unknown replication action '" + json.path("action") + "'"));
         boolean hasStatus =
@@ -46,7 +47,6 @@ record ReplicationMessage(
     }
 
     private static InstanceStatus status(JsonNode json) {
-        return EurekaBodyParser.orBadRequest(
-                () -> InstanceStatus.of(json.path("status").asText(InstanceStatus.UNKNOWN.name())));
+        return validated(() -> InstanceStatus.of(json.path("status").asText(InstanceStatus.UNKNOWN.name())));
     }
 }

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.server.adapter.shared.ConfigErrors;
 import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.FormFields;
@@ -201,11 +202,7 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
             return known.status;
         }
         if (cause instanceof ConfigException known) {
-            return switch (known.reason()) {
-                case INVALID -> 400;
-                case NOT_FOUND -> 404;
-                case CONFLICT -> 409;
-            };
+            return ConfigErrors.status(known);
         }
         int status = cause instanceof IllegalArgumentException
                 ? 400

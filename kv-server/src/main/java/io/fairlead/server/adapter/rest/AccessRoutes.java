@@ -1,5 +1,8 @@
 package io.fairlead.server.adapter.rest;
 
+import static io.fairlead.server.adapter.rest.ChangeRequestJson.text;
+import static io.fairlead.server.api.http.WebException.validated;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -40,7 +43,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -99,11 +101,10 @@ final class AccessRoutes {
     private CompletionStage<WebResponse> changePassword(WebRequest request) {
         return bodies.parse(request, body -> {
             RegistryJson.rejectUnknownFields(body, List.of("currentPassword", "password"));
-            String current = text(body, "currentPassword");
-            if (current == null) {
-                throw new WebException(400, "'currentPassword' is missing");
-            }
-            return noContent(passwords.changeOwn(request.caller(), current, textOrEmpty(body, "password")));
+            String current = text(body, "currentPassword")
+                    .orElseThrow(() -> new WebException(400, "'currentPassword' is missing"));
+            return noContent(passwords.changeOwn(
+                    request.caller(), current, text(body, "password").orElse("")));
         });
     }
 
@@ -151,14 +152,16 @@ final class AccessRoutes {
     private CompletionStage<WebResponse> grant(WebRequest request) {
         return bodies.parse(request, body -> {
             RegistryJson.rejectUnknownFields(body, GRANT_FIELDS);
-            String access = text(body, "access");
-            Grant grant =
-                    new Grant(resource(name -> text(body, name)), mayWrite(access), "admin".equalsIgnoreCase(access));
+            String access = text(body, "access").orElse(null);
+            Grant grant = new Grant(
+                    resource(name -> text(body, name).orElse(null)),
+                    mayWrite(access),
+                    "admin".equalsIgnoreCase(access));
             JsonNode delegate = body.path("delegate");
             if (body.hasNonNull("delegate") && !delegate.isBoolean()) {
                 throw new WebException(400, "'delegate' must be true or false");
             }
-            return RegistryRoutes.validated(() ->
+            return validated(() ->
                             grants.grant(request.caller(), request.parameter("role"), grant, delegate.asBoolean()))
                     .thenApply(done -> respond(200, json(grant)));
         });
@@ -177,8 +180,7 @@ final class AccessRoutes {
     }
 
     private static Resource resource(Function<String, @Nullable String> field) {
-        return RegistryRoutes.validated(
-                () -> Resource.of(ResourceType.labeled(String.valueOf(field.apply("type"))), field));
+        return validated(() -> Resource.of(ResourceType.labeled(String.valueOf(field.apply("type"))), field));
     }
 
     private static boolean mayWrite(@Nullable String access) {
@@ -216,20 +218,20 @@ final class AccessRoutes {
         return bodies.parse(request, body -> {
             RegistryJson.rejectUnknownFields(body, TOKEN_FIELDS);
             Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
-            String ttl = text(body, "ttl");
+            String ttl = text(body, "ttl").orElse(null);
             Token token = new Token(
-                    textOrEmpty(body, "name"),
-                    textOrEmpty(body, "user"),
-                    textOrEmpty(body, "role"),
+                    text(body, "name").orElse(""),
+                    text(body, "user").orElse(""),
+                    text(body, "role").orElse(""),
                     "",
                     scopeOf(body),
                     now,
                     ttl == null ? null : now.plus(parseTtl(ttl)),
                     null);
-            String imported = text(body, "token");
+            String imported = text(body, "token").orElse(null);
             String value = imported == null ? ApiTokens.generate() : imported;
             return explained(
-                    RegistryRoutes.validated(() -> tokens.create(request.caller(), token, value))
+                    validated(() -> tokens.create(request.caller(), token, value))
                             .thenApply(stored -> respond(
                                             201, imported == null ? json(stored).put("token", value) : json(stored))
                                     .withHeader("cache-control", "no-store")),
@@ -238,9 +240,9 @@ final class AccessRoutes {
     }
 
     private static RegistryScope scopeOf(ObjectNode token) {
-        return RegistryRoutes.validated(() -> RegistryScope.parse(
-                Objects.requireNonNullElse(text(token, "namespace"), InstanceKey.DEFAULT_NAMESPACE),
-                Objects.requireNonNullElse(text(token, "group"), InstanceKey.DEFAULT_GROUP)));
+        return validated(() -> RegistryScope.parse(
+                text(token, "namespace").orElse(InstanceKey.DEFAULT_NAMESPACE),
+                text(token, "group").orElse(InstanceKey.DEFAULT_GROUP)));
     }
 
     private static Duration parseTtl(String text) {
@@ -291,7 +293,7 @@ final class AccessRoutes {
         Protocol protocol = protocol(request);
         return bodies.parse(request, body -> {
             RegistryJson.rejectUnknownFields(body, List.of("role"));
-            String role = textOrEmpty(body, "role");
+            String role = text(body, "role").orElse("");
             if (role.isEmpty()) {
                 throw new WebException(400, "'role' is missing");
             }
@@ -315,24 +317,8 @@ final class AccessRoutes {
                                         .collect(Collectors.joining(", "))));
     }
 
-    private static @Nullable String text(ObjectNode body, String name) {
-        JsonNode value = body.path(name);
-        if (value.isMissingNode() || value.isNull()) {
-            return null;
-        }
-        if (!value.isTextual()) {
-            throw new WebException(400, "'" + name + "' must be a string");
-        }
-        return value.textValue();
-    }
-
-    private static String textOrEmpty(ObjectNode body, String name) {
-        String text = text(body, name);
-        return text == null ? "" : text;
-    }
-
     private static WebResponse respond(int status, JsonNode json) {
-        return WebResponse.json(status, RegistryJson.text(json));
+        return WebResponse.json(status, json.toString());
     }
 
     private static CompletionStage<WebResponse> noContent(CompletionStage<?> change) {

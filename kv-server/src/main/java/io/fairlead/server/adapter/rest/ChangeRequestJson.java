@@ -86,7 +86,7 @@ final class ChangeRequestJson {
     static ObjectNode of(Release.DocumentUpdate update) {
         Map<String, String> details = update.edit().details();
         String declared = details.getOrDefault(DocumentDetails.DECLARED_TYPE, "");
-        ObjectNode json = ConfigJson.object()
+        ObjectNode json = RegistryJson.object()
                 .put("group", update.edit().id().group())
                 .put("name", update.edit().id().name())
                 .put("base", update.edit().expectedVersion().orElseThrow())
@@ -148,7 +148,7 @@ final class ChangeRequestJson {
         ChangeRequest.Closing closing = request.closing();
         boolean mayEdit = view.viewer().mayEdit(request);
         boolean needsApproval = view.isProtected() && approval == null;
-        ObjectNode json = ConfigJson.object()
+        ObjectNode json = RegistryJson.object()
                 .put("id", request.id())
                 .put("namespace", request.namespace())
                 .put("revision", request.draft().revision())
@@ -194,7 +194,7 @@ final class ChangeRequestJson {
     }
 
     private static ObjectNode of(ChangeRequest.Signature signature) {
-        return ConfigJson.object()
+        return RegistryJson.object()
                 .put("user", signature.user())
                 .put("time", Instant.ofEpochMilli(signature.time()).toString())
                 .put("comment", signature.comment());

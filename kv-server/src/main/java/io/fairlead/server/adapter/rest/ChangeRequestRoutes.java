@@ -117,8 +117,8 @@ final class ChangeRequestRoutes {
     }
 
     private static WebResponse protectionResponse(WebRequest http, boolean isOn) {
-        return ConfigJson.response(
-                ConfigJson.object().put("namespace", namespace(http)).put("protected", isOn));
+        return RegistryJson.response(
+                RegistryJson.object().put("namespace", namespace(http)).put("protected", isOn));
     }
 
     private CompletionStage<WebResponse> list(WebRequest http) {
@@ -135,12 +135,12 @@ final class ChangeRequestRoutes {
         int limit = (int) http.query().number("limit", 100, 1, 1000);
         return requests.list(http.caller(), http.query().find("namespace").orElse(""), filter, before, limit)
                 .thenApply(page -> {
-                    ObjectNode json = ConfigJson.object().put("total", page.total());
+                    ObjectNode json = RegistryJson.object().put("total", page.total());
                     json.putArray("requests")
                             .addAll(page.requests().stream()
                                     .map(ChangeRequestJson::summary)
                                     .toList());
-                    return ConfigJson.response(json);
+                    return RegistryJson.response(json);
                 });
     }
 

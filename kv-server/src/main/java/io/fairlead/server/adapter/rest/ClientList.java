@@ -48,7 +48,7 @@ final class ClientList {
         Comparator<Client> order = Comparator.comparingInt((Client one) -> STATES.indexOf(one.state))
                 .thenComparing(Client::name, ListQuery::compareNames)
                 .thenComparing(Client::address);
-        ObjectNode response = ConfigJson.object();
+        ObjectNode response = RegistryJson.object();
         ArrayNode page = response.putArray("clients");
         for (Client one : query.page(
                 response,

@@ -3,7 +3,6 @@ package io.fairlead.server.adapter.rest;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
@@ -80,7 +79,7 @@ public final class ClusterRoutes {
         ClusterRoutes own = new ClusterRoutes(replica, fanOut);
         // Stale reads let a user's password be checked without a quorum, when these routes are needed most.
         routes.withStaleReads(Duration.ZERO)
-                .add("GET", ROOT + "/members", request -> own.members(request).thenApply(ClusterRoutes::jsonResponse))
+                .add("GET", ROOT + "/members", request -> own.members(request).thenApply(RegistryJson::response))
                 .add("GET", ROOT + "/explain", own::explain)
                 .add(
                         "GET",
@@ -111,10 +110,6 @@ public final class ClusterRoutes {
                 .whenCompleteAsync((responses, failure) -> queries.release(), WorkerPools.RENDER);
     }
 
-    private static WebResponse jsonResponse(ObjectNode json) {
-        return WebResponse.json(200, json + "\n");
-    }
-
     private static JsonNode parse(String json) {
         try {
             return Json.MAPPER.readTree(json);
@@ -125,7 +120,7 @@ public final class ClusterRoutes {
 
     /** Builds one JSON object per member, including members that did not respond. */
     private ObjectNode perMember(Map<Long, String> responses, BiConsumer<Member, ObjectNode> decorator) {
-        ObjectNode result = JsonNodeFactory.instance.objectNode();
+        ObjectNode result = RegistryJson.object();
         ArrayNode list = result.putArray("members");
         for (Member member : fanOut.members()) {
             String own = responses.get(member.getID());
@@ -187,8 +182,8 @@ public final class ClusterRoutes {
                             .toList();
                     return ClusterDiagnostics.diagnose(statuses, state, samples, calls);
                 }))
-                .thenApply(findings ->
-                        jsonResponse(RegistryJson.object().set("findings", Json.MAPPER.valueToTree(findings))));
+                .thenApply(findings -> RegistryJson.response(
+                        RegistryJson.object().set("findings", Json.MAPPER.valueToTree(findings))));
     }
 
     private CompletionStage<WebResponse> checkNewMember(WebRequest request) {
@@ -222,18 +217,18 @@ public final class ClusterRoutes {
     private CompletionStage<WebResponse> hour(WebRequest request) {
         long after = request.query().number("after", 0, 0, Long.MAX_VALUE);
         return queryAllMembers(request, Need.USER, PeerDiagnosticsEndpoints.HOUR + "?after=" + after)
-                .thenApply(responses -> jsonResponse(perMember(responses, (member, one) -> {})));
+                .thenApply(responses -> RegistryJson.response(perMember(responses, (member, one) -> {})));
     }
 
     private CompletionStage<WebResponse> slowCalls(WebRequest request) {
         return queryAllMembers(request, Need.USER, PeerDiagnosticsEndpoints.SLOW)
-                .thenApply(
-                        responses -> jsonResponse(mergeLists("calls", responses, visibleTo(request, Rights::isRoot))));
+                .thenApply(responses ->
+                        RegistryJson.response(mergeLists("calls", responses, visibleTo(request, Rights::isRoot))));
     }
 
     /** Returns the revision that was current {@code at} a time, or the times of the given {@code revisions}. */
     private CompletionStage<WebResponse> times(WebRequest request) {
-        ObjectNode result = JsonNodeFactory.instance.objectNode();
+        ObjectNode result = RegistryJson.object();
         if (request.query().find("revisions").isEmpty()) {
             long millis = request.query().number("at", System.currentTimeMillis(), 0, Long.MAX_VALUE);
             return replica.read(
@@ -242,7 +237,7 @@ public final class ClusterRoutes {
                             Freshness.LINEARIZABLE,
                             Length.SHORT,
                             store -> store.revisionAt(millis))
-                    .thenApply(revision -> jsonResponse(result.put("revision", revision)));
+                    .thenApply(revision -> RegistryJson.response(result.put("revision", revision)));
         }
         long[] revisions = revisions(request.query().find("revisions").orElseThrow());
         return replica.read(
@@ -251,7 +246,7 @@ public final class ClusterRoutes {
                         Freshness.LOCAL,
                         Length.SHORT,
                         store -> LongStream.of(revisions).map(store::timeOf).toArray())
-                .thenApply(millis -> jsonResponse(result.set("millis", Json.MAPPER.valueToTree(millis))));
+                .thenApply(millis -> RegistryJson.response(result.set("millis", Json.MAPPER.valueToTree(millis))));
     }
 
     private static long[] revisions(String text) {
@@ -270,13 +265,13 @@ public final class ClusterRoutes {
                 request.query().find("group").orElse(InstanceKey.DEFAULT_GROUP),
                 request.parameter("service"));
         return queryAllMembers(request, Need.reading(range), PeerDiagnosticsEndpoints.watchersUri(range))
-                .thenApply(responses -> jsonResponse(
+                .thenApply(responses -> RegistryJson.response(
                         mergeLists("watchers", responses, visibleTo(request, rights -> rights.mayWrite(range)))));
     }
 
     /** Lists the clients that have read a document and those that watch it. */
     private CompletionStage<WebResponse> readers(WebRequest request) {
-        return reports(request, "").thenApply(reports -> jsonResponse(reports.retain("readers", "watchers")));
+        return reports(request, "").thenApply(reports -> RegistryJson.response(reports.retain("readers", "watchers")));
     }
 
     private CompletionStage<WebResponse> clients(WebRequest request, ConfigCenter center) {
@@ -286,7 +281,7 @@ public final class ClusterRoutes {
                 .thenCompose(reports -> center.readWithoutContent(
                                 request.caller(), List.of(new ConfigRequest(request).documentId()))
                         .thenApplyAsync(
-                                found -> jsonResponse(ClientList.page(reports, found.get(0), query)
+                                found -> RegistryJson.response(ClientList.page(reports, found.get(0), query)
                                         .setAll(reports.retain("missingMembers", "restricted"))),
                                 WorkerPools.RENDER));
     }
@@ -302,7 +297,7 @@ public final class ClusterRoutes {
                             Predicate<JsonNode> isVisible = visibleTo(request, rights -> rights.mayWrite(range));
                             return mergeLists("readers", readers, isVisible)
                                     .put("missingMembers", fanOut.members().size() - readers.size())
-                                    .put("restricted", !isVisible.test(ConfigJson.object()))
+                                    .put("restricted", !isVisible.test(RegistryJson.object()))
                                     .setAll(mergeLists("watchers", watchers, isVisible));
                         }));
     }
@@ -325,7 +320,7 @@ public final class ClusterRoutes {
 
     /** Merges the members' lists into one, and labels each entry with its member. */
     private ObjectNode mergeLists(String name, Map<Long, String> responses, Predicate<JsonNode> isVisible) {
-        ObjectNode result = JsonNodeFactory.instance.objectNode();
+        ObjectNode result = RegistryJson.object();
         ArrayNode all = result.putArray(name);
         for (Member member : fanOut.members()) {
             String own = responses.get(member.getID());

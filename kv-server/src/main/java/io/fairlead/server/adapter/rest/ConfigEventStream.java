@@ -67,6 +67,6 @@ final class ConfigEventStream implements ConfigListener {
     public void onEnd(RuntimeException cause) {
         sink.fail(
                 cause,
-                "event: end\ndata: " + ConfigJson.object().put("error", String.valueOf(cause.getMessage())) + "\n\n");
+                "event: end\ndata: " + RegistryJson.object().put("error", String.valueOf(cause.getMessage())) + "\n\n");
     }
 }

@@ -1,9 +1,7 @@
 package io.fairlead.server.adapter.rest;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.service.configcenter.ChangeResult;
 import io.fairlead.server.service.configcenter.Document;
 import io.fairlead.server.service.configcenter.DocumentDetails;
@@ -20,14 +18,6 @@ import java.util.Locale;
 final class ConfigJson {
     private ConfigJson() {}
 
-    static ObjectNode object() {
-        return JsonNodeFactory.instance.objectNode();
-    }
-
-    static WebResponse response(ObjectNode object) {
-        return WebResponse.json(200, object + "\n");
-    }
-
     /** Reads the fields that name a document in a request. */
     static DocumentId documentId(ObjectNode json) {
         return new DocumentId(
@@ -37,7 +27,8 @@ final class ConfigJson {
     }
 
     static ObjectNode of(DocumentId id) {
-        return object().put("namespace", id.namespace())
+        return RegistryJson.object()
+                .put("namespace", id.namespace())
                 .put("group", id.group())
                 .put("document", id.name());
     }
@@ -68,7 +59,8 @@ final class ConfigJson {
     }
 
     static ObjectNode of(DocumentVersion version) {
-        ObjectNode json = object().put("version", version.number())
+        ObjectNode json = RegistryJson.object()
+                .put("version", version.number())
                 .put("action", version.action().name().toLowerCase(Locale.ROOT))
                 .put("type", version.type().label())
                 .put("time", Instant.ofEpochMilli(version.time()).toString())
@@ -100,7 +92,8 @@ final class ConfigJson {
 
     static ObjectNode of(DocumentMerger.Result merged) {
         Document document = merged.document();
-        ObjectNode json = object().put("content", merged.draft().content())
+        ObjectNode json = RegistryJson.object()
+                .put("content", merged.draft().content())
                 .put("type", merged.draft().type().label())
                 .put("clean", merged.isClean())
                 .put("conflicts", merged.conflicts())
@@ -112,7 +105,7 @@ final class ConfigJson {
     }
 
     static ArrayNode array(List<String> texts) {
-        ArrayNode array = JsonNodeFactory.instance.arrayNode();
+        ArrayNode array = RegistryJson.array();
         texts.forEach(array::add);
         return array;
     }

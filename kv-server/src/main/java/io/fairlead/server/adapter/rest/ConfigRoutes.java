@@ -133,7 +133,7 @@ public final class ConfigRoutes {
     private CompletionStage<WebResponse> previewPromotion(WebRequest request) {
         return center.merger()
                 .promotion(request.caller(), new ConfigRequest(request).documentId())
-                .thenApply(merged -> ConfigJson.response(ConfigJson.of(merged)));
+                .thenApply(merged -> RegistryJson.response(ConfigJson.of(merged)));
     }
 
     private CompletionStage<WebResponse> merge(WebRequest request) {
@@ -154,7 +154,7 @@ public final class ConfigRoutes {
                                     draft,
                                     request.query().isEnabled("canary"));
                 })
-                .thenApply(merged -> ConfigJson.response(ConfigJson.of(merged)));
+                .thenApply(merged -> RegistryJson.response(ConfigJson.of(merged)));
     }
 
     private CompletionStage<WebResponse> rollback(ConfigRequest configRequest) {
@@ -170,14 +170,14 @@ public final class ConfigRoutes {
             if (result.wasGray()) {
                 json.put("note", "version " + to + " was a canary (gray) release, and is now published to all clients");
             }
-            return ConfigJson.response(json)
+            return RegistryJson.response(json)
                     .withHeader("etag", etag(result.change().version()));
         });
     }
 
     private static CompletionStage<WebResponse> changeResponse(CompletionStage<ChangeResult> change) {
         return change.thenApply(
-                changed -> ConfigJson.response(ConfigJson.of(changed)).withHeader("etag", etag(changed.version())));
+                changed -> RegistryJson.response(ConfigJson.of(changed)).withHeader("etag", etag(changed.version())));
     }
 
     /** Reports a charset other than UTF-8, so that the user can notice a wrong detection. */
@@ -189,7 +189,7 @@ public final class ConfigRoutes {
         if (!draft.charset().equals(StandardCharsets.UTF_8)) {
             json.put("charset", draft.charset().name());
         }
-        return ConfigJson.response(json).withHeader("etag", etag(changed.version()));
+        return RegistryJson.response(json).withHeader("etag", etag(changed.version()));
     }
 
     /** A long poll waits until the client's version differs from the one that it has. */
@@ -214,7 +214,7 @@ public final class ConfigRoutes {
                     return CostlyWork.render(memory, version.heapBytes(), () -> {
                         ObjectNode json = ConfigJson.of(now.id()).put("revision", now.revision());
                         json.setAll(ConfigJson.of(version).put("content", version.content()));
-                        return ConfigJson.response(json).withHeader("cache-control", "no-cache");
+                        return RegistryJson.response(json).withHeader("cache-control", "no-cache");
                     });
                 });
     }
@@ -259,7 +259,7 @@ public final class ConfigRoutes {
         Document document = now.requireDocument();
         ObjectNode json = ConfigJson.of(now).put("content", document.current().content());
         document.grayRelease().ifPresent(gray -> json.withObject("/gray").put("content", gray.content()));
-        return ConfigJson.response(json).withHeader("etag", etag(document.current()));
+        return RegistryJson.response(json).withHeader("etag", etag(document.current()));
     }
 
     private CompletionStage<WebResponse> version(ConfigRequest configRequest) {
@@ -270,7 +270,7 @@ public final class ConfigRoutes {
         }
         return center.version(request.caller(), configRequest.documentId(), Long.parseLong(number))
                 .thenApply(version -> configRequest.wantsJson() || !version.hasContent()
-                        ? ConfigJson.response(ConfigJson.of(version).put("content", version.content()))
+                        ? RegistryJson.response(ConfigJson.of(version).put("content", version.content()))
                         : textResponse(version));
     }
 

@@ -54,9 +54,9 @@ record DocumentChangeRoutes(ConfigCenter center, ChangeFeed feed, Registry regis
                 .uncheckedDraft(center)
                 .thenCompose(draft -> CostlyWork.run(request.body().plain().length, () -> {
                     Optional<String> problem = center.syntaxProblem(draft);
-                    ObjectNode json = ConfigJson.object().put("valid", problem.isEmpty());
+                    ObjectNode json = RegistryJson.object().put("valid", problem.isEmpty());
                     problem.ifPresent(text -> json.put("problem", text));
-                    return ConfigJson.response(json);
+                    return RegistryJson.response(json);
                 }));
     }
 }

@@ -48,7 +48,7 @@ record DocumentSummaryRoutes(DocumentCatalog catalog, MemoryBudget memory) {
     }
 
     private WebResponse respond(ListQuery query, List<Entry> all) {
-        ObjectNode head = ConfigJson.object();
+        ObjectNode head = RegistryJson.object();
         List<Entry> found = query.inGroup(head, all, one -> one.id().group())
                 .filter(one -> query.matches(
                         one.id().group() + "/" + one.id().name(),

@@ -200,7 +200,7 @@ record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
 
     private CompletionStage<WebResponse> toResponse(TransferReport report, TransferOptions options) {
         boolean isRefused = options.applies() && report.isAborted();
-        ObjectNode head = ConfigJson.object();
+        ObjectNode head = RegistryJson.object();
         if (isRefused) {
             head.put(
                     "error",
@@ -254,7 +254,7 @@ record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
                     if (comparison.same() == 0 && comparison.differences().isEmpty()) {
                         throw ConfigException.notFound("there are no documents that you may read on both sides");
                     }
-                    return JsonStream.text(ConfigJson.object().put("same", comparison.same()))
+                    return JsonStream.text(RegistryJson.object().put("same", comparison.same()))
                             .add("documents", comparison::differences, EnvironmentRoutes::toJson)
                             .toResponse(
                                     memory(), 1024L * comparison.differences().size());
@@ -312,7 +312,7 @@ record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
                         any -> true,
                         search::match,
                         TextSearch.Match::heapBytes))
-                .thenCompose(matches -> JsonStream.text(ConfigJson.object())
+                .thenCompose(matches -> JsonStream.text(RegistryJson.object())
                         .add("documents", () -> matches, EnvironmentRoutes::toJson)
                         .toResponse(
                                 memory(),

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.BodySource;
-import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
@@ -61,7 +60,7 @@ final class EventRoutes {
                         RegistryRoutes.ROOT + "/brake",
                         request -> registry.selfPreservationState(
                                         request.caller(), request.query().find("namespace"))
-                                .thenApply(state -> WebResponse.of(200, WebResponse.JSON, HttpBody.of(state + "\n"))))
+                                .thenApply(state -> WebResponse.json(200, state + "\n")))
                 .add(
                         "DELETE",
                         RegistryRoutes.ROOT + "/brake",
@@ -171,9 +170,7 @@ final class EventRoutes {
                 if (isLastOfRevision) {
                     text.append("\nid: ").append(event.revision());
                 }
-                text.append("\ndata: ")
-                        .append(RegistryJson.text(RegistryJson.of(event)))
-                        .append("\n\n");
+                text.append("\ndata: ").append(RegistryJson.of(event)).append("\n\n");
                 if (text.length() >= BodySource.CHUNK_BYTES || i + 1 == events.size()) {
                     sink.send(text.toString());
                     text.setLength(0);

@@ -2,7 +2,7 @@ package io.fairlead.server.adapter.rest;
 
 import static io.fairlead.server.adapter.rest.RegistryRoutes.instanceOrNotFound;
 import static io.fairlead.server.adapter.rest.RegistryRoutes.keyOf;
-import static io.fairlead.server.adapter.rest.RegistryRoutes.validated;
+import static io.fairlead.server.api.http.WebException.validated;
 
 import io.fairlead.kv.Feature;
 import io.fairlead.kv.KeyRange;
@@ -135,7 +135,7 @@ record MaintenanceRoutes(Registry registry, Replica replica, RequestBodies bodie
                         throw new WebException(
                                 409, "service '" + key.service() + "' still has instances; deregister them first");
                     }
-                    return RegistryJson.response(200, RegistryJson.object().put("wasListed", wasListed));
+                    return RegistryJson.response(RegistryJson.object().put("wasListed", wasListed));
                 });
     }
 
@@ -145,7 +145,7 @@ record MaintenanceRoutes(Registry registry, Replica replica, RequestBodies bodie
                 request.query().find("namespace").map(InstanceKey::ofNamespace).orElseGet(InstanceKey::all);
         String group = request.query().find("group").orElse("");
         Predicate<RegisteredInstance> isOnHost = isOn(request.parameter("host").strip());
-        Freshness freshness = request.query().isEnabled("consistent") ? Freshness.LINEARIZABLE : Freshness.LOCAL;
+        Freshness freshness = PointInTimeParser.freshness(request);
         return registry.list(request.caller(), range, freshness)
                 .thenCompose(snapshot -> WorkerPools.costly(BodySource.CHUNK_BYTES, () -> {
                     List<Service> services = snapshot.services().stream()

@@ -34,7 +34,7 @@ record NamespaceRoutes(NamespaceStore namespaces, MemoryBudget memory) {
                 .center()
                 .namespaces(request.caller())
                 .thenCompose(used -> namespaces.list(request.caller(), used))
-                .thenCompose(all -> JsonStream.text(ConfigJson.object())
+                .thenCompose(all -> JsonStream.text(RegistryJson.object())
                         .add(
                                 "namespaces",
                                 () -> all.stream().filter(Namespace::exists).toList(),
@@ -48,7 +48,7 @@ record NamespaceRoutes(NamespaceStore namespaces, MemoryBudget memory) {
         String id = request.parameter("namespace");
         return namespaces
                 .find(request.caller(), id)
-                .thenApply(found -> ConfigJson.response(
+                .thenApply(found -> RegistryJson.response(
                         toJson(found.filter(Namespace::exists).orElseThrow(() -> NamespaceStore.notFound(id)))));
     }
 
@@ -70,7 +70,7 @@ record NamespaceRoutes(NamespaceStore namespaces, MemoryBudget memory) {
         TransferOptions options = EnvironmentRoutes.options(request.query(), "deleted with the namespace");
         return namespaces
                 .delete(request.caller(), request.parameter("namespace"), options)
-                .thenCompose(deletion -> JsonStream.text(ConfigJson.object()
+                .thenCompose(deletion -> JsonStream.text(RegistryJson.object()
                                 .put("applied", options.applies())
                                 .put("plan", deletion.plan()))
                         .add("documents", deletion::documents, one -> ConfigJson.of(one.id()))
@@ -82,7 +82,7 @@ record NamespaceRoutes(NamespaceStore namespaces, MemoryBudget memory) {
     }
 
     private static ObjectNode toJson(Namespace namespace) {
-        return ConfigJson.object()
+        return RegistryJson.object()
                 .put("namespace", namespace.id())
                 .put("displayName", namespace.displayName())
                 .put("description", namespace.description())

@@ -1,5 +1,7 @@
 package io.fairlead.server.adapter.rest;
 
+import static io.fairlead.server.adapter.rest.SessionRoutes.respond;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Empty;
 import io.fairlead.server.adapter.spi.AdapterContext;
@@ -127,9 +129,5 @@ final class OidcRoutes {
             throw new WebException(400, "'" + name + "' must be a string that is not empty");
         }
         return text;
-    }
-
-    private static WebResponse respond(ObjectNode json) {
-        return WebResponse.json(200, RegistryJson.text(json)).withHeader("cache-control", "no-store");
     }
 }

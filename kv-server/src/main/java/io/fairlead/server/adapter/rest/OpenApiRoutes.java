@@ -37,7 +37,7 @@ public final class OpenApiRoutes {
     private static String json() {
         try (InputStream file = Objects.requireNonNull(OpenApiRoutes.class.getResourceAsStream(FILE), FILE)) {
             Object description = new Yaml(new SafeConstructor(new LoaderOptions())).load(file);
-            return RegistryJson.text(Json.MAPPER.valueToTree(description));
+            return Json.MAPPER.writeValueAsString(Json.MAPPER.valueToTree(description));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -31,20 +31,19 @@ final class PointInTimeParser {
      * The snapshot at the requested point in time. {@code ?consistent} makes a read of the current state linearizable.
      */
     CompletionStage<RegistrySnapshot> snapshot(WebRequest request, KeyRange range) {
-        Optional<CompletionStage<Long>> pointInTime = revision(request, "revision", "at", "ago");
-        return pointInTime.isPresent()
-                ? pointInTime.get().thenCompose(revision -> registry.snapshotAt(request.caller(), range, revision))
-                : registry.snapshot(request.caller(), range, freshness(request));
+        return pastRevision(request)
+                .map(past -> past.thenCompose(revision -> registry.snapshotAt(request.caller(), range, revision)))
+                .orElseGet(() -> registry.snapshot(request.caller(), range, freshness(request)));
     }
 
     /** Like {@link #snapshot}, but with only the instances that the caller may read. */
     CompletionStage<RegistrySnapshot> list(WebRequest request, KeyRange range) {
-        return revision(request, "revision", "at", "ago")
+        return pastRevision(request)
                 .map(past -> past.thenCompose(revision -> registry.listAt(request.caller(), range, revision)))
                 .orElseGet(() -> registry.list(request.caller(), range, freshness(request)));
     }
 
-    private static Freshness freshness(WebRequest request) {
+    static Freshness freshness(WebRequest request) {
         return request.query().isEnabled("consistent") ? Freshness.LINEARIZABLE : Freshness.LOCAL;
     }
 
@@ -56,14 +55,15 @@ final class PointInTimeParser {
     }
 
     /** The revision that one of three parameters specifies; empty if none is present. */
-    private Optional<CompletionStage<Long>> revision(WebRequest request, String number, String time, String ago) {
-        if (request.query().find(number).isPresent()) {
-            return Optional.of(CompletableFuture.completedFuture(request.query().number(number, 0, 1, Long.MAX_VALUE)));
+    private Optional<CompletionStage<Long>> pastRevision(WebRequest request) {
+        if (request.query().find("revision").isPresent()) {
+            return Optional.of(
+                    CompletableFuture.completedFuture(request.query().number("revision", 0, 1, Long.MAX_VALUE)));
         }
         return request.query()
-                .find(time)
+                .find("at")
                 .map(PointInTimeParser::parseTime)
-                .or(() -> request.query().find(ago).map(PointInTimeParser::parseAgo))
+                .or(() -> request.query().find("ago").map(PointInTimeParser::parseAgo))
                 .map(millis -> registry.revisionAt(request.caller(), millis));
     }
 

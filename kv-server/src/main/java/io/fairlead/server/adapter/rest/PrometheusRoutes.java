@@ -58,10 +58,10 @@ record PrometheusRoutes(Registry registry) {
 
     /** Accepts the values of a parameter that may be repeated, or everything if it has none or is {@code *}. */
     private static Predicate<String> filter(WebRequest request, String parameter, UnaryOperator<String> normalizer) {
-        Set<String> values = request.query().all().stream()
-                .filter(field -> field.getKey().equalsIgnoreCase(parameter)
-                        && !field.getValue().isEmpty())
-                .map(field -> normalizer.apply(field.getValue()))
+        Set<String> values = request.query()
+                .getAll(parameter)
+                .filter(value -> !value.isEmpty())
+                .map(normalizer)
                 .collect(Collectors.toSet());
         return value -> values.isEmpty() || values.contains("*") || values.contains(value);
     }

@@ -57,7 +57,7 @@ final class QuotaRoutes {
         int max = RestLimits.QUOTA_ROWS.maxInt();
         return quotas.list(request.caller(), request.query().find("namespace").orElse(""), max + 1)
                 .thenApply(rows -> JsonStream.text(
-                                ConfigJson.object().put("more", RestLimits.QUOTA_ROWS.isExceededBy(rows.size())))
+                                RegistryJson.object().put("more", RestLimits.QUOTA_ROWS.isExceededBy(rows.size())))
                         .add("namespaces", () -> rows.subList(0, Math.min(max, rows.size())), QuotaRoutes::toJson)
                         .toResponse());
     }
@@ -86,11 +86,11 @@ final class QuotaRoutes {
     }
 
     private static CompletionStage<WebResponse> respond(CompletionStage<QuotaStore.Row> changed) {
-        return changed.thenApply(row -> ConfigJson.response(toJson(row)));
+        return changed.thenApply(row -> RegistryJson.response(toJson(row)));
     }
 
     private static ObjectNode toJson(QuotaStore.Row row) {
-        ObjectNode json = ConfigJson.object().put("namespace", row.namespace());
+        ObjectNode json = RegistryJson.object().put("namespace", row.namespace());
         ObjectNode used = json.putObject("used");
         Limit.OF_NAMESPACE.forEach(kind -> used.put(kind.fieldName(), row.used().of(kind)));
         ObjectNode quota = json.putObject("quota");

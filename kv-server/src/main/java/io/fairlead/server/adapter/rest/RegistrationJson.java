@@ -156,7 +156,7 @@ final class RegistrationJson {
             if (tags.isArray()) {
                 ArrayNode texts = RegistryJson.array();
                 tags.forEach(tag -> texts.add(tag.asText()));
-                extras.put(ConsulAttributes.TAGS, RegistryJson.text(texts));
+                extras.put(ConsulAttributes.TAGS, texts.toString());
             }
             NodeLink node = stored.node();
             kept.api(RegistrationApi.CONSUL)

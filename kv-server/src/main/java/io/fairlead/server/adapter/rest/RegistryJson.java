@@ -32,8 +32,8 @@ final class RegistryJson {
         return Json.MAPPER.createArrayNode();
     }
 
-    static WebResponse response(int status, JsonNode json) {
-        return WebResponse.of(status, WebResponse.JSON, HttpBody.of(text(json) + "\n"));
+    static WebResponse response(ObjectNode json) {
+        return WebResponse.json(200, json + "\n");
     }
 
     static WebResponse response(HttpBody json) {
@@ -44,14 +44,6 @@ final class RegistryJson {
     static String excerpt(Object input) {
         String text = input.toString();
         return text.length() <= MAX_EXCERPT_LENGTH ? text : text.substring(0, MAX_EXCERPT_LENGTH) + "...";
-    }
-
-    static String text(JsonNode json) {
-        try {
-            return Json.MAPPER.writeValueAsString(json);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot serialize the response", e);
-        }
     }
 
     static ObjectNode of(RegistryEvent event) {

@@ -1,5 +1,7 @@
 package io.fairlead.server.adapter.rest;
 
+import static io.fairlead.server.api.http.WebException.validated;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
@@ -109,15 +111,6 @@ public final class RegistryRoutes {
     static InstanceKey keyOf(WebRequest request) {
         return validated(() -> new InstanceKey(
                 namespaceOf(request), groupOf(request), request.parameter("service"), request.parameter("id")));
-    }
-
-    /** Returns the supplier's value, and converts an {@link IllegalArgumentException} to HTTP 400. */
-    static <T> T validated(Supplier<T> supplier) {
-        try {
-            return supplier.get();
-        } catch (IllegalArgumentException e) {
-            throw new WebException(400, String.valueOf(e.getMessage()));
-        }
     }
 
     private CompletionStage<WebResponse> read(
@@ -250,7 +243,7 @@ public final class RegistryRoutes {
         if (instance == null) {
             throw new WebException(404, "service '" + key.service() + "' has no instance '" + key.id() + "'");
         }
-        return RegistryJson.response(200, InstanceResponse.of(instance));
+        return RegistryJson.response(InstanceResponse.of(instance));
     }
 
     private CompletionStage<WebResponse> register(WebRequest request) {

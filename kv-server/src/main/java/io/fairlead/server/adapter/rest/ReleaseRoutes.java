@@ -1,5 +1,7 @@
 package io.fairlead.server.adapter.rest;
 
+import static io.fairlead.server.api.http.WebException.validated;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.adapter.shared.ConfigErrors;
@@ -140,7 +142,7 @@ public final class ReleaseRoutes {
     /** Parses an instance update. Its field names, key and status are validated before the store is read. */
     private static Release.InstanceUpdate parseInstanceUpdate(ObjectNode one) {
         RegistryJson.rejectUnknownFields(one, FIELDS);
-        return RegistryRoutes.validated(() -> {
+        return validated(() -> {
             InstanceKey key = new InstanceKey(
                     RegistryJson.field(one, "namespace", InstanceKey.DEFAULT_NAMESPACE),
                     RegistryJson.field(one, "group", InstanceKey.DEFAULT_GROUP),
@@ -151,7 +153,7 @@ public final class ReleaseRoutes {
                     ? null
                     : InstanceStatus.of(RegistryJson.excerpt(status.asText()));
             return new Release.InstanceUpdate(key, old -> {
-                Instance patched = RegistryRoutes.validated(() -> InstancePatcher.apply(old, one));
+                Instance patched = validated(() -> InstancePatcher.apply(old, one));
                 return status.isMissingNode()
                         ? patched
                         : patched.toBuilder().override(override).build();

@@ -187,7 +187,8 @@ final class SessionRoutes {
         return RegistryJson.object().put("state", state);
     }
 
-    private static WebResponse respond(ObjectNode json) {
-        return WebResponse.json(200, RegistryJson.text(json)).withHeader("cache-control", "no-store");
+    /** Returns a response about credentials, which no cache may keep. */
+    static WebResponse respond(ObjectNode json) {
+        return WebResponse.json(200, json.toString()).withHeader("cache-control", "no-store");
     }
 }

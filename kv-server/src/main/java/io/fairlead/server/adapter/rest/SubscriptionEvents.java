@@ -51,9 +51,10 @@ final class SubscriptionEvents {
 
     private static String fieldsOf(InstanceUpdate update) {
         RegisteredInstance instance = update.instance();
-        return RegistryJson.text(RegistryJson.object()
+        return RegistryJson.object()
                 .put("id", update.id())
-                .set("instance", instance == null ? null : InstanceResponse.of(instance)));
+                .set("instance", instance == null ? null : InstanceResponse.of(instance))
+                .toString();
     }
 
     /** Starts the state of a service. The client can verify that it has the unchanged instances at these revisions. */
@@ -64,14 +65,14 @@ final class SubscriptionEvents {
         }
         ObjectNode revisions = json.putObject("unchanged");
         unchanged.forEach(one -> revisions.put(one.instance().id(), one.revision()));
-        return event("service", "service", service, RegistryJson.text(json));
+        return event("service", "service", service, json.toString());
     }
 
     /** The event for a document that has changed; {@code version} is null if it is not published. */
     String changedDocument(int document, @Nullable DocumentVersion version) {
         String fields = version != null && version == lastVersion.get() ? lastVersionFields.get() : null;
         if (fields == null) {
-            fields = RegistryJson.text(fieldsOf(version, true));
+            fields = fieldsOf(version, true).toString();
             lastVersion = new WeakReference<>(version);
             lastVersionFields = new WeakReference<>(fields);
         }
@@ -85,7 +86,7 @@ final class SubscriptionEvents {
         if (last != null) {
             json.put("lastVersion", last.version()).put("lastChangeMillis", last.millis());
         }
-        return event("document", "document", document, RegistryJson.text(json));
+        return event("document", "document", document, json.toString());
     }
 
     private static ObjectNode fieldsOf(@Nullable DocumentVersion version, boolean withContent) {

@@ -50,7 +50,7 @@ record SubscriptionRequest(List<ServiceEntry> services, List<DocumentEntry> docu
         if (!after.isMissingNode() && !(after.isIntegralNumber() && after.canConvertToLong() && after.asLong() >= 0)) {
             throw new WebException(400, "'after' must be a revision, not " + RegistryJson.excerpt(after));
         }
-        InstanceKey anyInstance = RegistryRoutes.validated(() -> new InstanceKey(
+        InstanceKey anyInstance = WebException.validated(() -> new InstanceKey(
                 RegistryJson.field(json, "namespace", InstanceKey.DEFAULT_NAMESPACE),
                 RegistryJson.field(json, "group", InstanceKey.DEFAULT_GROUP),
                 RegistryJson.field(json, "service", ""),

@@ -36,7 +36,8 @@ public final class ConfigErrors {
         return WebErrors.of(failure);
     }
 
-    private static int status(ConfigException failure) {
+    /** Returns the HTTP status for a failure of the configuration center. */
+    public static int status(ConfigException failure) {
         return switch (failure.reason()) {
             case INVALID -> 400;
             case NOT_FOUND -> 404;

@@ -152,11 +152,7 @@ public record ConfigRequest(WebRequest request) {
 
     /** All values of a query parameter, which may be repeated or comma-separated. */
     public List<String> queryValues(String name) {
-        return request.query().all().stream()
-                .filter(field -> field.getKey().equalsIgnoreCase(name))
-                .map(Map.Entry::getValue)
-                .flatMap(ConfigRequest::split)
-                .toList();
+        return request.query().getAll(name).flatMap(ConfigRequest::split).toList();
     }
 
     private static Stream<String> split(String values) {

@@ -1,5 +1,7 @@
 package io.fairlead.server.adapter.shared;
 
+import static io.fairlead.server.api.http.WebException.validated;
+
 import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.proto.User;
 import io.fairlead.server.api.http.BasicAuthenticator;
@@ -25,7 +27,8 @@ public final class RequestScopes {
         String namespace = request.parameters().get(ScopePrefix.NAMESPACE);
         return namespace == null
                 ? ofToken(replica.accounts(), request)
-                : parse(namespace, request.parameters().getOrDefault(ScopePrefix.GROUP, InstanceKey.DEFAULT_GROUP));
+                : validated(() -> RegistryScope.parse(
+                        namespace, request.parameters().getOrDefault(ScopePrefix.GROUP, InstanceKey.DEFAULT_GROUP)));
     }
 
     /** A token selects its scope also while authentication is disabled, so that enabling it moves no client. */
@@ -39,13 +42,5 @@ public final class RequestScopes {
                 header != null && BasicAuthenticator.isBasic(header) ? BasicAuthenticator.passwordIn(header) : token,
                 accounts);
         return record == null ? RegistryScope.DEFAULT : ApiTokenStore.scopeOf(record);
-    }
-
-    private static RegistryScope parse(String namespace, String group) {
-        try {
-            return RegistryScope.parse(namespace, group);
-        } catch (IllegalArgumentException e) {
-            throw new WebException(400, String.valueOf(e.getMessage()));
-        }
     }
 }

@@ -3,6 +3,7 @@ package io.fairlead.server.api.http;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The decoded name-value pairs of a request: its headers or its query parameters. */
@@ -12,6 +13,13 @@ public interface RequestFields {
 
     /** {@return all pairs in order; a name may occur more than once} */
     List<Map.Entry<String, String>> all();
+
+    /** {@return all values for a name, which is compared without case} */
+    default Stream<String> getAll(String name) {
+        return all().stream()
+                .filter(field -> field.getKey().equalsIgnoreCase(name))
+                .map(Map.Entry::getValue);
+    }
 
     /** {@return the first value for a name, stripped, unless it is missing or blank} */
     default Optional<String> find(String name) {
