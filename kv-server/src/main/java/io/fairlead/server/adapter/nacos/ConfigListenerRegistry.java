@@ -2,9 +2,13 @@ package io.fairlead.server.adapter.nacos;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
+import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.configcenter.ConfigListener;
 import io.fairlead.server.service.configcenter.DocumentId;
@@ -28,7 +32,7 @@ import java.util.stream.Stream;
 final class ConfigListenerRegistry {
 
     private final ConfigCenter center;
-    private final NacosAccess access;
+    private final Replica replica;
     private final Map<DocumentId, SharedWatch> watches = new ConcurrentHashMap<>();
 
     /** The readable documents, those of them that differ from the client's copies at a revision, and the others. */
@@ -45,9 +49,18 @@ final class ConfigListenerRegistry {
         }
     }
 
-    ConfigListenerRegistry(ConfigCenter center, NacosAccess access) {
+    ConfigListenerRegistry(ConfigCenter center, Replica replica) {
         this.center = center;
-        this.access = access;
+        this.replica = replica;
+    }
+
+    /** Fails unless the caller may read all of these documents. Only a refusal is audited. */
+    CompletionStage<?> requireRead(Caller caller, List<DocumentId> documents) {
+        TxnRequest.Builder reads = TxnRequest.newBuilder();
+        documents.forEach(id -> reads.addSuccessBuilder()
+                .getRequestRangeBuilder()
+                .setKey(ByteString.copyFrom(DocumentScope.of(id).range().from())));
+        return replica.require(caller, Need.of(reads.build()));
     }
 
     /** Throws if a listen request names too many documents. */
@@ -64,7 +77,7 @@ final class ConfigListenerRegistry {
      * reported, the client would fail to read it and ask again without a pause.
      */
     CompletionStage<Comparison> compare(NacosConfigClient reader, Map<DataId, String> digests) {
-        Rights rights = access.replica().rights(reader.caller());
+        Rights rights = replica.rights(reader.caller());
         List<DataId> readable = new ArrayList<>();
         List<DataId> denied = new ArrayList<>();
         digests.keySet().forEach(one -> (rights.isRoot() || rights.mayRead(one.range()) ? readable : denied).add(one));
@@ -72,8 +85,8 @@ final class ConfigListenerRegistry {
             return compare(reader, digests, denied, List.of()); // The read decides, with the latest permissions.
         }
         if (!denied.isEmpty()) {
-            var unused = access.requireRead(
-                    reader.caller(), denied.stream().map(DataId::id).toList()); // For the audit log.
+            var unused =
+                    requireRead(reader.caller(), denied.stream().map(DataId::id).toList()); // For the audit log.
         }
         return compare(reader, digests, readable, denied);
     }

@@ -8,10 +8,14 @@ import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.members.PeerFanOut;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /** Queries all members, a limited number of requests at a time. <b>Threads:</b> thread-safe. */
 final class MemberQueries {
@@ -31,6 +35,21 @@ final class MemberQueries {
                 .thenCompose(peers::query)
                 .thenApplyAsync(MemberQueries::parse, WorkerPools.RENDER)
                 .whenComplete((responses, failure) -> permits.release());
+    }
+
+    /** Queries a path with parameters. In Base64, the longest names fit into the request line of the peer port. */
+    CompletionStage<Map<Long, JsonNode>> query(String path, Map<String, String> fields) {
+        return query(fields.entrySet().stream()
+                .map(field -> field.getKey() + "="
+                        + Base64.getUrlEncoder()
+                                .withoutPadding()
+                                .encodeToString(field.getValue().getBytes(StandardCharsets.UTF_8)))
+                .collect(Collectors.joining("&", path + "?", "")));
+    }
+
+    /** Decodes the parameters that {@link #query(String, Map)} has sent. A missing one is empty. */
+    static UnaryOperator<String> fieldsOf(Map<String, String> query) {
+        return name -> new String(Base64.getUrlDecoder().decode(query.getOrDefault(name, "")), StandardCharsets.UTF_8);
     }
 
     private static Map<Long, JsonNode> parse(Map<Long, String> responses) {

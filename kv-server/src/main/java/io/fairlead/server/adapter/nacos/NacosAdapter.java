@@ -25,7 +25,6 @@ public final class NacosAdapter {
 
     private final Replica replica;
     private final Worker worker;
-    private final NacosAccess access;
     private final NacosCatalog catalog;
     private final ServiceSubscribers subscribers;
     private final UdpPushService pushes;
@@ -38,16 +37,14 @@ public final class NacosAdapter {
     public NacosAdapter(Replica replica, Registry registry, ConfigCenter center, Worker worker) {
         this.replica = replica;
         this.worker = worker;
-        access = new NacosAccess(replica);
         catalog = new NacosCatalog(registry, new ServiceMetadataStore(replica));
         subscribers = new ServiceSubscribers(catalog, worker, replica.memory());
         pushes = new UdpPushService(replica, subscribers);
         documents = new NacosConfigService(center);
-        listeners = new ConfigListenerRegistry(center, access);
+        listeners = new ConfigListenerRegistry(center, replica);
         grpcService = new NacosRpcs(
-                access,
-                replica.memory(),
-                new NamingRpcHandler(access, catalog, subscribers, connections, worker),
+                replica,
+                new NamingRpcHandler(replica, catalog, subscribers, connections, worker),
                 new ConfigRpcHandler(replica, documents, listeners));
         worker.schedule(TICK_NANOS, this::tick);
     }
@@ -56,7 +53,7 @@ public final class NacosAdapter {
     public void addTo(KeyFile keyFile, Rpcs rpcs, WebRoutes routes, Authenticator authenticator, Duration tokenTtl) {
         BasicAuthenticator passwords = new BasicAuthenticator(authenticator);
         grpcService.addTo(rpcs, passwords);
-        NacosHttpApi api = new NacosHttpApi(routes, passwords, access, Need.USER);
+        NacosHttpApi api = new NacosHttpApi(routes, passwords, replica, Need.USER);
         api.claimPaths();
         ConfigCenter center = documents.center();
         NacosTransferRoutes transfers = new NacosTransferRoutes(
@@ -64,8 +61,8 @@ public final class NacosAdapter {
                 new DocumentScanner(replica),
                 documents);
         transfers.addTo(routes);
-        new NacosInstanceRoutes(catalog.registry(), catalog, pushes, access).addTo(api);
-        new NacosMetadataRoutes(catalog, access).addTo(api);
+        new NacosInstanceRoutes(catalog.registry(), catalog, pushes, replica).addTo(api);
+        new NacosMetadataRoutes(catalog, replica).addTo(api);
         new NamingClusterRoutes(replica, catalog).addTo(api);
         new NacosServiceRoutes(replica, catalog).addTo(api);
         new NacosCatalogRoutes(catalog).addTo(api);
@@ -79,10 +76,10 @@ public final class NacosAdapter {
     /** Adds the routes for the members, their clients and the users. */
     void addClusterRoutes(AdapterContext context, int nacosPort) {
         NacosHttpApi api =
-                new NacosHttpApi(context.routes(), new BasicAuthenticator(context.authenticator()), access, Need.USER);
+                new NacosHttpApi(context.routes(), new BasicAuthenticator(context.authenticator()), replica, Need.USER);
         MemberQueries members = new MemberQueries(context.peers());
         new NacosClusterRoutes(replica, members, nacosPort).addTo(api, context.peerHandler());
-        new NacosListenerRoutes(access, listeners, members).addTo(api, context.peerHandler());
+        new NacosListenerRoutes(replica, listeners, members).addTo(api, context.peerHandler());
         SubscriptionDirectory subscriptions = new SubscriptionDirectory(subscribers, connections, members);
         subscriptions.addTo(context.peerHandler());
         NacosClientRoutes clients = new NacosClientRoutes(replica, catalog, subscriptions);

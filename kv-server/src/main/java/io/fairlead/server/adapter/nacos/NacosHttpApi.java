@@ -21,6 +21,7 @@ import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.WorkerPools;
+import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.configcenter.ConfigException;
 import java.util.List;
 import java.util.Set;
@@ -29,7 +30,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Applies Nacos's HTTP conventions to routes: path prefixes, authentication, and result and error formats. */
-record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAccess access, Need need) {
+record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, Replica replica, Need need) {
     static final String ROOT = "/nacos";
     static final String JSON = WebResponse.JSON + ";charset=UTF-8";
 
@@ -74,12 +75,12 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
 
     /** Returns a view that adds routes which need no credentials. */
     NacosHttpApi forEverybody() {
-        return new NacosHttpApi(routes, authenticator, access, Need.NOTHING);
+        return new NacosHttpApi(routes, authenticator, replica, Need.NOTHING);
     }
 
     /** Returns a view that adds routes which only root may call. */
     NacosHttpApi forRoot() {
-        return new NacosHttpApi(routes, authenticator, access, Need.ROOT);
+        return new NacosHttpApi(routes, authenticator, replica, Need.ROOT);
     }
 
     private boolean isOpen() {
@@ -102,7 +103,7 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
                         : policy.withAccess(RoutePolicy.Access.USERS_WITH_FORM_CREDENTIALS)
                                 .withToken(NacosHttpApi::findToken));
         if (WITH_STALE_READS.contains(method + " " + path)) {
-            table = table.withStaleReads(access.replica().staleReads().defaultMaxAge());
+            table = table.withStaleReads(replica.staleReads().defaultMaxAge());
         }
         if (method.equals("POST") && PUBLISHING_PATHS.contains(path)) {
             table = table.forDocuments();
@@ -185,10 +186,10 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
         String token = requireNonNullElse(findToken(call.form(), call.headers()), "");
         // In the routes for users and roles, these parameters name the user that is changed.
         return (token.isEmpty() && !call.path().contains("/auth/")
-                        ? passwordOf(call).toToken(authenticator, access.replica(), call.caller())
+                        ? passwordOf(call).toToken(authenticator, replica, call.caller())
                         : completedFuture(token))
                 .thenApply(effectiveToken -> call.withCaller(TokenCaller.of(call.caller(), effectiveToken)))
-                .thenCompose(known -> access.require(known.caller(), need).thenApply(any -> known));
+                .thenCompose(known -> replica.require(known.caller(), need).thenApply(any -> known));
     }
 
     static NacosPassword passwordOf(NacosHttpRequest call) {

@@ -9,6 +9,7 @@ import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
@@ -24,7 +25,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Nacos HTTP routes for instances, both ephemeral (kept alive by heartbeats) and persistent. */
-record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushService pushes, NacosAccess access) {
+record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushService pushes, Replica replica) {
     private static final int CODE_OK = 10200;
     private static final int CODE_NOT_FOUND = 20404;
     private static final int CODE_NOT_FOUND_V3 = 21003;
@@ -75,7 +76,7 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
     }
 
     private CompletionStage<?> requireWrite(NacosHttpRequest request, InstanceKey key) {
-        return access.require(request.caller(), Need.writing(KeyRange.of(key.storeKeyBytes())));
+        return replica.require(request.caller(), Need.writing(KeyRange.of(key.storeKeyBytes())));
     }
 
     private CompletionStage<Instance> parseIfWritable(NacosHttpRequest request, InstanceKey key) {
@@ -156,9 +157,9 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
 
     /** A rate limit counts the write, which it allows for a change of health, or else the lookup that finds nothing. */
     private CompletionStage<List<RegisteredInstance>> findForWrite(NacosHttpRequest request) {
-        return access.requireAnyWrite(request.caller(), request.service())
-                .thenCompose(allowed ->
-                        find(request, access.replica().withoutRateLimit(request.caller()), Freshness.LINEARIZABLE))
+        return replica.require(request.caller(), request.service().anyWrite())
+                .thenCompose(
+                        allowed -> find(request, replica.withoutRateLimit(request.caller()), Freshness.LINEARIZABLE))
                 .thenCompose(found ->
                         found.isEmpty() ? find(request, request.caller(), Freshness.LOCAL) : completedFuture(found));
     }
@@ -274,7 +275,7 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
     /** The first heartbeat carries the full instance, and re-registers it if it has expired. */
     private CompletionStage<ObjectNode> heartbeat(NacosHttpRequest request) {
         // Only the beat names the instance, but the response needs this permission.
-        return access.require(request.caller(), Need.reading(request.service().range()))
+        return replica.require(request.caller(), Need.reading(request.service().range()))
                 .thenCompose(allowed ->
                         WorkerPools.parse(request.longParam("beat").length(), () -> request.objectParam("beat")))
                 .thenCompose(beat -> heartbeat(request, beat));
@@ -295,7 +296,7 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
                                                 : found.withTimedOut(false))
                                 .thenApply(any -> true))
                 .thenCompose(exists -> registry.snapshot(
-                                access.replica().withoutRateLimit(request.caller()),
+                                replica.withoutRateLimit(request.caller()),
                                 request.service().range(),
                                 Freshness.LOCAL)
                         .thenApply(snapshot -> {

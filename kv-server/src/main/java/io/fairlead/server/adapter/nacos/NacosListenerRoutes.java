@@ -9,11 +9,10 @@ import io.fairlead.kv.auth.Rights;
 import io.fairlead.server.adapter.nacos.ConfigListenerRegistry.Listening;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.members.PeerHttpHandler;
+import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentScope;
-import java.util.Base64;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,14 +24,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Lists who listens to which documents. Each member knows only its own clients, so all members are asked. */
-record NacosListenerRoutes(NacosAccess access, ConfigListenerRegistry listeners, MemberQueries members) {
+record NacosListenerRoutes(Replica replica, ConfigListenerRegistry listeners, MemberQueries members) {
     private static final String PEER_PATH = "/fairlead/nacos/listeners";
 
     /** The length of the longest IPv6 address with a zone. */
     private static final int MAX_ADDRESS_LENGTH = 64;
 
     void addTo(NacosHttpApi api, PeerHttpHandler peerHandler) {
-        peerHandler.add(PEER_PATH, query -> own(query).thenApply(JsonNode::toString));
+        peerHandler.add(PEER_PATH, query -> own(MemberQueries.fieldsOf(query)).thenApply(JsonNode::toString));
         api.addResultRoutes(
                         "GET",
                         this::byDocument,
@@ -49,7 +48,8 @@ record NacosListenerRoutes(NacosAccess access, ConfigListenerRegistry listeners,
 
     private CompletionStage<ObjectNode> byDocument(NacosHttpRequest request) {
         DocumentId id = request.documentId();
-        return access.requireRead(request.caller(), List.of(id))
+        return listeners
+                .requireRead(request.caller(), List.of(id))
                 .thenCompose(allowed ->
                         find(request, Map.of("namespace", id.namespace(), "group", id.group(), "name", id.name())))
                 .thenApply(found -> toJson(request, "config", found, Listening::address));
@@ -63,7 +63,7 @@ record NacosListenerRoutes(NacosAccess access, ConfigListenerRegistry listeners,
         Set<String> namespaces = Set.copyOf(List.of(DocumentId.DEFAULT_NAMESPACE, request.namespace()));
         boolean isAll = request.booleanParam("all");
         return find(request, Map.of("ip", address)).thenApply(found -> {
-            Rights rights = access.replica().rights(request.caller());
+            Rights rights = replica.rights(request.caller());
             return toJson(
                     request,
                     "ip",
@@ -95,17 +95,10 @@ record NacosListenerRoutes(NacosAccess access, ConfigListenerRegistry listeners,
     }
 
     private CompletionStage<Stream<Listening>> find(NacosHttpRequest request, Map<String, String> fields) {
-        // In Base64, the longest names fit into the request line of the peer port.
-        Map<String, String> query = new HashMap<>();
-        fields.forEach((name, value) ->
-                query.put(name, Base64.getUrlEncoder().withoutPadding().encodeToString(value.getBytes(UTF_8))));
         CompletionStage<Collection<JsonNode>> lists =
                 request.param("aggregation").equalsIgnoreCase("false")
-                        ? own(query).thenApply(List::of)
-                        : members.query(query.entrySet().stream()
-                                        .map(field -> field.getKey() + "=" + field.getValue())
-                                        .collect(Collectors.joining("&", PEER_PATH + "?", "")))
-                                .thenApply(Map::values);
+                        ? own(name -> fields.getOrDefault(name, "")).thenApply(List::of)
+                        : members.query(PEER_PATH, fields).thenApply(Map::values);
         return lists.thenApply(all -> all.stream().flatMap(list -> {
             NacosLimits.LISTENER_LIST.check(list.path("bytes").asLong());
             return list.path("rows")
@@ -121,12 +114,10 @@ record NacosListenerRoutes(NacosAccess access, ConfigListenerRegistry listeners,
     }
 
     /** This member's listeners. The list ends at the limit, which the receiver recognizes by its size. */
-    private CompletionStage<JsonNode> own(Map<String, String> query) {
-        UnaryOperator<String> field =
-                name -> new String(Base64.getUrlDecoder().decode(query.getOrDefault(name, "")), UTF_8);
+    private CompletionStage<JsonNode> own(UnaryOperator<String> field) {
         return CompletableFuture.supplyAsync(
                 () -> {
-                    Stream<Listening> found = query.containsKey("ip")
+                    Stream<Listening> found = !field.apply("ip").isEmpty()
                             ? listeners.listenersAt(field.apply("ip"))
                             : listeners.listenersOf(new DocumentId(
                                     field.apply("namespace"), field.apply("group"), field.apply("name")));

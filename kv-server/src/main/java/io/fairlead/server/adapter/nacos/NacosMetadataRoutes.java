@@ -9,6 +9,7 @@ import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.limits.RequestJson;
 import io.fairlead.server.limits.WorkerPools;
+import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.registry.Overrides;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import java.io.IOException;
@@ -22,7 +23,7 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /** Nacos HTTP routes that set or remove metadata overrides of several instances. */
-record NacosMetadataRoutes(NacosCatalog catalog, NacosAccess access) {
+record NacosMetadataRoutes(NacosCatalog catalog, Replica replica) {
     private record Batch(Map<String, String> metadata, Predicate<RegisteredInstance> targets) {}
 
     void addTo(NacosHttpApi api) {
@@ -52,7 +53,7 @@ record NacosMetadataRoutes(NacosCatalog catalog, NacosAccess access) {
         NacosServiceName service = request.service();
         int length = request.longParam("metadata").length()
                 + request.longParam("instances").length();
-        return access.require(request.caller(), Need.writing(service.range()))
+        return replica.require(request.caller(), Need.writing(service.range()))
                 .thenCompose(allowed -> WorkerPools.parse(length, () -> parse(request)))
                 .thenCompose(batch -> catalog.changeEach(
                         request.caller(),

@@ -46,7 +46,7 @@ final class NacosRpcs {
     /** The requests that a member without a quorum can serve from its own data. */
     private static final Set<String> CONFIG_READS = Set.of("ConfigQueryRequest", "ConfigBatchListenRequest");
 
-    private final NacosAccess access;
+    private final Replica replica;
     private final MemoryBudget memory;
     private final NamingRpcHandler naming;
     private final ConfigRpcHandler configs;
@@ -58,9 +58,9 @@ final class NacosRpcs {
         CompletionStage<NacosMessage> handle(NacosConnection connection, NacosGrpcRequest request);
     }
 
-    NacosRpcs(NacosAccess access, MemoryBudget memory, NamingRpcHandler naming, ConfigRpcHandler configs) {
-        this.access = access;
-        this.memory = memory;
+    NacosRpcs(Replica replica, NamingRpcHandler naming, ConfigRpcHandler configs) {
+        this.replica = replica;
+        this.memory = replica.memory();
         this.naming = naming;
         this.configs = configs;
     }
@@ -78,8 +78,7 @@ final class NacosRpcs {
                 empty,
                 empty,
                 (caller, payload, reply) -> handleUnary(passwords, caller, payload, reply));
-        rpcs.setMaxRequestBytes(
-                "Request/request", access.replica().admission().sizes().requestBytes());
+        rpcs.setMaxRequestBytes("Request/request", replica.admission().sizes().requestBytes());
         rpcs.streaming("BiRequestStream/requestBiStream", empty, empty, ClientStream::new);
     }
 
@@ -229,7 +228,7 @@ final class NacosRpcs {
         }
         int size = payload.getBody().getValue().size();
         MemoryBudget.Account account = memory.open(MemoryBudget.Use.REQUESTS);
-        StaleReads staleReads = access.replica().staleReads();
+        StaleReads staleReads = replica.staleReads();
         StaleReads.Reader reader =
                 CONFIG_READS.contains(type) && !staleReads.defaultMaxAge().isZero()
                         ? staleReads.reader(caller, staleReads.defaultMaxAge())
@@ -257,8 +256,7 @@ final class NacosRpcs {
     private CompletionStage<Caller> authenticate(BasicAuthenticator passwords, Caller caller, Payload payload) {
         return findToken(passwords, caller, payload)
                 .thenApply(token -> TokenCaller.of(caller, token))
-                .thenCompose(
-                        sender -> access.replica().require(sender, Need.USER).thenApply(any -> sender));
+                .thenCompose(sender -> replica.require(sender, Need.USER).thenApply(any -> sender));
     }
 
     private static String abbreviate(String type) {
@@ -266,7 +264,6 @@ final class NacosRpcs {
     }
 
     private CompletionStage<String> findToken(BasicAuthenticator passwords, Caller caller, Payload payload) {
-        Replica replica = access.replica();
         String token = NacosGrpcRequest.tokenInMetadata(payload);
         // An anonymous role admits the connection too, but must not hide other credentials.
         if (!token.isEmpty() || replica.rights(caller).isRoot()) {
@@ -311,9 +308,9 @@ final class NacosRpcs {
      * of documents may stay while it serves stale reads.
      */
     private boolean mustMove(@Nullable NacosConnection connection) {
-        StaleReads staleReads = access.replica().staleReads();
+        StaleReads staleReads = replica.staleReads();
         return staleReads.quorum().isLost()
-                && !access.replica().standing().hasLeader()
+                && !replica.standing().hasLeader()
                 && ((connection != null && connection.isForNaming) || !staleReads.isWithin(staleReads.defaultMaxAge()));
     }
 

@@ -1,6 +1,7 @@
 package io.fairlead.server.adapter.nacos;
 
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.auth.Need;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.ServiceKey;
 
@@ -35,5 +36,11 @@ record NacosServiceName(String namespace, String group, String name) {
 
     KeyRange range() {
         return InstanceKey.ofService(namespace, group, name);
+    }
+
+    /** The permission to change some instance, for requests that may turn out to change none. */
+    Need anyWrite() {
+        KeyRange range = range();
+        return new Need.OnRange(range, (rights, attached) -> rights.mayWriteAny(range));
     }
 }

@@ -27,10 +27,8 @@ record NacosServiceRoutes(Replica replica, NacosCatalog catalog) {
                 .addResultRoutes("GET", request -> show(request, this::catalogDetail), "/v1/ns/catalog/service")
                 .addResultRoutes(
                         "GET",
-                        request -> completedFuture(NacosHttpApi.object()
-                                .put("code", 200)
-                                .putNull("message")
-                                .putPOJO("data", List.of("none"))),
+                        request -> completedFuture(
+                                NacosHttpApi.envelope(200, "", List.of("none")).putNull("message")),
                         "/v1/ns/service/selector/types")
                 .addResultRoutes(
                         "GET",

@@ -40,7 +40,6 @@ final class NamingRpcHandler {
     private static final long TTL_SECONDS = 30;
 
     private final Replica replica;
-    private final NacosAccess access;
     private final Registry registry;
     private final NacosCatalog catalog;
     private final ServiceSubscribers subscribers;
@@ -51,14 +50,13 @@ final class NamingRpcHandler {
     private record Subject(ClientOwner owner, ServiceQuery lookup) {}
 
     NamingRpcHandler(
-            NacosAccess access,
+            Replica replica,
             NacosCatalog catalog,
             ServiceSubscribers subscribers,
             NamingConnections connections,
             Worker worker) {
         this.worker = worker;
-        this.replica = access.replica();
-        this.access = access;
+        this.replica = replica;
         this.registry = catalog.registry();
         this.catalog = catalog;
         this.subscribers = subscribers;
@@ -138,7 +136,7 @@ final class NamingRpcHandler {
                             withdraw(connection, key);
                         });
                 if (obsolete.isEmpty()) {
-                    return access.requireAnyWrite(request.caller(), service).thenAccept(allowed -> {});
+                    return replica.require(request.caller(), service.anyWrite()).thenAccept(allowed -> {});
                 }
             }
             if (batch.size() + obsolete.size() <= 1) {

@@ -11,13 +11,11 @@ import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.members.PeerHttpHandler;
 import io.fairlead.server.service.registry.ServiceKey;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the subscriptions to services and the connections, on this member or on all. It checks no caller. */
@@ -66,13 +64,7 @@ record SubscriptionDirectory(ServiceSubscribers subscribers, NamingConnections c
     }
 
     private CompletionStage<Found> query(Map<String, String> fields) {
-        String uri = fields.entrySet().stream()
-                .map(field -> field.getKey() + "="
-                        + Base64.getUrlEncoder()
-                                .withoutPadding()
-                                .encodeToString(field.getValue().getBytes(UTF_8)))
-                .collect(Collectors.joining("&", PEER_PATH + "?", ""));
-        return members.query(uri).thenApply(responses -> {
+        return members.query(PEER_PATH, fields).thenApply(responses -> {
             Found all = new Found(new ArrayList<>(), new ArrayList<>());
             for (JsonNode response : responses.values()) {
                 NacosLimits.LISTENER_LIST.check(response.path("bytes").asLong());
@@ -86,8 +78,7 @@ record SubscriptionDirectory(ServiceSubscribers subscribers, NamingConnections c
     }
 
     private String respond(Map<String, String> query) {
-        UnaryOperator<String> field =
-                name -> new String(Base64.getUrlDecoder().decode(query.getOrDefault(name, "")), UTF_8);
+        UnaryOperator<String> field = MemberQueries.fieldsOf(query);
         String client = field.apply("client");
         Stream<Subscriber> found = client.isEmpty()
                 ? subscribers
