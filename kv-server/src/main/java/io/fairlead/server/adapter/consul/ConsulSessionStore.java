@@ -314,7 +314,7 @@ final class ConsulSessionStore {
             return destroyInBatches(caller, session, term);
         }
         AtomicWriteRequest.Builder write = releaseRequest(session, locks, true).setTerm(term);
-        write.getTxnBuilder().addCompare(unchangedSince(KvLayout.prefixRange(KvLayout.LOCK_HOLDER), scan.revision));
+        write.getTxnBuilder().addCompare(unchangedSince(StoreOps.range(KvLayout.LOCK_HOLDER), scan.revision));
         return execute(caller, session, write)
                 .thenCompose(response ->
                         response.getSucceeded() ? completedFuture(true) : destroyInBatches(caller, session, term));

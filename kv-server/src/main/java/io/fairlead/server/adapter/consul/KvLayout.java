@@ -5,6 +5,7 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.service.registry.InstanceKey;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -67,21 +68,17 @@ record KvLayout(String keyPrefix) {
         return KeyRange.of(name.getBytes(StandardCharsets.UTF_8));
     }
 
-    static KeyRange prefixRange(String prefix) {
-        return KeyRange.ofPrefix(prefix.getBytes(StandardCharsets.UTF_8));
-    }
-
     /** The value of a key, or the values of all keys with a prefix. The server's own keys are never included. */
     List<KeyRange> valueRanges(String key, boolean isPrefix) {
         String name = storeKey(key);
         if (!isPrefix) {
             return List.of(single(name));
         }
-        KeyRange all = prefixRange(name);
+        KeyRange all = StoreOps.range(name);
         if (!SystemKeys.ROOT.startsWith(name)) {
             return List.of(all);
         }
-        KeyRange system = prefixRange(SystemKeys.ROOT);
+        KeyRange system = StoreOps.range(SystemKeys.ROOT);
         return List.of(
                 // No key is empty, so no permission starts with the empty key.
                 KeyRange.between(name.isEmpty() ? new byte[1] : all.from(), system.from()),
@@ -120,7 +117,7 @@ record KvLayout(String keyPrefix) {
         return KeyRange.between(
                 from,
                 to == null || !ByteString.copyFrom(to).startsWith(prefix)
-                        ? prefixRange(kind).to()
+                        ? StoreOps.range(kind).to()
                         : bytes(kind)
                                 .concat(ByteString.copyFrom(to).substring(prefix.size()))
                                 .toByteArray());
@@ -135,6 +132,6 @@ record KvLayout(String keyPrefix) {
 
     /** One range around {@link #valueRanges}, which names a request in limits and in the audit log. */
     KeyRange requestedRange(String key, boolean isPrefix) {
-        return isPrefix ? prefixRange(storeKey(key)) : single(storeKey(key));
+        return isPrefix ? StoreOps.range(storeKey(key)) : single(storeKey(key));
     }
 }

@@ -24,6 +24,7 @@ import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.server.adapter.consul.ConsulKvSnapshot.LastWrite;
 import io.fairlead.server.adapter.consul.ConsulKvSnapshot.LockCount;
+import io.fairlead.server.replica.StoreOps;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -198,15 +199,15 @@ final class KvTxnTranslator {
         isEmpty = false;
         layout.valueRanges(prefix, true).forEach(range -> deleteExcept(range, layout.keyPrefix(), kept));
         for (String kind : List.of(LOCK_COUNT, LAST_WRITE, LOCK_HOLDER)) {
-            deleteExcept(KvLayout.prefixRange(kind + prefix), kind, kept);
+            deleteExcept(StoreOps.range(kind + prefix), kind, kept);
         }
         Set<String> held = snapshot.keysWith(LOCK_HOLDER, prefix);
         if (held.containsAll(snapshot.keysWith(LOCK_DELAY, prefix))) {
-            deleteExcept(KvLayout.prefixRange(LOCK_DELAY + prefix), LOCK_DELAY, kept);
+            deleteExcept(StoreOps.range(LOCK_DELAY + prefix), LOCK_DELAY, kept);
             return;
         }
         // Lock delays are running here and must continue, so the held keys have to be named.
-        txn.addCompare(unchangedSince(KvLayout.prefixRange(LOCK_HOLDER + prefix), snapshot.revision()));
+        txn.addCompare(unchangedSince(StoreOps.range(LOCK_HOLDER + prefix), snapshot.revision()));
         held.stream().filter(key -> !kept.contains(key)).forEach(key -> txn.addSuccess(skipLockDelay(key)));
     }
 

@@ -18,7 +18,7 @@ import java.util.Optional;
  * <p><b>Threads:</b> any.
  */
 record SessionAccess(KvLayout layout) {
-    static final KeyRange ALL = KvLayout.prefixRange(KvLayout.SESSIONS);
+    static final KeyRange ALL = StoreOps.range(KvLayout.SESSIONS);
 
     /**
      * A key that entitles a user to have sessions, and that authorizes their writes: any Consul key that the user may

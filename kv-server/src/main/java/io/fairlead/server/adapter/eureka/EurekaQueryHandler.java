@@ -107,10 +107,6 @@ final class EurekaQueryHandler {
         return instance -> format.instanceJson(instance, renewals::lastRenewalMillis);
     }
 
-    private ResponseFormat.BodyWriter writer(Applications applications) {
-        return (out, format) -> applications.write(out, toJson(format));
-    }
-
     CompletionStage<WebResponse> allApplications(WebRequest request) {
         return cachedResponse(request, false, Applications::all);
     }
@@ -148,7 +144,8 @@ final class EurekaQueryHandler {
 
     private CompletionStage<ResponseCache.Source> toSource(
             Applications applications, boolean isDelta, ResponseFormat format) {
-        ResponseCache.Source source = client -> format.response(HttpBody.streamed(format.source(writer(applications))))
+        ResponseCache.Source source = client -> format.response(
+                        HttpBody.streamed(format.source(out -> applications.write(out, toJson(format)))))
                 .toFuture();
         CompletionStage<?> refreshed = refreshRenewals(format, applications.instances());
         // A delta carries changes to clients, so it does not wait for the leader.
@@ -178,7 +175,7 @@ final class EurekaQueryHandler {
             }
             Applications.Application application = Applications.Application.of(service, any -> true);
             return refreshRenewals(format, service.instances())
-                    .thenApply(any -> format.response((out, same) -> application.write(out, toJson(format))));
+                    .thenApply(any -> format.response(out -> application.write(out, toJson(format))));
         });
     }
 
@@ -210,7 +207,7 @@ final class EurekaQueryHandler {
         }
         ResponseFormat format = ResponseFormat.of(request);
         return refreshRenewals(format, List.of(instance))
-                .thenApply(any -> format.response((out, same) -> {
+                .thenApply(any -> format.response(out -> {
                     out.write("instance", toJson(format).apply(InstanceDelta.of(instance, ServiceWeights.UNSCALED)));
                     return () -> false;
                 }));
@@ -227,7 +224,8 @@ final class EurekaQueryHandler {
         return scan(request, (directory, scope) -> {
                     Applications found = Applications.matching(
                             directory, scope, one -> InstanceInfoJson.hasVipAddress(vip, one.instance(), field));
-                    return refreshRenewals(format, found.instances()).thenApply(any -> format.response(writer(found)));
+                    return refreshRenewals(format, found.instances())
+                            .thenApply(any -> format.response(out -> found.write(out, toJson(format))));
                 })
                 .thenCompose(response -> response);
     }
@@ -246,7 +244,7 @@ final class EurekaQueryHandler {
             if (byId.size() * MAP_ENTRY_BYTES > MemoryBudget.SMALL_BYTES) {
                 request.caller().reserveForWait(byId.size() * MAP_ENTRY_BYTES);
             }
-            return ResponseFormat.JSON.response((out, format) -> {
+            return ResponseFormat.JSON.response(out -> {
                 Iterator<Map.Entry<String, String>> rest = byId.entrySet().iterator();
                 return () -> {
                     if (rest.hasNext()) {
@@ -264,7 +262,7 @@ final class EurekaQueryHandler {
         ResponseFormat format = ResponseFormat.of(request);
         return scan(request, (directory, scope) -> {
             Applications all = Applications.all(directory, scope);
-            WebResponse response = format.response((out, same) -> {
+            WebResponse response = format.response(out -> {
                 out.beginObject("status");
                 out.beginObject("instanceInfo");
                 out.write("status", alarms.isEmpty() ? "UP" : "DOWN");

@@ -63,11 +63,9 @@ final class EurekaRegistrar {
      * replicates an operator's change of metadata as a registration with an unchanged timestamp.
      */
     CompletionStage<Boolean> registerReplicated(Caller caller, Instance instance) {
-        long dirty = EurekaMetadata.get(instance, EurekaMetadata.DIRTY_TIMESTAMP, NO_TIMESTAMP);
+        long dirty = dirtyMillisOf(instance);
         return registry.register(caller, instance.key(), known -> {
-                    long knownDirty = known == null
-                            ? NO_TIMESTAMP
-                            : EurekaMetadata.get(known, EurekaMetadata.DIRTY_TIMESTAMP, NO_TIMESTAMP);
+                    long knownDirty = known == null ? NO_TIMESTAMP : dirtyMillisOf(known);
                     if (known == null || dirty > knownDirty) {
                         return instance;
                     }
@@ -96,8 +94,8 @@ final class EurekaRegistrar {
     }
 
     private static boolean isStale(Instance sent, Instance known) {
-        long dirty = EurekaMetadata.get(sent, EurekaMetadata.DIRTY_TIMESTAMP, NO_TIMESTAMP);
-        return dirty != NO_TIMESTAMP && dirty < EurekaMetadata.get(known, EurekaMetadata.DIRTY_TIMESTAMP, NO_TIMESTAMP);
+        long dirty = dirtyMillisOf(sent);
+        return dirty != NO_TIMESTAMP && dirty < dirtyMillisOf(known);
     }
 
     /**
@@ -113,8 +111,7 @@ final class EurekaRegistrar {
                 .thenCompose(allowed -> find(Caller.SERVER, key))
                 .thenCompose(known -> {
                     if (known != null) {
-                        long knownMillis =
-                                EurekaMetadata.get(known.instance(), EurekaMetadata.DIRTY_TIMESTAMP, NO_TIMESTAMP);
+                        long knownMillis = dirtyMillisOf(known.instance());
                         boolean isOutdated = knownMillis != NO_TIMESTAMP && dirtyMillis > knownMillis;
                         if (isOutdated || InstanceInfoJson.status(known.instance()) == InstanceStatus.UNKNOWN) {
                             return CompletableFuture.completedFuture(false);
@@ -181,11 +178,16 @@ final class EurekaRegistrar {
     }
 
     private static Instance withDirtyTimestamp(Instance instance, long dirtyMillis) {
-        if (dirtyMillis <= EurekaMetadata.get(instance, EurekaMetadata.DIRTY_TIMESTAMP, NO_TIMESTAMP)) {
+        if (dirtyMillis <= dirtyMillisOf(instance)) {
             return instance;
         }
         Map<String, String> extras = new TreeMap<>(instance.extras());
         extras.put(EurekaMetadata.key(EurekaMetadata.DIRTY_TIMESTAMP), Long.toString(dirtyMillis));
         return instance.toBuilder().extras(extras).build();
+    }
+
+    /** Returns when the client last changed an instance, or {@link #NO_TIMESTAMP} if it has not said so. */
+    static long dirtyMillisOf(Instance instance) {
+        return EurekaMetadata.get(instance, EurekaMetadata.DIRTY_TIMESTAMP, NO_TIMESTAMP);
     }
 }

@@ -9,7 +9,6 @@ import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
-import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistryScope;
@@ -60,7 +59,7 @@ final class ReplicationBatchHandler {
         return WorkerPools.parse(body.length, () -> EurekaBodyParser.parse(body).path("replicationList"))
                 .thenCompose(messages -> applyAll(request.caller(), scope, messages))
                 .whenComplete((results, failure) -> account.close())
-                .thenApply(results -> ResponseFormat.JSON.response((out, format) -> {
+                .thenApply(results -> ResponseFormat.JSON.response(out -> {
                     out.beginList("responseList");
                     Iterator<Result> rest = results.iterator();
                     return () -> {
@@ -124,10 +123,6 @@ final class ReplicationBatchHandler {
     }
 
     private static boolean isNewer(@Nullable RegisteredInstance known, long dirtyMillis) {
-        if (known == null) {
-            return false;
-        }
-        Instance instance = known.instance();
-        return EurekaMetadata.get(instance, EurekaMetadata.DIRTY_TIMESTAMP, EurekaRegistrar.NO_TIMESTAMP) > dirtyMillis;
+        return known != null && EurekaRegistrar.dirtyMillisOf(known.instance()) > dirtyMillis;
     }
 }

@@ -24,7 +24,7 @@ record ResponseFormat(boolean isJson, boolean isCompact) {
     /** Writes the body of a response. It may be opened more than once. */
     interface BodyWriter {
         /** Writes the beginning, and returns the step that writes the rest. */
-        BodySource.Step open(DocumentWriter out, ResponseFormat format) throws IOException;
+        BodySource.Step open(DocumentWriter out) throws IOException;
     }
 
     static ResponseFormat of(WebRequest request) {
@@ -51,7 +51,7 @@ record ResponseFormat(boolean isJson, boolean isCompact) {
     private BodySource.Writer writer(BodyWriter body) {
         return bytes -> {
             DocumentWriter out = isJson ? new JsonDocumentWriter(bytes) : new XmlDocumentWriter(bytes);
-            BodySource.Step step = body.open(out, this);
+            BodySource.Step step = body.open(out);
             return () -> {
                 boolean hasMore = step.writeNext();
                 if (!hasMore) {

@@ -66,7 +66,7 @@ class EurekaLimitsTest {
         Applications.Application application =
                 new Applications.Application("A", List.of(InstanceDelta.of(invalid, ServiceWeights.UNSCALED)));
         ResponseFormat.BodyWriter body =
-                (out, format) -> application.write(out, delta -> format.instanceJson(delta, any -> 0));
+                out -> application.write(out, delta -> ResponseFormat.JSON.instanceJson(delta, any -> 0));
 
         byte[] xml = new ResponseFormat(false, false).response(body).content().plain();
         JsonNode json = Json.MAPPER
