@@ -20,19 +20,11 @@ import io.vertx.core.http.HttpVersion;
  *
  * <p><b>Threads:</b> event loops.
  */
-final class RequestHeads implements Handler<HttpServerRequest> {
+record RequestHeads(MemoryBudget budget, Handler<HttpServerRequest> next) implements Handler<HttpServerRequest> {
     /** Smaller headers are part of what a connection is assumed to cost. */
     private static final int FREE_HEAD_BYTES = 12 << 10;
 
     private static final int SWITCHING_PROTOCOLS = 101;
-
-    private final MemoryBudget budget;
-    private final Handler<HttpServerRequest> next;
-
-    RequestHeads(MemoryBudget budget, Handler<HttpServerRequest> next) {
-        this.budget = budget;
-        this.next = next;
-    }
 
     /** The heap that the URL and the headers of a request take. */
     static long cost(HttpServerRequest request) {

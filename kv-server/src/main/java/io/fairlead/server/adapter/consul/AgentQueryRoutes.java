@@ -31,18 +31,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> any.
  */
-final class AgentQueryRoutes {
+record AgentQueryRoutes(CatalogQueries queries, String datacenter) {
     private static final String HASH_HEADER = "X-Consul-ContentHash";
     private static final String MAINTENANCE = "maintenance";
     private static final List<String> BEST_TO_WORST = List.of("passing", "warning", "critical", MAINTENANCE);
-
-    private final CatalogQueries queries;
-    private final String datacenter;
-
-    AgentQueryRoutes(CatalogQueries queries, String datacenter) {
-        this.queries = queries;
-        this.datacenter = datacenter;
-    }
 
     void addTo(ConsulRouter routes) {
         routes.add("GET", "/agent/services", queries.ofCatalog(Audience.HOST, this::services), "filter")

@@ -33,22 +33,9 @@ import java.util.stream.Stream;
  * Serves the agent endpoints that change services, checks and maintenance mode. Each call belongs to the node of the
  * host that makes it, whichever member it reaches.
  */
-final class AgentRoutes {
+record AgentRoutes(
+        Replica replica, Registry registry, CatalogWriter writer, CallingHosts hosts, ConsulNamespaces namespaces) {
     private static final Set<String> UPDATE_FIELDS = UnsupportedInput.normalized("Status Output");
-
-    private final Replica replica;
-    private final Registry registry;
-    private final CatalogWriter writer;
-    private final CallingHosts hosts;
-    private final ConsulNamespaces namespaces;
-
-    AgentRoutes(Replica replica, CatalogWriter writer, CallingHosts hosts, ConsulNamespaces namespaces) {
-        this.replica = replica;
-        this.registry = writer.registry();
-        this.writer = writer;
-        this.hosts = hosts;
-        this.namespaces = namespaces;
-    }
 
     void addTo(ConsulRouter routes) {
         routes.addJson("PUT", "/agent/service/register", this::register)

@@ -15,14 +15,8 @@ import java.util.Set;
  *
  * <p><b>Threads:</b> any.
  */
-final class CallingHosts {
+record CallingHosts(Registry registry) {
     private static final Set<String> LOCAL_HOST = Set.of("127.0.0.1", "::1", "");
-
-    private final Registry registry;
-
-    CallingHosts(Registry registry) {
-        this.registry = registry;
-    }
 
     /** The calling host's node, which may not exist yet. */
     NodeScope of(WebRequest request, Catalog catalog) {

@@ -35,38 +35,15 @@ import org.jspecify.annotations.Nullable;
  * transaction endpoints share them.
  *
  * <p><b>Threads:</b> that of the edit.
+ *
+ * @param hasNodes false below feature level 2
  */
-final class CatalogChanges {
+record CatalogChanges(RegistryEdit edit, RegistryScope registryScope, List<Node> members, boolean hasNodes) {
     /** Longer keys are abbreviated, so that an ID and a node name that are each valid are valid together. */
     private static final int MAX_READABLE_KEY = 512;
 
-    private final RegistryEdit edit;
-    private final RegistryScope registryScope;
-    private final List<Node> members;
-    private final boolean hasNodes;
-
-    /**
-     * Starts the changes.
-     *
-     * @param hasNodes false below feature level 2
-     */
-    CatalogChanges(RegistryEdit edit, RegistryScope registryScope, List<Node> members, boolean hasNodes) {
-        this.members = members;
-        this.registryScope = registryScope;
-        this.edit = edit;
-        this.hasNodes = hasNodes;
-    }
-
-    RegistryEdit edit() {
-        return edit;
-    }
-
     Catalog catalog() {
         return new Catalog(edit.snapshot(), members).in(registryScope);
-    }
-
-    boolean hasNodes() {
-        return hasNodes;
     }
 
     // ------------------------------------------------------------------------------------------------ nodes

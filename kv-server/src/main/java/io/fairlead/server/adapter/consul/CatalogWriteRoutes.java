@@ -21,23 +21,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@code /catalog/register} and {@code /catalog/deregister}, with which a client describes any node. */
-final class CatalogWriteRoutes {
+record CatalogWriteRoutes(CatalogWriter writer, SessionInvalidator sessions, ConsulNamespaces namespaces) {
     static final String REMOVAL_REASON = "removed from the catalog";
 
     private static final String COMMON_FIELDS = "Node Address Datacenter Token WriteRequest ";
     private static final Set<String> REGISTRATION_FIELDS = UnsupportedInput.normalized(
             COMMON_FIELDS + "ID TaggedAddresses NodeMeta SkipNodeUpdate Service Check Checks");
     private static final Set<String> REMOVAL_FIELDS = UnsupportedInput.normalized(COMMON_FIELDS + "ServiceID CheckID");
-
-    private final CatalogWriter writer;
-    private final SessionInvalidator sessions;
-    private final ConsulNamespaces namespaces;
-
-    CatalogWriteRoutes(CatalogWriter writer, SessionInvalidator sessions, ConsulNamespaces namespaces) {
-        this.sessions = sessions;
-        this.namespaces = namespaces;
-        this.writer = writer;
-    }
 
     void addTo(ConsulRouter routes) {
         routes.addJson("PUT", "/catalog/register", this::register)

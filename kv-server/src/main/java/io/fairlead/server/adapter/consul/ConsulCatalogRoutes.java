@@ -39,24 +39,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> any.
  */
-final class ConsulCatalogRoutes {
+record ConsulCatalogRoutes(CatalogQueries queries, ConsulCatalogJson format) {
     private static final String FILTER = "filter";
     private static final String NODE_META = "node-meta";
     private static final String TAG = "tag";
-
-    private final CatalogQueries queries;
-    private final ConsulCatalogJson format;
 
     /** A check of an instance, or of the node if that is null. */
     private record PlacedCheck(Node node, @Nullable RegisteredInstance instance, Check check) {}
 
     private interface EntryFormat {
         ObjectNode apply(Node node, RegisteredInstance registered, ServiceWeights weights);
-    }
-
-    ConsulCatalogRoutes(CatalogQueries queries, ConsulCatalogJson format) {
-        this.queries = queries;
-        this.format = format;
     }
 
     void addTo(ConsulRouter routes) {

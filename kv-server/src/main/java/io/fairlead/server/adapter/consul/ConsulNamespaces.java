@@ -19,7 +19,7 @@ import java.util.Set;
  *
  * <p><b>Threads:</b> any.
  */
-final class ConsulNamespaces {
+record ConsulNamespaces(Replica replica) {
     static final String FIELD = "Namespace";
 
     private static final String PARAMETER = "ns";
@@ -29,17 +29,11 @@ final class ConsulNamespaces {
     /** The fields whose objects can name the namespace of a registration. */
     private static final Set<String> NESTED = UnsupportedInput.normalized("Node Service Check Checks Definition");
 
-    private final Replica replica;
-
     /** A name, and the part of the request that has it. */
     private record Mention(String kind, String source, String name) {
         String describe() {
             return "the " + kind + " \"" + source + "\" names \"" + name + "\"";
         }
-    }
-
-    ConsulNamespaces(Replica replica) {
-        this.replica = replica;
     }
 
     /** The name of a scope in responses. */

@@ -57,7 +57,7 @@ public final class ConsulRoutes {
         CatalogQueries queries = new CatalogQueries(replica, registry, blockingQueries, hosts, namespaces);
         ConsulCatalogJson format = new ConsulCatalogJson(routes.datacenter());
         ConsulRouter registryWrites = routes.awaiting(invalidator::settled);
-        new AgentRoutes(replica, catalog, hosts, namespaces).addTo(registryWrites);
+        new AgentRoutes(replica, registry, catalog, hosts, namespaces).addTo(registryWrites);
         new AgentQueryRoutes(queries, routes.datacenter()).addTo(routes);
         new CatalogWriteRoutes(catalog, invalidator, namespaces).addTo(registryWrites);
         new ConsulCatalogRoutes(queries, format).addTo(routes);

@@ -15,21 +15,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /** Serves the status and membership endpoints, which clients mostly use to check that the cluster is available. */
-final class ConsulStatusRoutes {
+record ConsulStatusRoutes(Replica replica, CallingHosts hosts, String datacenter) {
     private static final int ALIVE = 1;
 
     /** The newest Consul version whose clients are supported. */
     private static final String VERSION = "1.21.0";
-
-    private final Replica replica;
-    private final CallingHosts hosts;
-    private final String datacenter;
-
-    ConsulStatusRoutes(Replica replica, CallingHosts hosts, String datacenter) {
-        this.hosts = hosts;
-        this.datacenter = datacenter;
-        this.replica = replica;
-    }
 
     void addTo(ConsulRouter routes) {
         routes.add("GET", "/status/leader", this::leader)

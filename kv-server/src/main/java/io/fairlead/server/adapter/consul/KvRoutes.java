@@ -33,24 +33,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the key-value and transaction endpoints, {@code /v1/kv} and {@code /v1/txn}. */
-final class KvRoutes {
-
+record KvRoutes(KvTxnExecutor keys, KvLayout names, BlockingReads reads, Function<WebRequest, CatalogTxn> catalogTxns) {
     private static final String NO_SESSION = "invalid session";
     private static final int MAX_QUOTED_VERB = 100;
     private static final Set<String> OPERATION_FIELDS =
             UnsupportedInput.normalized("Verb Key Value Flags Index Session");
-
-    private final KvTxnExecutor keys;
-    private final KvLayout names;
-    private final BlockingReads reads;
-    private final Function<WebRequest, CatalogTxn> catalogTxns;
-
-    KvRoutes(KvTxnExecutor keys, KvLayout names, BlockingReads reads, Function<WebRequest, CatalogTxn> catalogTxns) {
-        this.catalogTxns = catalogTxns;
-        this.keys = keys;
-        this.names = names;
-        this.reads = reads;
-    }
 
     void addTo(ConsulRouter routes) {
         String path = "/kv/{key*}";

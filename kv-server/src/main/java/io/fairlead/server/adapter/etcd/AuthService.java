@@ -74,7 +74,7 @@ import org.slf4j.LoggerFactory;
  * etcd's Auth service: users, roles and authentication. Passwords are hashed before a change is proposed, so plaintext
  * passwords never reach the Raft log.
  */
-final class AuthService {
+record AuthService(Replica replica, EtcdResponder responder, Authenticator authenticator) {
     private static final Logger LOG = LoggerFactory.getLogger(AuthService.class);
     private static final String SERVICE = "etcdserverpb.Auth/";
 
@@ -87,17 +87,6 @@ final class AuthService {
                     .setPermType(Permission.Type.READWRITE)
                     .setRangeEnd(ByteString.copyFrom(new byte[1])))
             .build();
-
-    private final Replica replica;
-    private final EtcdResponder responder;
-    private final Authenticator authenticator;
-
-    /** Creates the service for {@code replica}. */
-    AuthService(Replica replica, EtcdResponder responder, Authenticator authenticator) {
-        this.replica = replica;
-        this.responder = responder;
-        this.authenticator = authenticator;
-    }
 
     /** Registers this service's methods. */
     void addTo(Rpcs rpcs) {

@@ -20,17 +20,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** etcd's Cluster service: lists and changes the cluster's members. */
-final class ClusterService {
+record ClusterService(Replica replica, EtcdResponder responder) {
     private static final String SERVICE = "etcdserverpb.Cluster/";
-
-    private final Replica replica;
-    private final EtcdResponder responder;
-
-    /** Creates the service for the cluster of {@code replica}. */
-    ClusterService(Replica replica, EtcdResponder responder) {
-        this.replica = replica;
-        this.responder = responder;
-    }
 
     /** Registers this service's methods. */
     void addTo(Rpcs rpcs) {

@@ -18,17 +18,7 @@ import io.fairlead.server.rpc.RpcError;
 import org.jspecify.annotations.Nullable;
 
 /** Implements the Election service's Observe method, which streams each leader and the values it proclaims. */
-final class ElectionObservers {
-    private final Replica replica;
-    private final LockQueue queue;
-    private final EtcdResponder responder;
-
-    ElectionObservers(Replica replica, LockQueue queue, EtcdResponder responder) {
-        this.replica = replica;
-        this.queue = queue;
-        this.responder = responder;
-    }
-
+record ElectionObservers(Replica replica, LockQueue queue, EtcdResponder responder) {
     Requests<LeaderRequest> observe(Caller caller, Responses responses) {
         return new Observer(caller, responses);
     }

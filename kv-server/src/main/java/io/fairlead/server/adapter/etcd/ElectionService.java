@@ -21,25 +21,12 @@ import io.fairlead.server.rpc.Rpcs;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** etcd's Election service. A candidate that cancels its call while waiting is removed from the queue. */
-final class ElectionService {
+/** etcd's Election service. Each candidate is a key. One that cancels its call while waiting leaves the queue. */
+record ElectionService(LockQueue queue, KvOperations kv, SessionLeases sessions, ElectionObservers observers) {
     private static final String SERVICE = "v3electionpb.Election/";
     private static final RpcError NOT_LEADER = new RpcError(Code.UNKNOWN, "election: not leader");
     private static final RpcError NO_LEADER = new RpcError(Code.UNKNOWN, "election: no leader");
     private static final RpcError NO_LEADER_FIELD = new RpcError(Code.UNKNOWN, "\"leader\" field must be provided");
-
-    private final LockQueue queue;
-    private final KvOperations kv;
-    private final SessionLeases sessions;
-    private final ElectionObservers observers;
-
-    /** Creates the service. Each candidate is stored as a key. */
-    ElectionService(LockQueue queue, KvOperations kv, SessionLeases sessions, ElectionObservers observers) {
-        this.queue = queue;
-        this.kv = kv;
-        this.sessions = sessions;
-        this.observers = observers;
-    }
 
     /** Registers this service's methods. */
     void addTo(Rpcs rpcs) {

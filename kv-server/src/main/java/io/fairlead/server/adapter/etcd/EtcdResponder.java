@@ -13,16 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /** Builds etcd response headers and sends results and errors to clients. <b>Threads:</b> any. */
-final class EtcdResponder {
-    private final long clusterId;
-    private final Replica replica;
-
-    /** Creates a responder for the member that owns {@code replica}. */
-    EtcdResponder(long clusterId, Replica replica) {
-        this.clusterId = clusterId;
-        this.replica = replica;
-    }
-
+record EtcdResponder(long clusterId, Replica replica) {
     /** Returns a header with the current term and the given store revision. */
     ResponseHeader header(long revision) {
         return ResponseHeader.newBuilder()

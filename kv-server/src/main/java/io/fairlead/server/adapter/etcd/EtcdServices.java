@@ -25,7 +25,7 @@ public final class EtcdServices {
         LeaseOperations leases = new LeaseOperations(replica, responder, limits.minTtlSeconds());
         LockQueue queue = new LockQueue(replica, kv);
         SessionLeases sessions = new SessionLeases(leases);
-        new KvService(replica, responder, limits.maxTxnOps()).addTo(rpcs);
+        new KvService(replica, responder, new StreamedResponses(replica, responder), limits.maxTxnOps()).addTo(rpcs);
         new RangeStreamService(replica, responder).addTo(rpcs);
         new WatchService(replica, responder, limits.maxMessageBytes()).addTo(rpcs);
         new LeaseService(replica, responder, leases).addTo(rpcs);

@@ -19,15 +19,7 @@ import java.util.concurrent.CompletionStage;
  * Key-value operations for the lock and election services, with protobuf responses. A store error fails the stage with
  * a {@link RequestException}. <b>Threads:</b> any.
  */
-final class KvOperations {
-    private final Replica replica;
-    private final EtcdResponder responder;
-
-    KvOperations(Replica replica, EtcdResponder responder) {
-        this.replica = replica;
-        this.responder = responder;
-    }
-
+record KvOperations(Replica replica, EtcdResponder responder) {
     CompletionStage<TxnResponse> txn(Caller caller, TxnRequest request) {
         return replica.write(caller, KvCommand.Kind.TXN, request)
                 .thenApply(result -> responder.toMessage(result, TxnResponse.parser()));

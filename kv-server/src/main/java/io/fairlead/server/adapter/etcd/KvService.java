@@ -34,7 +34,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** etcd's KV service. Validates requests and classifies reads as short or long. */
-final class KvService {
+record KvService(Replica replica, EtcdResponder responder, StreamedResponses streamedResponses, int maxTxnOps) {
     private static final String SERVICE = "etcdserverpb.KV/";
 
     /** An unsorted range with at most this limit is a short read, which runs inline. */
@@ -45,19 +45,6 @@ final class KvService {
 
     /** The heap of a parsed comparison or operation, apart from its keys and values. */
     private static final int PARSED_ENTRY_BYTES = 128;
-
-    private final Replica replica;
-    private final EtcdResponder responder;
-    private final StreamedResponses streamedResponses;
-    private final int maxTxnOps;
-
-    /** Creates the service for {@code replica}. */
-    KvService(Replica replica, EtcdResponder responder, int maxTxnOps) {
-        this.replica = replica;
-        this.responder = responder;
-        this.streamedResponses = new StreamedResponses(replica, responder);
-        this.maxTxnOps = maxTxnOps;
-    }
 
     /** Registers this service's methods. */
     void addTo(Rpcs rpcs) {

@@ -16,23 +16,10 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * Grants, renews and revokes leases as etcd does: IDs are generated on request, and the minimum TTL outlasts a leader
  * election.
+ *
+ * @param minTtlSeconds the minimum TTL; shorter TTLs are raised to it
  */
-final class LeaseOperations {
-    private final Replica replica;
-    private final EtcdResponder responder;
-    private final long minTtlSeconds;
-
-    /**
-     * Creates the lease operations for {@code replica}.
-     *
-     * @param minTtlSeconds the minimum TTL; shorter TTLs are raised to it
-     */
-    LeaseOperations(Replica replica, EtcdResponder responder, long minTtlSeconds) {
-        this.replica = replica;
-        this.responder = responder;
-        this.minTtlSeconds = minTtlSeconds;
-    }
-
+record LeaseOperations(Replica replica, EtcdResponder responder, long minTtlSeconds) {
     /** Grants a lease. An ID is generated if {@code id} is 0. */
     CompletionStage<LeaseGrantResponse> grant(Caller caller, long id, long ttlSeconds) {
         if (ttlSeconds > Lease.MAX_SECONDS) {

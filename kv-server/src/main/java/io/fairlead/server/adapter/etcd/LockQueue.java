@@ -30,17 +30,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> any; never blocks.
  */
-final class LockQueue {
+record LockQueue(Replica replica, KvOperations kv) {
     /** The heap of a waiter or observer, apart from its name and value. */
     private static final int WAITER_BYTES = 2 << 10;
-
-    private final Replica replica;
-    private final KvOperations kv;
-
-    LockQueue(Replica replica, KvOperations kv) {
-        this.replica = replica;
-        this.kv = kv;
-    }
 
     /**
      * An entry in a queue.

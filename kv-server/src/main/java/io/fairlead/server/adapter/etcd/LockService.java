@@ -11,21 +11,10 @@ import io.fairlead.server.rpc.RpcError;
 import io.fairlead.server.rpc.Rpcs;
 import java.util.concurrent.CompletionStage;
 
-/** etcd's Lock service. A client that cancels its call while waiting is removed from the queue. */
-final class LockService {
+/** etcd's Lock service. Each holder and waiter is a key. A client that cancels its call leaves the queue. */
+record LockService(LockQueue queue, KvOperations kv, SessionLeases sessions) {
     private static final String SERVICE = "v3lockpb.Lock/";
     private static final RpcError EXPIRED = new RpcError(Code.UNKNOWN, "mutex: session is expired");
-
-    private final LockQueue queue;
-    private final KvOperations kv;
-    private final SessionLeases sessions;
-
-    /** Creates the service. Each lock holder and waiter is stored as a key. */
-    LockService(LockQueue queue, KvOperations kv, SessionLeases sessions) {
-        this.queue = queue;
-        this.kv = kv;
-        this.sessions = sessions;
-    }
 
     /** Registers this service's methods. */
     void addTo(Rpcs rpcs) {

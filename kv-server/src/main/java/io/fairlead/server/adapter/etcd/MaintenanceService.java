@@ -32,18 +32,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
 /** etcd's Maintenance service: status, hashes, alarms, defragmentation, leader transfer and downgrade. */
-final class MaintenanceService {
+record MaintenanceService(Replica replica, EtcdResponder responder) {
     private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+(\\.\\d+)?");
     private static final String SERVICE = "etcdserverpb.Maintenance/";
-
-    private final Replica replica;
-    private final EtcdResponder responder;
-
-    /** Creates the service for {@code replica}. */
-    MaintenanceService(Replica replica, EtcdResponder responder) {
-        this.replica = replica;
-        this.responder = responder;
-    }
 
     /** Registers this service's methods. */
     void addTo(Rpcs rpcs) {

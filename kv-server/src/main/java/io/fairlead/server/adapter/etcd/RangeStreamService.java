@@ -29,18 +29,9 @@ import org.jspecify.annotations.Nullable;
  * etcd's RangeStream method. Streams a range of any size in messages of bounded size, all at the revision of the first
  * read. Merged, the messages equal the response to the same Range request.
  */
-final class RangeStreamService {
+record RangeStreamService(Replica replica, EtcdResponder responder) {
     private static final int PAGE_BYTES = 256 << 10;
     private static final ByteString ZERO_BYTE = ByteString.copyFrom(new byte[1]);
-
-    private final Replica replica;
-    private final EtcdResponder responder;
-
-    /** Creates the service for {@code replica}. */
-    RangeStreamService(Replica replica, EtcdResponder responder) {
-        this.replica = replica;
-        this.responder = responder;
-    }
 
     /** Registers this service's method. */
     void addTo(Rpcs rpcs) {

@@ -15,14 +15,8 @@ import java.util.function.LongFunction;
  * Provides the leases for lock and election calls. A client that supplies no lease is granted one, which is renewed
  * only while the call runs. <b>Threads:</b> any; never blocks.
  */
-final class SessionLeases {
+record SessionLeases(LeaseOperations leases) {
     private static final long TTL_SECONDS = 60;
-
-    private final LeaseOperations leases;
-
-    SessionLeases(LeaseOperations leases) {
-        this.leases = leases;
-    }
 
     /** Runs a call with a lease; {@code lease} is 0 if the client supplied none. */
     <T> CompletionStage<T> withLease(Caller caller, long lease, LongFunction<CompletionStage<T>> call) {

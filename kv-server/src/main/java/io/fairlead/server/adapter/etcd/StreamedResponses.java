@@ -20,17 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> any.
  */
-final class StreamedResponses {
+record StreamedResponses(Replica replica, EtcdResponder responder) {
     /** The part size. Smaller responses are sent in one piece. */
     static final int PART_BYTES = 128 << 10;
-
-    private final Replica replica;
-    private final EtcdResponder responder;
-
-    StreamedResponses(Replica replica, EtcdResponder responder) {
-        this.replica = replica;
-        this.responder = responder;
-    }
 
     /** The result of the first read: a complete result, or the first part and the source of the remaining parts. */
     private record FirstPart(KvResult result, @Nullable KvParts parts) {}

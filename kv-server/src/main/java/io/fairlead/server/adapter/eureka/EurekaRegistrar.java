@@ -25,19 +25,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> any; nothing blocks.
  */
-final class EurekaRegistrar {
+record EurekaRegistrar(Registry registry, EurekaRules rules, RenewalTimes renewals) {
     /** The timestamp of a message that has no {@code lastDirtyTimestamp}. */
     static final long NO_TIMESTAMP = -1;
-
-    private final Registry registry;
-    private final EurekaRules rules;
-    private final RenewalTimes renewals;
-
-    EurekaRegistrar(Registry registry, EurekaRules rules, RenewalTimes renewals) {
-        this.renewals = renewals;
-        this.registry = registry;
-        this.rules = rules;
-    }
 
     /** Reads this member's snapshot of all instances. */
     CompletionStage<RegistrySnapshot> directory(Caller caller) {

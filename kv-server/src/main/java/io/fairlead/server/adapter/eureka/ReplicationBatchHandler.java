@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Handles replication batches from Eureka servers. Messages for the same instance are applied in order, and the others
  * concurrently, because peers have a short timeout.
  */
-final class ReplicationBatchHandler {
+record ReplicationBatchHandler(EurekaRegistrar registrations, MemoryBudget memory) {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
     /** The heap of parsed messages, as a multiple of their text. The limit on JSON tokens caps it. */
@@ -34,20 +34,12 @@ final class ReplicationBatchHandler {
 
     private static final long MAX_HEAP_BYTES = 12 << 20;
 
-    private final EurekaRegistrar registrations;
-    private final MemoryBudget memory;
-
     /** The outcome of one message, with this member's instance if the peer's copy is outdated. */
     private record Result(int status, @Nullable RegisteredInstance newer) {
         JsonNode toJson() {
             ObjectNode json = JSON.objectNode().put("statusCode", status);
             return newer == null ? json : json.set("responseEntity", InstanceInfoJson.full(newer, ActionType.MODIFIED));
         }
-    }
-
-    ReplicationBatchHandler(EurekaRegistrar registrations, MemoryBudget memory) {
-        this.registrations = registrations;
-        this.memory = memory;
     }
 
     CompletionStage<WebResponse> respond(WebRequest request, RegistryScope scope) {

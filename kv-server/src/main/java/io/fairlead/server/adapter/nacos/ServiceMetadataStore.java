@@ -50,16 +50,10 @@ import java.util.stream.Collectors;
  * Stores the metadata that Nacos users set on services. It is optional: a service exists as soon as it has an
  * instance. A record is authorized by the permission on what it describes.
  */
-final class ServiceMetadataStore {
+record ServiceMetadataStore(Replica replica) {
     private static final String SERVICES = SystemKeys.NACOS_SERVICES;
 
     private static final int MAX_FIELDS = 32;
-
-    private final Replica replica;
-
-    ServiceMetadataStore(Replica replica) {
-        this.replica = replica;
-    }
 
     /** The prefix of the records of a namespace, of one of its groups, or of all. */
     private static String prefix(List<String> scope) {

@@ -35,22 +35,10 @@ import org.jspecify.annotations.Nullable;
  * The routes for registry history and live events ({@code /registry/v1/events}, {@code /registry/v1/diff}) and for
  * self-preservation ({@code /registry/v1/brake}).
  */
-final class EventRoutes {
+record EventRoutes(Registry registry, PointInTimeParser pointInTime, MemoryBudget memory, QuorumMonitor quorum) {
     private static final Comparator<InstanceKey> KEY_ORDER = Comparator.comparing(InstanceKey::group)
             .thenComparing(InstanceKey::service)
             .thenComparing(InstanceKey::id);
-
-    private final Registry registry;
-    private final PointInTimeParser pointInTime;
-    private final MemoryBudget memory;
-    private final QuorumMonitor quorum;
-
-    EventRoutes(Registry registry, PointInTimeParser pointInTime, MemoryBudget memory, QuorumMonitor quorum) {
-        this.quorum = quorum;
-        this.memory = memory;
-        this.registry = registry;
-        this.pointInTime = pointInTime;
-    }
 
     void addTo(WebRoutes routes) {
         routes.add("GET", RegistryRoutes.ROOT + "/events", this::events)

@@ -20,13 +20,7 @@ import java.util.concurrent.TimeUnit;
  * Parses the point in time at which a request reads the registry: now, or as given by the query parameter
  * {@code revision}, {@code at} (a timestamp) or {@code ago} (a duration).
  */
-final class PointInTimeParser {
-    private final Registry registry;
-
-    PointInTimeParser(Registry registry) {
-        this.registry = registry;
-    }
-
+record PointInTimeParser(Registry registry) {
     /**
      * The snapshot at the requested point in time. {@code ?consistent} makes a read of the current state linearizable.
      */

@@ -25,17 +25,11 @@ import java.util.function.Function;
  *
  * <p><b>Threads:</b> any.
  */
-final class RequestBodies {
+record RequestBodies(Replica replica) {
     private static final int TREE_BYTES_PER_BYTE = 30;
 
     /** The nodes of the largest tree that {@link RequestJson} allows, without their text. */
     private static final int MAX_NODE_BYTES = 12 << 20;
-
-    private final Replica replica;
-
-    RequestBodies(Replica replica) {
-        this.replica = replica;
-    }
 
     /** Passes the body to a handler, if the caller may write the instance. */
     CompletionStage<WebResponse> parseFor(
