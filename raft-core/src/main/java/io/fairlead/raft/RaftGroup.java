@@ -396,7 +396,7 @@ public interface RaftGroup<R> extends AutoCloseable {
          * {@return whether the caller has canceled the proposal} The group's consensus loop checks this each time
          * before it submits the command to a leader. A canceled command is not submitted and has no effect. A command
          * that was already submitted cannot be canceled. A callback that is also a
-         * {@link java.util.concurrent.Future} inherits this method from it.
+         * {@link java.util.concurrent.Future} must override this method: cancelling the future withdraws nothing.
          */
         default boolean isCancelled() {
             return hasGivenUp();

@@ -8,7 +8,6 @@ import io.fairlead.raft.RaftException.Effect;
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.Refusal;
-import io.fairlead.raft.spi.GuardedFuture;
 import io.fairlead.raft.spi.Worker;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> the loop. Failure callbacks run on the notifier, because they are application code.
  */
 final class ProposalTracker<R> {
-
     private final long groupId;
     private final long source;
     private final PendingProposals<R> pending;
@@ -104,15 +102,16 @@ final class ProposalTracker<R> {
     }
 
     /**
-     * A callback that is also a future inherits an {@code isCancelled()} that does not call the deprecated method. For
-     * the group's own stages it does not count either, because canceling a stage does not withdraw its proposal.
+     * A callback that is also a future inherits an {@code isCancelled()} that does not call the deprecated method.
+     * Cancelling the future makes it done, and has never withdrawn a proposal, so only an override counts.
      */
     @SuppressWarnings("deprecation")
     private boolean isCancelled(Proposal<R> proposal) {
         var callback = proposal.callback;
         try {
-            return (!(callback instanceof GuardedFuture) && callback.isCancelled())
-                    || (callback instanceof Future && callback.hasGivenUp());
+            return callback instanceof Future<?> future
+                    ? callback.hasGivenUp() || (callback.isCancelled() && !future.isDone())
+                    : callback.isCancelled();
         } catch (Throwable e) {
             callbackFailures.report("proposal callback", e);
             return false;

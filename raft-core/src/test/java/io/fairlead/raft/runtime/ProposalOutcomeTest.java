@@ -352,6 +352,23 @@ class ProposalOutcomeTest {
     }
 
     @Test
+    void cancelling_a_callback_that_is_a_future_does_not_withdraw_its_proposal() {
+        class FutureCallback extends CompletableFuture<Long> implements RaftGroup.ProposalCallback<Long> {
+            @Override
+            public void onApplied(long index, Long result) {}
+
+            @Override
+            public void onFailed(RaftException failure) {}
+        }
+        FutureCallback callback = new FutureCallback();
+        callback.cancel(false);
+
+        follower.group().propose(follower.group().newProposal(TestCluster.incrementCommand(1)), callback);
+
+        assertAllMembersApplied(1L);
+    }
+
+    @Test
     void proposal_that_is_cancelled_while_it_waits_for_a_leader_never_takes_effect() {
         cluster.isolate(2);
         cluster.advanceTimeUntil("no leader", () -> follower.status().leader() == 0);
