@@ -5,5 +5,5 @@ module.exports = [
   configs.recommended,
   // The console looks for control characters to distinguish text from binary values.
   { rules: { 'no-control-regex': 'off' }, languageOptions: { globals: globals.browser } },
-  { files: ['**/src/test/**/*.js'], languageOptions: { sourceType: 'commonjs', globals: globals.node } },
+  { files: ['**/src/test/**/*.js', 'jmh-benchmarks/bin/polling'], languageOptions: { sourceType: 'commonjs', globals: globals.node } },
 ];
