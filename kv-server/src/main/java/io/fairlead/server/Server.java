@@ -147,7 +147,7 @@ public final class Server implements AutoCloseable {
                     .findFirst()
                     .map(type -> "ALARM " + type)
                     .orElse("");
-            return replica.standing().hasLeader() ? alarm : "no leader is known";
+            return replica.raftStatus().hasLeader() ? alarm : "no leader is known";
         } catch (StoreClosedException e) {
             return "this member is restarting";
         }

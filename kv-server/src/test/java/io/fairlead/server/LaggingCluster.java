@@ -74,7 +74,7 @@ final class LaggingCluster implements AutoCloseable {
                             .join();
                 }
             }
-            assertThat(follower().server().replica().standing().leader()).isEqualTo(leader().id());
+            assertThat(follower().server().replica().raftStatus().leader()).isEqualTo(leader().id());
         });
     }
 

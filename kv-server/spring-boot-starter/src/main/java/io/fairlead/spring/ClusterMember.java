@@ -77,7 +77,7 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Returns whether this member knows a leader. Without one, writes and linearizable reads fail. */
     public boolean hasLeader() {
-        return server.replica().standing().hasLeader();
+        return server.replica().raftStatus().hasLeader();
     }
 
     /** Why the member rejects writes; empty if it does not. */

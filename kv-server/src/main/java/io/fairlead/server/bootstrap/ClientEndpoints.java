@@ -95,7 +95,7 @@ public record ClientEndpoints(
                 memory,
                 admission,
                 config.maxMessageBytes(),
-                () -> replica.standing().hasLeader(),
+                () -> replica.raftStatus().hasLeader(),
                 config.electionTimeout());
         StoreMetrics.register(
                 registry,

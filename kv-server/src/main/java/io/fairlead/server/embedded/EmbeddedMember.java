@@ -96,7 +96,7 @@ public final class EmbeddedMember {
     synchronized long leader() {
         return running == null || !resumed.isDone()
                 ? 0
-                : running.server().replica().standing().leader();
+                : running.server().replica().raftStatus().leader();
     }
 
     /** Starts the member if it is not running, and returns when clients can connect. */

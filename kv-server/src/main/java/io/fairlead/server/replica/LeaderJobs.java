@@ -73,7 +73,7 @@ public final class LeaderJobs implements AutoCloseable {
     /** Like {@link #every}, for a job that runs on each member that knows a leader. */
     public Job everyOnAllMembers(Duration interval, String name, Function<JobRun, CompletionStage<?>> action) {
         return add(interval, name, action, () -> {
-            Standing standing = replica.standing();
+            Standing standing = replica.raftStatus();
             return standing.hasLeader() ? standing.term() : 0;
         });
     }

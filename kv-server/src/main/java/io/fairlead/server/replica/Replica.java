@@ -104,7 +104,7 @@ public final class Replica implements AutoCloseable {
     private final CatchUp catchUp;
     private final ReplicaEnvironment environment;
     private final StaleReads staleReads =
-            new StaleReads(this::nanoTime, () -> standing().hasLeader());
+            new StaleReads(this::nanoTime, () -> raftStatus().hasLeader());
 
     private volatile boolean isFenced;
 
@@ -486,7 +486,7 @@ public final class Replica implements AutoCloseable {
      *
      * @param limit the maximum number of watchers to return
      */
-    public CompletionStage<List<WatcherStatus>> watching(Caller caller, KeyRange range, int limit) {
+    public CompletionStage<List<WatcherStatus>> listWatchers(Caller caller, KeyRange range, int limit) {
         return read(
                         caller,
                         Need.reading(range),
@@ -494,6 +494,12 @@ public final class Replica implements AutoCloseable {
                         Length.SHORT,
                         any -> watches.listWatchers(range, limit))
                 .thenCompose(CallerExecutor::resume);
+    }
+
+    /** @deprecated Use {@link #listWatchers(Caller, KeyRange, int)}. */
+    @Deprecated
+    public CompletionStage<List<WatcherStatus>> watching(Caller caller, KeyRange range, int limit) {
+        return listWatchers(caller, range, limit);
     }
 
     /** The most recent slow requests of all users on this member. Requires the root role. */
@@ -741,7 +747,7 @@ public final class Replica implements AutoCloseable {
     }
 
     /** This member's current Raft status. */
-    public Standing standing() {
+    public Standing raftStatus() {
         RaftStatus status = group.status();
         return new Standing(
                 status.leader(),
@@ -749,6 +755,12 @@ public final class Replica implements AutoCloseable {
                 status.commitIndex(),
                 status.appliedIndex(),
                 status.role() == RaftStatus.Role.LEARNER);
+    }
+
+    /** @deprecated Use {@link #raftStatus()}. */
+    @Deprecated
+    public Standing standing() {
+        return raftStatus();
     }
 
     /** {@return the age of this member's data, and the means to read it without a quorum} */
@@ -820,7 +832,7 @@ public final class Replica implements AutoCloseable {
                         Need.ROOT,
                         Freshness.LOCAL,
                         Length.SHORT,
-                        any -> standing().hasLeader())
+                        any -> raftStatus().hasLeader())
                 .thenCompose(hasLeader -> {
                     if (!hasLeader) {
                         store.startDefragmentation();

@@ -119,7 +119,7 @@ public final class TokenMonitor {
 
     /** Saves the remaining uses if a quorum responds quickly. */
     public void close() {
-        completedFuture(replica.standing().hasLeader())
+        completedFuture(replica.raftStatus().hasLeader())
                 .thenCompose(
                         hasLeader -> hasLeader ? save(Duration.ZERO).thenApply(any -> true) : completedFuture(false))
                 .exceptionally(failure -> {

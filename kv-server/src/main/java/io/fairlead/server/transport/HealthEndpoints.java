@@ -52,7 +52,7 @@ final class HealthEndpoints implements Handler<HttpServerRequest> {
         ready.put(
                 "non_learner",
                 () -> Future.succeededFuture(
-                        replica.standing().isLearner() ? "etcdserver: rpc not supported for learner" : HEALTHY));
+                        replica.raftStatus().isLearner() ? "etcdserver: rpc not supported for learner" : HEALTHY));
         ready.put("indexes_loaded", this::checkIndexes);
         checks.put("/readyz", ready);
     }
@@ -136,7 +136,7 @@ final class HealthEndpoints implements Handler<HttpServerRequest> {
                     if (!alarm.isEmpty()) {
                         return Future.succeededFuture(alarm);
                     }
-                    if (!isLocal && !replica.standing().hasLeader()) {
+                    if (!isLocal && !replica.raftStatus().hasLeader()) {
                         return Future.succeededFuture("RAFT NO LEADER");
                     }
                     return checkRead(isLocal ? Freshness.LOCAL : Freshness.LINEARIZABLE)

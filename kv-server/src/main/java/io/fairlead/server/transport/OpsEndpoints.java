@@ -81,7 +81,7 @@ public final class OpsEndpoints implements Handler<HttpServerRequest> {
 
     /** etcd's variables without those of the Go runtime, and without the command line, which may hold secrets. */
     private String variables() {
-        Standing standing = replica.standing();
+        Standing standing = replica.raftStatus();
         String state = standing.leader() == replica.memberId() ? "StateLeader" : "StateFollower";
         ObjectNode variables = Json.MAPPER.createObjectNode();
         variables.put("file_descriptor_limit", ConnectionLimiter.maxFileDescriptors());

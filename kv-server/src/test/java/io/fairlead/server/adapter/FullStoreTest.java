@@ -131,7 +131,7 @@ class FullStoreTest {
             }
             leader.kill();
             await(() -> kv.leader().isPresent()
-                    && replica(follower).standing().leader()
+                    && replica(follower).raftStatus().leader()
                             == replica(AdapterSupport.awaitLeader(kv)).memberId());
             overwriteKeyRepeatedly(follower, 20, 1, 400_000);
             assertThat(replica(follower).alarms()).isEmpty();
@@ -181,8 +181,8 @@ class FullStoreTest {
 
             member.kill();
             member.start();
-            await(() ->
-                    first.getState().isConnected() && replica(member).standing().hasLeader());
+            await(() -> first.getState().isConnected()
+                    && replica(member).raftStatus().hasLeader());
             Awaitility.await()
                     .atMost(Duration.ofSeconds(60))
                     .ignoreExceptions()

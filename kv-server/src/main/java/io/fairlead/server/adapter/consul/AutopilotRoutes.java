@@ -37,7 +37,7 @@ record AutopilotRoutes(Replica replica, PeerFanOut peers) {
 
     private CompletionStage<WebResponse> configuration(WebRequest request) {
         return members(request).thenApply(members -> {
-            long leader = replica.standing().leader();
+            long leader = replica.raftStatus().leader();
             ObjectNode json = Json.MAPPER.createObjectNode();
             ArrayNode servers = json.putArray("Servers");
             members.forEach(member -> servers.addObject()
@@ -59,7 +59,7 @@ record AutopilotRoutes(Replica replica, PeerFanOut peers) {
 
     private WebResponse health(List<Member> members, Set<Long> reachable) {
         List<AlarmType> alarms = replica.alarms();
-        long leader = replica.standing().leader();
+        long leader = replica.raftStatus().leader();
         boolean acceptsWrites = leader != 0 && alarms.isEmpty();
         boolean isHealthy = acceptsWrites && members.stream().allMatch(member -> reachable.contains(member.getID()));
         List<Member> voters =

@@ -154,7 +154,7 @@ final class BlockingQueries {
 
         CompletionStage<WebResponse> start() {
             // A query that will block defers its read barrier until it wakes, and then shares it with the others.
-            Freshness freshness = replica.standing().hasLeader() ? Freshness.LOCAL : options.freshness(replica);
+            Freshness freshness = replica.raftStatus().hasLeader() ? Freshness.LOCAL : options.freshness(replica);
             CompletionStage<Result> read = reader.read(
                             caller, replica.hasCaughtUp() ? freshness : Freshness.LINEARIZABLE)
                     .thenCompose(first -> first.revision >= options.index()

@@ -73,7 +73,8 @@ record BlockingQueryOptions(
 
     /** How a read that starts now must be made. */
     Freshness freshness(Replica replica) {
-        Duration allowed = maxStaleness != null || replica.standing().hasLeader() ? maxStaleness : maxAgeWithoutLeader;
+        Duration allowed =
+                maxStaleness != null || replica.raftStatus().hasLeader() ? maxStaleness : maxAgeWithoutLeader;
         boolean isLocal = allowed != null && replica.sinceLeaderContact().compareTo(allowed) <= 0;
         // An empty store is not stale data: it would report every key as deleted.
         return isLocal && !replica.catchUp().isInRepair() ? Freshness.LOCAL : Freshness.LINEARIZABLE;

@@ -46,7 +46,7 @@ record ConsulStatusRoutes(Replica replica, CallingHosts hosts, String datacenter
 
     private CompletionStage<WebResponse> leader(WebRequest request) {
         return listMembers(request).thenApply(members -> {
-            long leader = replica.standing().leader();
+            long leader = replica.raftStatus().leader();
             String address = members.stream()
                     .filter(member -> member.getID() == leader)
                     .map(ConsulStatusRoutes::address)

@@ -15,7 +15,7 @@ record QueryMeta(boolean knowsLeader, long lastContactMillis) {
     static QueryMeta of(Replica replica, Freshness freshness) {
         return freshness == Freshness.LOCAL
                 ? new QueryMeta(
-                        replica.standing().hasLeader(),
+                        replica.raftStatus().hasLeader(),
                         replica.sinceLeaderContact().toMillis())
                 : new QueryMeta(true, 0);
     }

@@ -82,7 +82,7 @@ record MaintenanceService(Replica replica, EtcdResponder responder) {
     }
 
     private CompletionStage<StatusResponse> status(Caller caller, StatusRequest request) {
-        Standing replicaStatus = replica.standing();
+        Standing replicaStatus = replica.raftStatus();
         StatusResponse.Builder response = StatusResponse.newBuilder()
                 .setVersion(Version.ETCD)
                 .setStorageVersion(Version.CLUSTER)

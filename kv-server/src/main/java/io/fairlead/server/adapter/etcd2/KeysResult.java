@@ -62,7 +62,7 @@ record KeysResult(
                                 .withHeader("X-Etcd-Index", Long.toString(index))
                                 .withHeader(
                                         "X-Raft-Index",
-                                        Long.toString(replica.standing().commitIndex()))
+                                        Long.toString(replica.raftStatus().commitIndex()))
                                 .withHeader("X-Raft-Term", Long.toString(replica.term())),
                         WorkerPools.renderer(bytes));
     }

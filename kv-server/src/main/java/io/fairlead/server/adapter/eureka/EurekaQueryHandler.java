@@ -98,7 +98,7 @@ final class EurekaQueryHandler {
 
     /** Completes when the times of the instances' last heartbeats are as recent as this member can get them. */
     private CompletionStage<?> refreshRenewals(ResponseFormat format, Collection<RegisteredInstance> instances) {
-        return format.isCompact() || !replica.standing().hasLeader()
+        return format.isCompact() || !replica.raftStatus().hasLeader()
                 ? completedFuture(true)
                 : renewals.refresh(instances);
     }

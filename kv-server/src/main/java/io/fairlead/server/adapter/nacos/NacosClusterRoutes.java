@@ -158,6 +158,6 @@ final class NacosClusterRoutes {
                 url.map(URI::getHost).orElse(""),
                 nacosPort > 0 ? nacosPort : url.map(URI::getPort).orElse(-1),
                 isUp ? UP : "DOWN",
-                member.getID() == replica.standing().leader());
+                member.getID() == replica.raftStatus().leader());
     }
 }

@@ -310,7 +310,7 @@ final class NacosRpcs {
     private boolean mustMove(@Nullable NacosConnection connection) {
         StaleReads staleReads = replica.staleReads();
         return staleReads.quorum().isLost()
-                && !replica.standing().hasLeader()
+                && !replica.raftStatus().hasLeader()
                 && ((connection != null && connection.isForNaming) || !staleReads.isWithin(staleReads.defaultMaxAge()));
     }
 

@@ -99,7 +99,7 @@ record NacosServerRoutes(Replica replica, Duration tokenTtl) {
 
     /** Why writes are rejected, if they are. */
     static Optional<String> unreadyReason(Replica replica) {
-        return replica.standing().hasLeader()
+        return replica.raftStatus().hasLeader()
                 ? replica.alarms().stream().findFirst().map(alarm -> "ALARM " + alarm)
                 : Optional.of("the cluster has no leader");
     }

@@ -13,7 +13,7 @@ record Ensemble(Replica replica, Duration electionTimeout) {
     private static final long MAX_LAG_ENTRIES = 10_000;
 
     String mode() {
-        Standing standing = replica.standing();
+        Standing standing = replica.raftStatus();
         if (standing.leader() != replica.memberId()) {
             return standing.isLearner() ? "observer" : "follower";
         }
@@ -22,7 +22,7 @@ record Ensemble(Replica replica, Duration electionTimeout) {
 
     /** Returns the lines of {@code mntr} about other members. */
     CompletionStage<String> monitorLines() {
-        long committed = replica.standing().commitIndex();
+        long committed = replica.raftStatus().commitIndex();
         return replica.followers().thenApply(followers -> switch (mode()) {
             case "standalone" -> "";
             case "leader" -> quorumSize() + leaderLines(followers, committed);

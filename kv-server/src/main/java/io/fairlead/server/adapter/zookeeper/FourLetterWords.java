@@ -24,7 +24,7 @@ record FourLetterWords(
     CompletionStage<String> execute(String word, boolean includeClients) {
         String notServing =
                 word.equals("isro") ? "null" : "This ZooKeeper instance is not currently serving requests\n";
-        if (!shared.replica().standing().hasLeader() && word.matches("srvr|stat|mntr|isro|conf|cons|wchs")) {
+        if (!shared.replica().raftStatus().hasLeader() && word.matches("srvr|stat|mntr|isro|conf|cons|wchs")) {
             return completedFuture(notServing);
         }
         if (!word.matches("srvr|stat|mntr|isro")) {

@@ -393,7 +393,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
         ByteString password = requireNonNullElse(Jute.readBuffer(in), ByteString.EMPTY);
         boolean supportsReadOnly = in.isReadable();
         long requestedAt = System.nanoTime();
-        if (!shared.replica().standing().hasLeader()) {
+        if (!shared.replica().raftStatus().hasLeader()) {
             close();
             return;
         }

@@ -63,7 +63,7 @@ public final class MemberStats implements AutoCloseable {
 
     /** Returns what {@link PeerDiagnosticsEndpoints#STATE} reports. */
     ObjectNode state() {
-        Standing standing = replica.standing();
+        Standing standing = replica.raftStatus();
         ArrayNode alarms = JsonNodeFactory.instance.arrayNode();
         replica.alarms().forEach(alarm -> alarms.add(alarm.name()));
         ArrayNode failingJobs = JsonNodeFactory.instance.arrayNode();

@@ -87,7 +87,7 @@ public final class PeerDiagnosticsEndpoints {
     private CompletionStage<String> watchers(Map<String, String> query) {
         byte[] from = decoded(query.getOrDefault("from", ""));
         KeyRange range = KeyRange.between(from == null ? new byte[0] : from, decoded(query.get("to")));
-        return replica.watching(Caller.SERVER, range, MAX_WATCHERS).thenApply(found -> {
+        return replica.listWatchers(Caller.SERVER, range, MAX_WATCHERS).thenApply(found -> {
             ArrayNode list = JsonNodeFactory.instance.arrayNode();
             found.forEach(watcher -> list.addObject()
                     .put("user", watcher.user())

@@ -50,7 +50,7 @@ final class StatsHistory {
     }
 
     private void takeSample() {
-        Standing standing = replica.standing();
+        Standing standing = replica.raftStatus();
         long now = System.nanoTime();
         LatencyTracker.SyncStats syncs = latencyTracker.takeSyncStats();
         if (previousAppliedIndex >= 0) {

@@ -201,7 +201,7 @@ final class ProberRoster {
         worker.schedule(RENEWAL_NANOS, this::tick);
         read();
         onChange.run();
-        if (isShared() && !isRenewing && !replica.standing().isLearner()) {
+        if (isShared() && !isRenewing && !replica.raftStatus().isLearner()) {
             renew();
         }
     }

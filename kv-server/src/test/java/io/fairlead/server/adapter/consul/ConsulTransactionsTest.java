@@ -128,7 +128,7 @@ class ConsulTransactionsTest {
         leader.destroySession(old);
         leader.putKey("fence/a", "2");
         AdapterSupport.eventually(
-                () -> assertThat(followerMember.server().replica().standing().hasLeader())
+                () -> assertThat(followerMember.server().replica().raftStatus().hasLeader())
                         .isFalse());
 
         List<Integer> statuses = runConcurrently(3, i -> switch (i) {

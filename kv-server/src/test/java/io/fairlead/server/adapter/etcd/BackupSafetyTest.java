@@ -50,12 +50,12 @@ class BackupSafetyTest {
 
             try (TestMember other = startMember(1)) {
                 await().atMost(Duration.ofMinutes(1))
-                        .until(() -> other.replica().standing().hasLeader());
+                        .until(() -> other.replica().raftStatus().hasLeader());
                 // The two members can lose their leader again on an overloaded machine.
                 AdapterSupport.eventually(() -> member.put("a", 0));
             }
             await().atMost(Duration.ofMinutes(1))
-                    .until(() -> !member.replica().standing().hasLeader());
+                    .until(() -> !member.replica().raftStatus().hasLeader());
 
             assertThat(downloadBackup(member)).contains("blob").doesNotContain("cannot take");
         }

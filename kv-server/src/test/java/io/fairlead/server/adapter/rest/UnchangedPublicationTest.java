@@ -46,7 +46,7 @@ class UnchangedPublicationTest {
     void publishing_unchanged_content_writes_no_log_entry_through_any_api() {
         publishAndGetVersion("same.yml", "a: 1");
         publishAndGetVersion("same.yml/gray?label=a,b", "a: 2");
-        long logIndex = replica.standing().commitIndex();
+        long logIndex = replica.raftStatus().commitIndex();
 
         assertThat(publishAndGetVersion("same.yml", "a: 1")).isEqualTo(1);
         assertThat(publishAndGetVersion("same.yml/gray?label=b,a", "a: 2")).isEqualTo(2);
@@ -62,7 +62,7 @@ class UnchangedPublicationTest {
                 .isEqualTo(1);
         assertThat(released.json().path("revision").asLong()).isEqualTo(replica.revision());
 
-        assertThat(replica.standing().commitIndex()).isEqualTo(logIndex);
+        assertThat(replica.raftStatus().commitIndex()).isEqualTo(logIndex);
     }
 
     @Test

@@ -243,12 +243,16 @@ class ZooKeeperAdapterTest {
         ZooKeeper zk = connect(40_000, AdapterSupport.awaitLeader(kv));
         zk.create("/long", new byte[1_000_000], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
         long before =
-                AdapterSupport.awaitLeader(kv).server().replica().standing().commitIndex();
+                AdapterSupport.awaitLeader(kv).server().replica().raftStatus().commitIndex();
         for (int version = 0; version < 30; version++) {
             zk.setACL("/long", Ids.OPEN_ACL_UNSAFE, version, (code, path, context, stat) -> {}, null);
         }
         assertThat(zk.exists("/long", false).getAversion()).isEqualTo(30);
-        assertThat(AdapterSupport.awaitLeader(kv).server().replica().standing().commitIndex())
+        assertThat(AdapterSupport.awaitLeader(kv)
+                        .server()
+                        .replica()
+                        .raftStatus()
+                        .commitIndex())
                 .isGreaterThan(before + 4);
     }
 

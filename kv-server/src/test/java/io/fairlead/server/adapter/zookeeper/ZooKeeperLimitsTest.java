@@ -241,13 +241,13 @@ class ZooKeeperLimitsTest {
             AdapterSupport.enableAuthentication(
                     AdapterSupport.httpClientFor(firstMember(kv)), "@sys/zookeeper/tree/app");
             try (Client client = Client.connectWithSession(kv)) {
-                long index = firstMember(kv).server().replica().standing().commitIndex();
+                long index = firstMember(kv).server().replica().raftStatus().commitIndex();
                 assertThat(client.sendAndReadErrorCode(encodeSetWatchesRequest("/app")))
                         .isZero();
                 assertThat(memoryBudgetOf(kv).bytes(Use.SUBSCRIPTIONS)).isZero();
                 assertThat(client.sendAndReadErrorCode(encodeCreateRequest("/app", 10)))
                         .isEqualTo(Reason.NO_AUTH.code());
-                assertThat(firstMember(kv).server().replica().standing().commitIndex())
+                assertThat(firstMember(kv).server().replica().raftStatus().commitIndex())
                         .isEqualTo(index);
 
                 ByteBuf large = encodeCreateRequest("/app", 100_000);

@@ -132,8 +132,8 @@ class MetricsReferenceTest {
                     "--enable-v2",
                     "--backup-dir=" + backups.resolve("m" + i)));
         }
-        await().until(() ->
-                MEMBERS.stream().allMatch(member -> member.replica().standing().hasLeader()));
+        await().until(() -> MEMBERS.stream()
+                .allMatch(member -> member.replica().raftStatus().hasLeader()));
     }
 
     @AfterAll
