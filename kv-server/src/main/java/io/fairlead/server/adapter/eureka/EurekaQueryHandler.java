@@ -135,9 +135,10 @@ final class EurekaQueryHandler {
                             key,
                             key.heapBytes(),
                             directory.revision(),
-                            () -> completedFuture(directory)
+                            // The recent changes of a delta come from a listener.
+                            () -> (isDelta ? registry.awaitListeners() : completedFuture(null))
                                     .thenComposeAsync(
-                                            same -> toSource(builder.apply(same, scope), isDelta, format),
+                                            any -> toSource(builder.apply(directory, scope), isDelta, format),
                                             WorkerPools.RENDER));
         });
     }
