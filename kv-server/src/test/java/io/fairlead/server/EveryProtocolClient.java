@@ -21,6 +21,7 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.xds.shaded.io.envoyproxy.envoy.service.discovery.v3.AggregatedDiscoveryServiceGrpc;
 import io.grpc.xds.shaded.io.envoyproxy.envoy.service.discovery.v3.DiscoveryRequest;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.Callable;
@@ -78,6 +79,7 @@ public final class EveryProtocolClient implements Callable<Boolean> {
             useNacosClient();
             useZooKeeperClient();
             queryDns();
+            queryPeerPort();
             callGrpcMethods();
             callHttpRoutes();
         }
@@ -275,6 +277,21 @@ public final class EveryProtocolClient implements Callable<Boolean> {
             assertThat(synced.await(60, SECONDS) && notified.await(60, SECONDS)).isTrue();
         } finally {
             client.close();
+        }
+    }
+
+    /** Another member does this for its client. The Raft threads read this port. */
+    private void queryPeerPort() {
+        String url = auth.sendAsRoot("POST", "/v3/cluster/member/list", "{}")
+                .json()
+                .findValue("peerURLs")
+                .get(0)
+                .asText();
+        HttpTester peer = new HttpTester(URI.create(url).getPort());
+        for (String endpoint : List.of("state", "hour", "slow", "watchers?from=eA&to=eQ", "nacos/port")) {
+            assertThat(peer.send("GET", "/fairlead/" + endpoint).body())
+                    .as(endpoint)
+                    .doesNotContain("not found");
         }
     }
 

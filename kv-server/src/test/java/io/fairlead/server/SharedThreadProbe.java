@@ -22,7 +22,8 @@ import org.objectweb.asm.Type;
  */
 public final class SharedThreadProbe extends ClassLoader {
     private static final String SERVER = "io.fairlead.server.";
-    private static final Pattern PROBED = Pattern.compile(Pattern.quote(SERVER) + "(adapter|api|service)\\..*");
+    private static final Pattern PROBED =
+            Pattern.compile(Pattern.quote(SERVER) + "(adapter\\.|api\\.|service\\.|observability.diagnostics.Peer).*");
 
     private static final ThreadLocal<Boolean> IS_SHARED =
             ThreadLocal.withInitial(() -> Thread.currentThread().getName().matches("raft-.*|kv-watch.*|lease-keeper"));

@@ -19,13 +19,24 @@ import org.jspecify.annotations.Nullable;
 public final class CallerExecutor {
     private static final ThreadLocal<@Nullable Binding> CURRENT = new ThreadLocal<>();
 
-    private record Binding(Executor executor, Thread thread) {}
+    /** The thread is that of an event loop, and otherwise null. */
+    private record Binding(Executor executor, @Nullable Thread thread) {}
 
     private CallerExecutor() {}
 
     /** Makes an executor that has one thread the place where the calls of its own tasks resume. They must never block. */
     public static void bind(Executor loop) {
         loop.execute(() -> CURRENT.set(new Binding(loop, Thread.currentThread())));
+    }
+
+    /** Wraps a pool so that the calls of its tasks resume in it, for requests that have no event loop of their own. */
+    public static Executor boundPool(Executor pool) {
+        return new Executor() {
+            @Override
+            public void execute(Runnable task) {
+                pool.execute(runWith(new Binding(this, null), task));
+            }
+        };
     }
 
     /** {@return the executor of this thread's calls; null if it has none} */

@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.proto.Member;
+import io.fairlead.server.common.Failures;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.limits.CallerExecutor;
+import io.fairlead.server.limits.WorkerPools;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -29,6 +32,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -63,13 +67,16 @@ public final class PeerHttpHandler implements Consumer<ChannelPipeline> {
     /** For the whole exchange, so that a client cannot keep a connection by sending or reading slowly. */
     private static final int DEADLINE_SECONDS = 10;
 
+    /** The event loops of the peer port also run Raft. The render pool could delay the state of a busy member. */
+    private static final Executor ENDPOINT_THREAD = CallerExecutor.boundPool(WorkerPools.single("peer-requests"));
+
     private final long clusterId;
     private final Supplier<List<Member>> members;
     private final String version;
     private final Map<String, Endpoint> endpoints = new ConcurrentHashMap<>();
     private volatile IntSupplier featureLevel = () -> FeatureLevel.INITIAL;
 
-    /** An additional JSON endpoint. <b>Threads:</b> the connections' event loops; must not block. */
+    /** An additional JSON endpoint. <b>Threads:</b> any; must not block. */
     @FunctionalInterface
     public interface Endpoint {
         /** {@return the response body} The query is decoded, and has the first value of a repeated parameter. */
@@ -203,13 +210,14 @@ public final class PeerHttpHandler implements Consumer<ChannelPipeline> {
                 case "/version" -> write(ctx, HttpResponseStatus.OK, version);
                 default -> {
                     if (endpoints.containsKey(path)) {
-                        invoke(request.uri())
+                        var unused = CompletableFuture.completedFuture(request.uri())
+                                .thenComposeAsync(PeerHttpHandler.this::invoke, ENDPOINT_THREAD)
                                 .whenComplete((body, failure) -> write(
                                         ctx,
                                         failure == null
                                                 ? HttpResponseStatus.OK
                                                 : HttpResponseStatus.INTERNAL_SERVER_ERROR,
-                                        failure == null ? body : failure + "\n"));
+                                        failure == null ? body : Failures.unwrap(failure) + "\n"));
                     } else {
                         write(ctx, HttpResponseStatus.NOT_FOUND, "404 page not found\n");
                     }

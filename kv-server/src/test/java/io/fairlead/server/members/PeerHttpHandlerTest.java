@@ -36,6 +36,16 @@ class PeerHttpHandlerTest {
         });
 
         writeInboundText("GET /slow HTTP/1.1\r\n\r\n".repeat(3));
+        // The endpoints are called in order, so the request of another connection comes after all of these.
+        CompletableFuture<Boolean> later = new CompletableFuture<>();
+        handler.add("/later", query -> {
+            later.complete(true);
+            return new CompletableFuture<>();
+        });
+        EmbeddedChannel other = new EmbeddedChannel();
+        handler.accept(other.pipeline());
+        other.writeInbound(Unpooled.copiedBuffer("GET /later HTTP/1.1\r\n\r\n", UTF_8));
+        later.join();
 
         assertThat(calls).hasValue(1);
         assertThat(channel.config().isAutoRead()).isFalse();
