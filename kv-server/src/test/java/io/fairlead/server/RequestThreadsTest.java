@@ -25,6 +25,8 @@ class RequestThreadsTest {
             "kv-watch (NamingRpcHandler|ServiceSubscribers).lambda\\$new.*",
             // etcd's events are encoded once for all watchers, and Consul's queries are only woken.
             "kv-watch.* (WatchService|SharedWatches)\\$.*",
+            // The store has encoded the response of a put, which only gets its header.
+            "raft-.* EtcdResponder.lambda\\$sendResult.*",
             // The leader's own decisions.
             "lease-keeper (SelfPreservation|MissedHeartbeatMonitor)\\..*",
             "raft-.* HealthService.setHasLeader",

@@ -78,6 +78,17 @@ public final class CallerExecutor {
         return resumed;
     }
 
+    /** Runs a step whose stages continue on the threads that complete them. It is for work that costs less than a hand-off. */
+    public static void withoutResuming(Runnable step) {
+        Binding before = CURRENT.get();
+        CURRENT.set(null);
+        try {
+            step.run();
+        } finally {
+            CURRENT.set(before);
+        }
+    }
+
     /** Wraps a task for another thread, so that its calls resume on the executor of this one. */
     public static Runnable inherit(Runnable task) {
         return runWith(CURRENT.get(), task);

@@ -81,8 +81,13 @@ record KvService(Replica replica, EtcdResponder responder, StreamedResponses str
                 .ifPresentOrElse(error -> reply.fail(EtcdErrors.of(error)), () -> method.call(caller, request, reply));
     }
 
+    /**
+     * The store has encoded the response, so the apply thread only adds a header and queues it for the event loop.
+     * Resuming there first would be a second hand-off.
+     */
     private void put(Caller caller, PutRequest request, Reply reply) {
-        responder.sendResult(replica.write(caller, KvCommand.Kind.PUT, request), reply);
+        CallerExecutor.withoutResuming(
+                () -> responder.sendResult(replica.write(caller, KvCommand.Kind.PUT, request), reply));
     }
 
     private void compact(Caller caller, CompactionRequest request, Reply reply) {
