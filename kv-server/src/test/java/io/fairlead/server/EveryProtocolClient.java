@@ -2,6 +2,7 @@ package io.fairlead.server;
 
 import static io.fairlead.server.TestMember.utf8;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -20,6 +21,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.xds.shaded.io.envoyproxy.envoy.service.discovery.v3.AggregatedDiscoveryServiceGrpc;
 import io.grpc.xds.shaded.io.envoyproxy.envoy.service.discovery.v3.DiscoveryRequest;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
@@ -121,18 +123,20 @@ public final class EveryProtocolClient implements Callable<Boolean> {
                     try (var call = open(rpc)) {
                         call.send(filled(rpc.request(), name + rpc.name().hashCode()));
                         if (rpc.name().endsWith("Observe")) {
-                            try (var campaign = open(member.rpcs().find("v3electionpb.Election/Campaign"))) {
-                                Message request = member.rpcs()
-                                        .find("v3electionpb.Election/Campaign")
-                                        .request();
-                                campaign.send(filled(request, name + rpc.name().hashCode()));
-                                campaign.next();
-                            }
+                            campaign(name + rpc.name().hashCode());
                         }
                         assertThat(call.awaitFirstResponseOrStatus()).isNotNull();
                     }
                 }
             }
+        }
+    }
+
+    private void campaign(String election) throws Exception {
+        Rpc rpc = requireNonNull(member.rpcs().find("v3electionpb.Election/Campaign"));
+        try (var call = open(rpc)) {
+            call.send(filled(rpc.request(), election));
+            call.next();
         }
     }
 
@@ -297,7 +301,7 @@ public final class EveryProtocolClient implements Callable<Boolean> {
 
     private void queryDns() throws Exception {
         Record question = Record.newRecord(Name.fromString("x.service.consul."), Type.SRV, DClass.IN);
-        assertThat(new SimpleResolver(new InetSocketAddress("127.0.0.1", dnsPort))
+        assertThat(new SimpleResolver(new InetSocketAddress(InetAddress.getLoopbackAddress(), dnsPort))
                         .send(org.xbill.DNS.Message.newQuery(question))
                         .getSection(Section.ANSWER))
                 .hasSize(1);

@@ -114,15 +114,15 @@ class BlockingQueryTimeoutTest {
         ExecutorService eventLoop = Executors.newSingleThreadExecutor();
         try {
             CallerExecutor.bind(eventLoop);
-            CompletableFuture<WebResponse> blocked = CompletableFuture.supplyAsync(
-                            () -> {
-                                CompletableFuture<WebResponse> response = invokeGetRoute(
-                                        path, Map.of("index", "" + consulIndexOf(before), "wait", "100ms"));
+            Map<String, String> query = Map.of("index", "" + consulIndexOf(before), "wait", "100ms");
+            CompletableFuture<WebResponse> blocked = CompletableFuture.completedFuture(path)
+                    .thenComposeAsync(
+                            same -> {
+                                CompletableFuture<WebResponse> response = invokeGetRoute(path, query);
                                 write.run(); // The query can resume only after this task, and no change wakes it.
                                 return response;
                             },
-                            eventLoop)
-                    .join();
+                            eventLoop);
             return new Responses(before, blocked.join());
         } finally {
             eventLoop.shutdown();
