@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** An application that counts commands. It uses only released API, so that it also runs with a release's jars. */
+@SuppressWarnings("deprecation") // Earlier releases have only the old names.
 public final class LibraryMember implements AutoCloseable {
     private final RaftNode node;
     final RaftGroup<Long> group;
@@ -42,7 +43,7 @@ public final class LibraryMember implements AutoCloseable {
                 .transport(new NettyTransport(network))
                 .config(config.electionTimeout(Duration.ofSeconds(3))
                         .requestTimeout(timeout)
-                        .shutdownTransferTimeout(Duration.ZERO)
+                        .shutdownPatience(Duration.ZERO)
                         .build())
                 .build();
         group = node.openGroup(bootstraps ? Membership.at(address) : Membership.of(), new Counter());
