@@ -110,7 +110,12 @@ public enum Feature {
     /** An atomic write can end the lease of an expiring key that it replaces. At lower levels, the lease expires. */
     ENTRY_LEASES(3),
     /** Enables {@link KvCommand.Kind#REVIEWED_WRITE}, and with it change requests and protected namespaces. */
-    CHANGE_REQUESTS(3);
+    CHANGE_REQUESTS(3),
+    /**
+     * An instance that is kept after its heartbeats have stopped is marked as silent. At lower levels, it stays
+     * available while it is kept.
+     */
+    SILENT_INSTANCES(4);
 
     private final int level;
 
