@@ -313,7 +313,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>-XX:+EnableDynamicAgentLoading -Dfork=${surefire.forkNumber} "-Dcheckout=${maven.multiModuleProjectDirectory}" ${test.jvm}</argLine>
+          <argLine>-XX:+EnableDynamicAgentLoading -Dfork=${surefire.forkNumber} -Dfairlead.connectOnlyToLoopback=true "-Dcheckout=${maven.multiModuleProjectDirectory}" ${test.jvm}</argLine>
           <redirectTestOutputToFile>${test.quiet}</redirectTestOutputToFile>
           <statelessTestsetInfoReporter><disable>${test.quiet}</disable></statelessTestsetInfoReporter>
           <properties>

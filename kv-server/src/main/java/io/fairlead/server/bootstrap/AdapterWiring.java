@@ -22,6 +22,7 @@ import io.fairlead.server.service.healthcheck.ProbeAddressFilter;
 import io.fairlead.server.service.healthcheck.RegistryServices;
 import io.fairlead.server.service.healthcheck.TaskStatistics;
 import io.fairlead.server.service.secrets.KeyFile;
+import io.fairlead.server.settings.Setting;
 import io.fairlead.server.tls.TlsPort;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Clock;
@@ -79,7 +80,8 @@ final class AdapterWiring {
                 storeServices.selfPreservation(),
                 InstanceProbe.network(
                         ProbeAddressFilter.allowing(config.rules().checkedNetworks()),
-                        new MemberPorts(peers, peerHandler, config.self().id(), ownPorts)),
+                        new MemberPorts(peers, peerHandler, config.self().id(), ownPorts),
+                        AdapterContext.optionsOf(config).isOn(Setting.REGISTRY_PROBE_SILENT_INSTANCES)),
                 probeStatistics);
         startup.addBackgroundTask(registryServices::close);
         // The adapters renew and push for their clients on it.

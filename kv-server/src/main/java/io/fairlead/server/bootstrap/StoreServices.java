@@ -55,8 +55,11 @@ public record StoreServices(
         ServerConfig config = consensus.config();
         RaftGroup<KvResult> group = consensus.group();
         ClusterRules rules = config.rules();
-        SelfPreservation selfPreservation =
-                new SelfPreservation(config.registry(), consensus.node().clock(), consensus.store());
+        SelfPreservation selfPreservation = new SelfPreservation(
+                config.registry(),
+                (int) AdapterContext.optionsOf(config).number(Setting.REGISTRY_PROTECTION_THRESHOLD),
+                consensus.node().clock(),
+                consensus.store());
         CompletableFuture<Throwable> mismatch = new CompletableFuture<>();
         StoreMaintenance maintenance = new StoreMaintenance(
                 consensus.node(),

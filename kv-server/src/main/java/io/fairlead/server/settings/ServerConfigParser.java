@@ -186,7 +186,11 @@ public final class ServerConfigParser {
         Map<String, String> options = new LinkedHashMap<>();
         Stream.concat(
                         OptionTable.OF_ADAPTERS.stream(),
-                        Stream.of(Setting.INITIAL_ROOT_PASSWORD_FILE, Setting.INITIAL_BACKUP_FILE))
+                        Stream.of(
+                                Setting.INITIAL_ROOT_PASSWORD_FILE,
+                                Setting.INITIAL_BACKUP_FILE,
+                                Setting.REGISTRY_PROTECTION_THRESHOLD,
+                                Setting.REGISTRY_PROBE_SILENT_INSTANCES))
                 .filter(values::isSet)
                 .forEach(option -> options.put(option.label(), values.text(option)));
         Stream.of(Setting.INITIAL_REQUIRE_NO_BACKUPS, Setting.INITIAL_REQUIRE_AUTH)
@@ -205,6 +209,7 @@ public final class ServerConfigParser {
     }
 
     private RegistryRules registryRules() {
+        var unused = number(Setting.REGISTRY_PROTECTION_THRESHOLD, 0, 100); // It is one of the other options.
         Duration min = Duration.ofSeconds(1);
         return new RegistryRules(
                 values.isOn(Setting.REGISTRY_SELF_PRESERVATION),

@@ -320,6 +320,18 @@ public enum Setting implements Option {
             DURATION,
             "10m",
             "Maximum time for which self-preservation suspends the removal of instances. At least 1s."),
+    REGISTRY_PROTECTION_THRESHOLD(
+            OptionGroup.REGISTRY,
+            NUMBER,
+            "50",
+            "Percentage of a service's instances, 0 to 100. If fewer are live, self-preservation keeps the silent ones"
+                    + " and offers them to callers. With 0, a silent instance is never offered."),
+    REGISTRY_PROBE_SILENT_INSTANCES(
+            OptionGroup.REGISTRY,
+            SWITCH,
+            "true",
+            "Try to connect to instances whose heartbeats have stopped, and do not keep those that refuse. Disable"
+                    + " this if a firewall rejects connections from the members to running instances."),
     REGISTRY_OVERRIDE_RETENTION(
             OptionGroup.REGISTRY,
             DURATION,

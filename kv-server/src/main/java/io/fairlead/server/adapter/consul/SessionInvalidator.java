@@ -98,7 +98,7 @@ final class SessionInvalidator {
     }
 
     private static Set<String> soundChecks(RegisteredInstance record) {
-        return CatalogChecks.of(record.instance()).stream()
+        return CatalogChecks.forSessions(record.instance()).stream()
                 .filter(check -> check.status() != CheckStatus.CRITICAL)
                 .map(Check::id)
                 .collect(Collectors.toSet());

@@ -40,7 +40,7 @@ record SessionTerms(
 
         boolean isMetBy(RegisteredInstance record) {
             return "".equals(check)
-                    || CatalogChecks.of(record.instance()).stream()
+                    || CatalogChecks.forSessions(record.instance()).stream()
                             .anyMatch(one -> one.id().equals(check) && one.status() != CheckStatus.CRITICAL);
         }
     }

@@ -71,6 +71,9 @@ final class InstanceResponse {
         if (instance.nodeDown()) {
             json.put("nodeDown", true);
         }
+        if (instance.isSilent()) {
+            json.put("silent", true);
+        }
         if (instance.check() == null) {
             putShortForm(json, HealthCheck.summarizing(instance.checks()));
         }
@@ -136,7 +139,7 @@ final class InstanceResponse {
                 .<ObjectNode>set("definition", of(check.definition()))
                 .put("status", check.status().text())
                 .put("output", check.output())
-                .put("expired", check.expired()));
+                .put("expired", check.expired() && !check.kind().isProbed()));
     }
 
     /** The registry stores headers and a body elsewhere. They are here only if an etcd client has written the record. */

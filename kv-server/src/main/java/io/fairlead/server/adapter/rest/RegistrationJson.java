@@ -50,6 +50,7 @@ final class RegistrationJson {
             "effectiveStatus",
             "protocol",
             "silence",
+            "silent",
             "node",
             "nodeDown",
             "consulTags",
@@ -91,7 +92,7 @@ final class RegistrationJson {
         hasSilence = json.has("silence");
         isResponse =
                 json.has("revision") || json.has("protocol") || (checks != null && checks.findValue("output") != null);
-        List<String> ofResponse = List.of("silence", "node", "nodeDown", "consulTags");
+        List<String> ofResponse = List.of("silence", "silent", "node", "nodeDown", "consulTags");
         for (String field : ofResponse) {
             if (json.remove(field) != null && !isResponse) {
                 request.warnings().add("the field '" + field + "' cannot be set, and was ignored");

@@ -3,6 +3,7 @@ package io.fairlead.server.service.healthcheck;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.fairlead.kv.Feature;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.replica.Replica;
@@ -14,6 +15,7 @@ import io.fairlead.server.service.registry.CheckStatus;
 import io.fairlead.server.service.registry.FencingToken;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
+import io.fairlead.server.service.registry.Reachability;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.SelfPreservation;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -240,7 +243,11 @@ final class ActiveCheck implements TaskScheduler.Task {
                 return completedFuture(false);
             }
             writtenNanos = now;
-            return write(key, status, result.summary() + result.detail(), reason(check, result), MAX_WRITES);
+            String output = result.summary() + result.detail();
+            UnaryOperator<Check> update = isUnreachable(status, result)
+                    ? old -> old.asUnreachable(output)
+                    : old -> old.withResult(status, output);
+            return write(key, status, update, reason(check, result), MAX_WRITES);
         };
         if (subject.share.isOfLeader()) {
             return isOverdue && !isNews ? evictAlone(registered) : record.get();
@@ -348,7 +355,11 @@ final class ActiveCheck implements TaskScheduler.Task {
             LOG.warn("health check {}: service={} instance={}", output, key.service(), key.id());
         }
         explainedNanos = now;
-        return write(key, status, output, "health check " + output, MAX_WRITES);
+        // A probe that was not sent says nothing about the instance.
+        UnaryOperator<Check> update = old -> old.expired() && status == CheckStatus.CRITICAL
+                ? old.asUnreachable(output)
+                : old.withResult(status, output);
+        return write(key, status, update, "health check " + output, MAX_WRITES);
     }
 
     private boolean isNews(Check check, CheckStatus status, ProbeResult result, long now) {
@@ -356,6 +367,7 @@ final class ActiveCheck implements TaskScheduler.Task {
             return (status == CheckStatus.CRITICAL) != (check.status() == CheckStatus.CRITICAL);
         }
         return status != check.status()
+                || isUnreachable(status, result) != check.expired()
                 || check.output().isEmpty()
                 || check.wasNotProbed()
                 || (status != CheckStatus.PASSING
@@ -363,8 +375,14 @@ final class ActiveCheck implements TaskScheduler.Task {
                         && (writtenNanos == null || now - writtenNanos > OUTPUT_NANOS));
     }
 
+    private boolean isUnreachable(CheckStatus status, ProbeResult result) {
+        return status == CheckStatus.CRITICAL
+                && result.reachability() == Reachability.UNKNOWN
+                && context.replica.supports(Feature.SILENT_INSTANCES);
+    }
+
     private CompletionStage<Boolean> write(
-            InstanceKey key, CheckStatus status, String output, String reason, int tries) {
+            InstanceKey key, CheckStatus status, UnaryOperator<Check> update, String reason, int tries) {
         RegisteredInstance registered = context.registry.peek(key);
         FencingToken token =
                 registered == null || checksIn(registered.instance()).isEmpty()
@@ -374,18 +392,18 @@ final class ActiveCheck implements TaskScheduler.Task {
             return completedFuture(false);
         }
         return context.registry
-                .change(
+                .markSilent(
                         token,
                         key,
                         reason,
                         old -> old.withEachCheck(
-                                check -> subject.ids.contains(check.id()) ? check.withResult(status, output) : check))
+                                check -> subject.ids.contains(check.id()) ? update.apply(check) : check))
                 .thenCompose(written -> written != null
                         ? completedFuture(true)
                         : context.registry
                                 .awaitRevision(context.replica.revision())
                                 .thenComposeAsync(
-                                        any -> write(key, status, output, reason, tries - 1), context.worker::execute));
+                                        any -> write(key, status, update, reason, tries - 1), context.worker::execute));
     }
 
     /** Is asked again before each attempt to write, because the roles can have changed. */

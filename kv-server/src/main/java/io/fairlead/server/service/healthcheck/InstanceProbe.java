@@ -18,11 +18,18 @@ public interface InstanceProbe extends AutoCloseable {
         return RegistryLimits.MIN_PROBES;
     }
 
+    /** Whether to test the connection to a silent instance on a host. */
+    default boolean testsConnectionTo(String host) {
+        return true;
+    }
+
     @Override
     default void close() {}
 
     /** Probes over the network, at the addresses that {@code filter} allows. */
-    static InstanceProbe network(ProbeAddressFilter filter, MemberPorts members) {
+    static InstanceProbe network(ProbeAddressFilter filter, MemberPorts members, boolean testsConnections) {
+        // The build sets this, because tests register addresses that they do not own.
+        boolean onlyLoopback = Boolean.getBoolean("fairlead.connectOnlyToLoopback");
         return new InstanceProbe() {
             /** Created when it is first needed, since many clusters have no probed checks. */
             private @Nullable NetworkProbe network;
@@ -42,6 +49,11 @@ public interface InstanceProbe extends AutoCloseable {
             @Override
             public int capacity() {
                 return network().capacity();
+            }
+
+            @Override
+            public boolean testsConnectionTo(String host) {
+                return testsConnections && (!onlyLoopback || host.startsWith("127."));
             }
 
             @Override

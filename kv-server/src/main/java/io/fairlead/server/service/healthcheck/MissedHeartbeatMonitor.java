@@ -2,7 +2,7 @@ package io.fairlead.server.service.healthcheck;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.fairlead.server.replica.Replica;
+import io.fairlead.kv.Feature;
 import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.CheckKind;
@@ -10,7 +10,7 @@ import io.fairlead.server.service.registry.CheckLeases;
 import io.fairlead.server.service.registry.FencingToken;
 import io.fairlead.server.service.registry.HeartbeatTimeout;
 import io.fairlead.server.service.registry.RegisteredInstance;
-import io.fairlead.server.service.registry.Registry;
+import io.fairlead.server.service.registry.SilentState;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -24,19 +24,17 @@ import java.util.stream.Stream;
  * @param checkId the TTL check; empty for the heartbeat timeout of an instance that has none
  * @param lease measures the time since the last heartbeat
  */
-record MissedHeartbeatMonitor(Replica replica, Registry registry, long term, String checkId, long lease, long millis)
+record MissedHeartbeatMonitor(ActiveCheck.Context context, long term, String checkId, long lease, long millis)
         implements TaskScheduler.Task {
 
     /** The monitors for the times of an instance that have not passed yet. */
-    static Stream<MissedHeartbeatMonitor> of(
-            Replica replica, Registry registry, long term, RegisteredInstance registered) {
+    static Stream<MissedHeartbeatMonitor> of(ActiveCheck.Context context, long term, RegisteredInstance registered) {
         List<Check> checks = registered.instance().checks();
         HeartbeatTimeout timeout = registered.instance().silence();
         Stream<MissedHeartbeatMonitor> ofChecks = checks.stream()
                 .filter(check -> check.kind() == CheckKind.TTL && !check.expired())
                 .map(check -> new MissedHeartbeatMonitor(
-                        replica,
-                        registry,
+                        context,
                         term,
                         check.id(),
                         CheckLeases.leaseOf(registered, check),
@@ -47,10 +45,9 @@ record MissedHeartbeatMonitor(Replica replica, Registry registry, long term, Str
                 || checks.stream().anyMatch(Check::usesInstanceLease)) {
             return ofChecks;
         }
-        long millis = Math.min(timeout.afterSeconds(), Integer.MAX_VALUE) * 1000;
+        long millis = timeout.afterMillis();
         return Stream.concat(
-                ofChecks,
-                Stream.of(new MissedHeartbeatMonitor(replica, registry, term, "", registered.lease(), millis)));
+                ofChecks, Stream.of(new MissedHeartbeatMonitor(context, term, "", registered.lease(), millis)));
     }
 
     @Override
@@ -66,7 +63,8 @@ record MissedHeartbeatMonitor(Replica replica, Registry registry, long term, Str
     @Override
     public CompletionStage<Long> run(RegisteredInstance registered) {
         AtomicBoolean isTried = new AtomicBoolean();
-        return replica.ifLeaseIdle(lease, millis, () -> {
+        return context.replica()
+                .ifLeaseIdle(lease, millis, () -> {
                     isTried.set(true);
                     return expire(registered);
                 })
@@ -77,17 +75,28 @@ record MissedHeartbeatMonitor(Replica replica, Registry registry, long term, Str
 
     /** A check's own lease can end without its record, for example while no leader has the registry in memory. */
     private CompletionStage<Long> expireIfLeaseIsGone(RegisteredInstance registered) {
-        return ServerReads.localShort(replica, store -> store.lease(lease).isEmpty())
+        return ServerReads.localShort(
+                        context.replica(), store -> store.lease(lease).isEmpty())
                 .thenCompose(isGone -> isGone ? expire(registered).thenApply(any -> 0L) : completedFuture(0L));
     }
 
     private CompletionStage<?> expire(RegisteredInstance registered) {
-        return registry.change(
-                FencingToken.of(registered, term),
-                registered.instance().key(),
-                "no heartbeat for " + (millis + 999) / 1000 + " s",
-                old -> checkId.isEmpty()
-                        ? old.withTimedOut(true)
-                        : old.withEachCheck(check -> check.id().equals(checkId) ? check.asExpired() : check));
+        SilentState state = lease == registered.lease() && context.replica().supports(Feature.SILENT_INSTANCES)
+                ? context.selfPreservation().stateAfterTimeout(registered, millis)
+                : SilentState.NONE;
+        if (state == null) {
+            return completedFuture(false); // The next run asks again.
+        }
+        return context.registry()
+                .change(
+                        FencingToken.of(registered, term),
+                        registered.instance().key(),
+                        "no heartbeat for " + (millis + 999) / 1000 + " s",
+                        old -> old.silenced(
+                                checkId.isEmpty()
+                                        ? old.withTimedOut(true)
+                                        : old.withEachCheck(
+                                                check -> check.id().equals(checkId) ? check.asExpired() : check),
+                                state));
     }
 }

@@ -86,6 +86,8 @@ final class NetworkProbe implements InstanceProbe {
         /** Whether a client on this machine has registered the check of {@code localhost}. */
         private volatile boolean isOfThisMachine;
 
+        private volatile boolean hasConnected;
+
         Attempt(Instance instance, CheckSpec check, MemberAddresses known) {
             this.instance = instance;
             this.check = check;
@@ -111,7 +113,10 @@ final class NetworkProbe implements InstanceProbe {
                     throw NotProbedException.unable(
                             "the member cannot open a connection: " + ProbeConnector.describe(cause));
                 }
-                return ProbeResult.critical(what + ": " + ProbeConnector.describe(cause));
+                String summary = what + ": " + ProbeConnector.describe(cause);
+                return hasConnected
+                        ? ProbeResult.critical(summary)
+                        : ProbeResult.notConnected(summary, ProbeConnector.reachabilityAfter(cause));
             });
         }
 
@@ -197,7 +202,12 @@ final class NetworkProbe implements InstanceProbe {
                                         filter.rejectionReason(endpoints.get(0), known, isOfThisMachine)
                                                 .orElseThrow()));
             }
-            CompletionStage<Channel> connected = connector.connect(allowed, deadlineNanos);
+            CompletionStage<Channel> connected = connector
+                    .connect(allowed, deadlineNanos)
+                    .thenApply(channel -> {
+                        hasConnected = true;
+                        return channel;
+                    });
             String name = serverName.isEmpty() ? target.host() : serverName;
             return usesTls
                     ? connected.thenCompose(channel -> connector.secure(

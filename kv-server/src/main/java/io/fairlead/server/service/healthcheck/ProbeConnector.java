@@ -1,5 +1,6 @@
 package io.fairlead.server.service.healthcheck;
 
+import io.fairlead.server.service.registry.Reachability;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
@@ -82,6 +83,13 @@ final class ProbeConnector implements AutoCloseable {
                                 // A member without IPv6 must not hide that the IPv4 address refuses connections.
                                 .exceptionallyCompose(
                                         next -> CompletableFuture.failedFuture(isLocalFailure(next) ? failure : next)));
+    }
+
+    /** What a failure to connect says. The type is used, because the message depends on the system's language. */
+    static Reachability reachabilityAfter(Throwable failure) {
+        return failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException)
+                ? Reachability.REFUSED
+                : Reachability.UNKNOWN;
     }
 
     /** Whether the member had no socket, memory, source port or address family for a connection. */

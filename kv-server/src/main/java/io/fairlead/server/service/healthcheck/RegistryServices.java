@@ -45,18 +45,17 @@ public final class RegistryServices implements AutoCloseable {
         worker = workers.start("registry");
         checksWorker = workers.start("checks");
         registry = new Registry(replica, clock, worker, jobs, minTtlSeconds, rules, selfPreservation);
+        selfPreservation.testConnectionsWith(new ConnectionTests(probe, checksWorker)::test);
         new NodeFollower(replica, registry, jobs);
         ProbeTasks probes = new ProbeTasks(replica, registry, selfPreservation, checksWorker, probe, probeStatistics);
         probes.start();
         TaskQueue monitors =
                 new TaskQueue(checksWorker, replica::nanoTime, () -> MAX_MONITORS, new TaskStatistics(() -> {}));
-        new TaskScheduler(registry, checksWorker, monitors, new LeaderTasks(replica, registry, probes.context()))
-                .start();
+        new TaskScheduler(registry, checksWorker, monitors, new LeaderTasks(replica, probes.context())).start();
     }
 
     /** The leader watches over the checks that clients report, and removes instances for critical checks. */
-    private record LeaderTasks(Replica replica, Registry registry, ActiveCheck.Context context)
-            implements TaskScheduler.Source {
+    private record LeaderTasks(Replica replica, ActiveCheck.Context context) implements TaskScheduler.Source {
         @Override
         public long epoch() {
             return replica.leaderTerm();
@@ -68,7 +67,7 @@ public final class RegistryServices implements AutoCloseable {
             return term == 0
                     ? List.of()
                     : Stream.<TaskScheduler.Task>concat(
-                                    MissedHeartbeatMonitor.of(replica, registry, term, registered),
+                                    MissedHeartbeatMonitor.of(context, term, registered),
                                     CriticalCheckMonitor.of(context, term, registered))
                             .toList();
         }

@@ -19,6 +19,7 @@ public final class CatalogChecks {
 
     private static final String NODE_MAINTENANCE = "_node_maintenance";
     private static final String SERVICE_MAINTENANCE = "_service_maintenance:";
+    private static final String OFFERED = "Offered because the service has too few live instances: ";
     private static final Comparator<Check> BY_ID = Comparator.comparing(Check::id, String.CASE_INSENSITIVE_ORDER);
 
     /** There is no agent whose failure could be detected. */
@@ -39,10 +40,28 @@ public final class CatalogChecks {
         return checks;
     }
 
-    /** The checks of an instance, without those of its node, by id. */
+    /**
+     * The checks of an instance as its callers see them, without those of its node, by id. The checks that are critical
+     * because it is silent pass while it is offered.
+     */
     public static List<Check> of(Instance instance) {
+        return of(instance, instance.silentState() == SilentState.OFFERED);
+    }
+
+    /** Like {@link #of(Instance)}, with the real results. A lock must end with its holder's heartbeats. */
+    public static List<Check> forSessions(Instance instance) {
+        return of(instance, false);
+    }
+
+    private static List<Check> of(Instance instance, boolean isOffered) {
         List<Check> checks = new ArrayList<>();
-        instance.checks().forEach(check -> checks.add(presented(instance, check)));
+        for (Check check : instance.checks()) {
+            Check shown = presented(instance, check);
+            checks.add(
+                    isOffered && instance.isDueToSilence(check)
+                            ? shown.withResult(CheckStatus.PASSING, OFFERED + shown.output())
+                            : shown);
+        }
         InstanceStatus status = instance.status();
         boolean isReportedDown = status != InstanceStatus.UP
                 && status != InstanceStatus.DRAINING
@@ -50,7 +69,9 @@ public final class CatalogChecks {
         boolean hasZeroWeight = InstanceMapping.hasZeroWeight(instance, RegistrationApi.CONSUL);
         if (isReportedDown
                 || hasZeroWeight
-                || (instance.checkStatus() == CheckStatus.CRITICAL
+                || ((isOffered
+                                ? !instance.healthy() && instance.checks().isEmpty()
+                                : instance.checkStatus() == CheckStatus.CRITICAL)
                         && checks.stream().noneMatch(check -> check.status() == CheckStatus.CRITICAL))) {
             String id = defaultId(instance) + (stored(instance, defaultId(instance)) == null ? "" : ":status");
             checks.add(Check.of(id, "Service status", "", CheckSpec.NONE, CheckStatus.CRITICAL)

@@ -11,7 +11,8 @@ import static java.util.Objects.requireNonNullElse;
  * @param definition where the status comes from
  * @param status the present status
  * @param output what the last result said; empty for a probed check that has no result yet
- * @param expired whether a TTL check is critical because its time has passed
+ * @param expired whether the check is critical without a response from the instance: the time of a TTL check has passed,
+ *     or a probe got no response to its connection attempt
  * @param timer which lease measures the time since the last report of a TTL check, see {@link CheckLeases}
  */
 public record Check(
@@ -40,7 +41,7 @@ public record Check(
         name = requireNonNullElse(name, "");
         notes = requireNonNullElse(notes, "");
         definition = requireNonNullElse(definition, CheckSpec.NONE);
-        expired &= definition.kind() == CheckKind.TTL;
+        expired &= definition.kind() == CheckKind.TTL || definition.kind().isProbed();
         timer = definition.kind() == CheckKind.TTL ? timer : 0;
         status = expired ? CheckStatus.CRITICAL : requireNonNullElse(status, CheckStatus.CRITICAL);
         output = shortened(requireNonNullElse(output, ""));
@@ -72,6 +73,11 @@ public record Check(
     /** The check with a new result. */
     public Check withResult(CheckStatus newStatus, String newOutput) {
         return new Check(id, name, notes, definition, newStatus, newOutput, false, timer);
+    }
+
+    /** The probed check after an attempt to connect has got no response. */
+    public Check asUnreachable(String newOutput) {
+        return new Check(id, name, notes, definition, CheckStatus.CRITICAL, newOutput, true, timer);
     }
 
     /** The TTL check after its time has passed. */

@@ -30,6 +30,7 @@ final class HealthChanges {
                 || old.override() != after.override()
                 || old.healthy() != after.healthy()
                 || old.nodeDown() != after.nodeDown()
+                || old.silentState() != after.silentState()
                 || old.isHeartbeatOverdue() != after.isHeartbeatOverdue()
                 || !old.checks().equals(after.checks());
     }

@@ -15,6 +15,11 @@ public record HeartbeatTimeout(long afterSeconds, boolean isOver) {
         }
     }
 
+    /** The timeout, limited so that sums of times do not overflow. */
+    public long afterMillis() {
+        return Math.min(afterSeconds, Integer.MAX_VALUE) * 1000;
+    }
+
     /** The same timeout, marked as elapsed or not. */
     HeartbeatTimeout withElapsed(boolean isElapsed) {
         return new HeartbeatTimeout(afterSeconds, isElapsed);

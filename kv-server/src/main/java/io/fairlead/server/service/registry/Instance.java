@@ -255,18 +255,89 @@ public final class Instance {
     /**
      * The status that clients see. An override replaces a reported {@code UP} or {@code OUT_OF_SERVICE}. {@code UP}
      * becomes {@code DOWN} if the heartbeat is overdue, if the node is down or, unless it is an override, if a check is critical.
+     * The silence of an instance that is {@linkplain SilentState#OFFERED offered} does not count.
      */
     public InstanceStatus effectiveStatus() {
+        return effectiveStatus(silentState() == SilentState.OFFERED);
+    }
+
+    private InstanceStatus effectiveStatus(boolean ignoresSilence) {
         InstanceStatus status = status();
         InstanceStatus override = override();
         if (override != null && (status == InstanceStatus.UP || status == InstanceStatus.OUT_OF_SERVICE)) {
-            return override == InstanceStatus.UP && (nodeDown() || isHeartbeatOverdue())
+            return override == InstanceStatus.UP && (nodeDown() || (!ignoresSilence && isHeartbeatOverdue()))
                     ? InstanceStatus.DOWN
                     : override;
         }
-        return status == InstanceStatus.UP && (nodeDown() || checkStatus() == CheckStatus.CRITICAL)
-                ? InstanceStatus.DOWN
-                : status;
+        boolean isCritical = ignoresSilence ? hasFailedCheck() : checkStatus() == CheckStatus.CRITICAL;
+        return status == InstanceStatus.UP && (nodeDown() || isCritical) ? InstanceStatus.DOWN : status;
+    }
+
+    /**
+     * Whether the registry has lost contact with it: its heartbeat is overdue, or a probe gets no response to its
+     * connection attempts. It may be dead, or only cut off from the members.
+     */
+    public boolean isSilent() {
+        return isSilent(liveness, checks);
+    }
+
+    static boolean isSilent(Liveness liveness, List<Check> checks) {
+        for (Check one : checks) {
+            if (one.expired() && (one.usesInstanceLease() || one.kind().isProbed())) {
+                return true;
+            }
+        }
+        return liveness.timeout() != null && liveness.timeout().isOver();
+    }
+
+    /** Whether callers get it while it is silent. */
+    public SilentState silentState() {
+        return liveness.silentState();
+    }
+
+    /** Whether a check is critical only because the instance is silent. */
+    boolean isDueToSilence(Check check) {
+        return check.expired() && (check.kind().isProbed() || isHeartbeatOverdue());
+    }
+
+    private boolean hasFailedCheck() {
+        for (Check one : checks) {
+            if (one.status() == CheckStatus.CRITICAL && !isDueToSilence(one)) {
+                return true;
+            }
+        }
+        return liveness.isMarkedUnhealthy();
+    }
+
+    /** Whether it is available, or would be if it were offered in spite of its silence. */
+    boolean canBeOffered() {
+        return (silentState() != SilentState.NONE || !isSilent())
+                && InstanceMapping.weight(this) > 0
+                && effectiveStatus(true) == InstanceStatus.UP;
+    }
+
+    /**
+     * Gives a state to a changed copy of this instance, if the change has made it silent. An instance that had failed a
+     * check is never offered, because the copy may no longer show that.
+     */
+    public Instance silenced(Instance changed, SilentState first) {
+        SilentState state = hasFailedCheck() ? SilentState.NONE : isSilent() ? silentState() : first;
+        return changed.toBuilder().silentState(state).build();
+    }
+
+    /** The instance as it is kept after its lease has run out. */
+    Instance withTtlOver() {
+        return silence() != null
+                ? withTimedOut(true)
+                : toBuilder()
+                        .silence(new HeartbeatTimeout(Math.max(1, ttlSeconds()), true))
+                        .build();
+    }
+
+    /** Whether it has a heartbeat timeout only because of {@link #withTtlOver}. */
+    boolean isTtlOver() {
+        HeartbeatTimeout timeout = liveness.timeout();
+        return timeout != null && timeout.isOver() && timeout.afterSeconds() == Math.max(1, liveness.ttlSeconds());
     }
 
     /** The worst status of its checks and its heartbeat. */
@@ -353,7 +424,9 @@ public final class Instance {
                 ? withEachCheck(one -> !one.usesInstanceLease()
                         ? one
                         : isTimedOut ? one.asExpired() : one.withResult(CheckStatus.PASSING, one.reportedOutput()))
-                : toBuilder().silence(silence.withElapsed(isTimedOut)).build();
+                : toBuilder()
+                        .silence(isTtlOver() ? null : silence.withElapsed(isTimedOut))
+                        .build();
     }
 
     /** What an operator has set, if anything. */

@@ -34,6 +34,7 @@ public final class InstanceBuilder {
     private ChangeInfo change = NO_CHANGE;
     private @Nullable NodeLink node;
     private boolean nodeDown;
+    private SilentState silentState = SilentState.NONE;
 
     /** Creates a builder with the default values. */
     public InstanceBuilder() {}
@@ -65,6 +66,7 @@ public final class InstanceBuilder {
         change = from.change();
         node = from.node();
         nodeDown = from.nodeDown();
+        silentState = from.silentState();
     }
 
     /** See {@link Instance#namespace}. */
@@ -217,6 +219,12 @@ public final class InstanceBuilder {
         return this;
     }
 
+    /** See {@link Instance#silentState}. It applies only if the instance is silent. */
+    InstanceBuilder silentState(SilentState value) {
+        silentState = value;
+        return this;
+    }
+
     /**
      * Builds the instance.
      *
@@ -239,7 +247,11 @@ public final class InstanceBuilder {
                 hasHeartbeatCheck ? null : silence,
                 check,
                 !healthy && all.isEmpty(),
-                nodeDown);
+                nodeDown,
+                SilentState.NONE);
+        if (silentState != SilentState.NONE && Instance.isSilent(liveness, all)) {
+            liveness = liveness.withSilentState(silentState);
+        }
         return new Instance(
                 namespace,
                 group,

@@ -96,7 +96,7 @@ public final class InstanceChange {
     }
 
     private static boolean needsLease(Instance instance) {
-        return instance.ttlSeconds() != 0 || instance.silence() != null;
+        return instance.ttlSeconds() != 0 || (instance.silence() != null && !instance.isTtlOver());
     }
 
     StoredInstance before() {

@@ -97,6 +97,7 @@ final class InstanceJsonReader {
             case "reported" -> reported = readReported();
             case "node" -> node = readNode();
             case "nodeDown" -> builder.nodeDown(in.booleanValue());
+            case "silentState" -> builder.silentState(in.constant(SilentState.values()));
             default -> readOverridable(visible);
         }
     }

@@ -56,6 +56,9 @@ record InstanceJsonWriter(JsonGenerator out) {
             out.writeEndObject();
         }
         optional("nodeDown", instance.nodeDown());
+        if (instance.silentState() != SilentState.NONE) {
+            out.writeStringField("silentState", instance.silentState().name());
+        }
         out.writeEndObject();
     }
 

@@ -10,19 +10,25 @@ import org.jspecify.annotations.Nullable;
  * @param probe a probe that follows the instance's own address; its results are in the list of checks
  * @param isMarkedUnhealthy whether a client has declared an instance without checks unhealthy
  * @param isNodeDown whether its node has a critical check or is in maintenance mode
+ * @param silentState whether callers get it while it is silent
  */
 record Liveness(
         long ttlSeconds,
         @Nullable HeartbeatTimeout timeout,
         @Nullable HealthCheck probe,
         boolean isMarkedUnhealthy,
-        boolean isNodeDown) {
+        boolean isNodeDown,
+        SilentState silentState) {
     private static final Interner<Liveness> SHARED = new Interner<>();
 
     Liveness {
         if (ttlSeconds < 0) {
             throw new IllegalArgumentException("ttlSeconds must be positive, or 0 for no expiry, not " + ttlSeconds);
         }
+    }
+
+    Liveness withSilentState(SilentState state) {
+        return new Liveness(ttlSeconds, timeout, probe, isMarkedUnhealthy, isNodeDown, state);
     }
 
     /** An equal object that other instances use, or this one. */

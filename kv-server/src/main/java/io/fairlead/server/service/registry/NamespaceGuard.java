@@ -47,7 +47,10 @@ final class NamespaceGuard {
     private long countedAt = Long.MIN_VALUE;
     private long clearedUntil;
     private boolean isUnusual;
-    private boolean hasSeveralLosses;
+    private double lost;
+
+    /** How many silent instances are kept because their services need them. */
+    private int needed;
 
     /**
      * What the leader knows about an instance that can be removed automatically.
@@ -63,22 +66,26 @@ final class NamespaceGuard {
      *
      * @param fullTtlAt when this leader has led for the TTL of the instance. Only a checkpointed lease is due earlier
      */
-    record Removal(NamespaceGuard guard, Liveness instance, long dueAt, long fullTtlAt) {
+    record Removal(InstanceKey key, Liveness instance, long dueAt, long fullTtlAt) {
         /** Whether its client renews so late that few others can have missed a heartbeat when its lease ends. */
         boolean renewsLate() {
             return 5 * (dueAt - instance.missingAt) < dueAt - instance.aliveAt;
         }
     }
 
-    /** Keeps the instances that went missing up to {@code coversUntil}. */
+    /** Keeps the instances that went missing up to {@code coversUntil}, and those that their services need. */
     private static final class Hold {
         long startedAt;
         long sinceWallMillis;
         long countsFrom = Long.MIN_VALUE;
-        long coversUntil;
+        long coversUntil = Long.MIN_VALUE;
         long changedAt;
         int held;
         int total;
+
+        boolean isOnlyForServices() {
+            return coversUntil == Long.MIN_VALUE;
+        }
     }
 
     NamespaceGuard(String namespace, RegistryRules rules) {
@@ -114,13 +121,36 @@ final class NamespaceGuard {
         }
     }
 
+    /** Whether an instance that has been silent since a given time may be kept. */
+    boolean mayKeep(long silentSince, long now) {
+        return rules.selfPreservation() && silentSince > releasedUntil && !isAtLimit(now);
+    }
+
+    /** Whether more instances are lost than usually fail together, or a hold is active. */
+    boolean suspectsNetwork() {
+        return hold != null || lost > rules.minInstances();
+    }
+
+    /** Sets how many instances are kept for their services. Any starts a hold, which limits their time. */
+    void setNeeded(int count, long now, long wallMillis) {
+        needed = count;
+        if (count > 0 && hold == null) {
+            hold = new Hold();
+            hold.startedAt = now;
+            hold.sinceWallMillis = wallMillis;
+            hold.countsFrom = Long.MAX_VALUE;
+            hold.held = count;
+            hold.total = count;
+        }
+    }
+
     /** Returns whether a removal may proceed, and if so counts it as a loss. */
     boolean tryRemove(Removal removal, long now) {
         Liveness instance = removal.instance;
         if (instance.missingAt <= releasedUntil || isAtLimit(now)) {
             return true;
         }
-        boolean awaitsHeartbeats = (isUnusual || (hasSeveralLosses && removal.renewsLate()))
+        boolean awaitsHeartbeats = (isUnusual || (lost > 1 && removal.renewsLate()))
                 && instance.missingAt > clearedUntil
                 && now - removal.dueAt < window;
         // A new leader restarts the leases that have no checkpoint, so losses among them show only later.
@@ -158,10 +188,14 @@ final class NamespaceGuard {
         prune(removedLeased, now);
         prune(removedUnleased, now);
         boolean isNeeded = hold != null || oldestSignOfLife != Long.MAX_VALUE;
+        lost = isNeeded ? lost : removed.size();
         if (!isNeeded && now >= sample.validUntilMillis()) {
             sample = InstanceSample.NONE;
         }
-        if (isAtLimit(now)) {
+        if (hold != null && hold.isOnlyForServices() && isAtLimit(now)) {
+            hold = null;
+            releasedUntil = now; // The rest of the namespace stays protected.
+        } else if (isAtLimit(now)) {
             // The hold stays published while its instances are removed, or the next leader would start another.
             if (dueAndCovered == 0 || isAtLimit(now - window)) {
                 release(now);
@@ -217,19 +251,20 @@ final class NamespaceGuard {
         countedAt = now;
         clearedUntil = Math.min(all.clearedUntilMillis(), leased.clearedUntilMillis());
         isUnusual = all.isUnusual() || leased.isUnusual();
-        hasSeveralLosses = all.lost() > 1;
+        lost = all.lost();
         if (missing > 0 && (all.isExcessive() || leased.isExcessive() || unleased.isExcessive())) {
             startOrExtendHold(from, now, wallMillis);
             covered = missing;
         }
         if (hold != null) {
-            hold.total = (int) Math.round(total * sample.weight());
-            updateHold(hold, Math.max(dueAndCovered, (int) Math.round(covered * sample.weight())), now);
+            hold.total = Math.max(needed, (int) Math.round(total * sample.weight()));
+            updateHold(
+                    hold, Math.max(Math.max(needed, dueAndCovered), (int) Math.round(covered * sample.weight())), now);
         }
     }
 
     private void startOrExtendHold(long from, long now, long wallMillis) {
-        if (hold == null) {
+        if (hold == null || hold.isOnlyForServices()) {
             hold = new Hold();
             hold.startedAt = now;
             hold.sinceWallMillis = wallMillis;
@@ -244,7 +279,7 @@ final class NamespaceGuard {
             active.changedAt = now;
         }
         boolean areRestDead = held <= rules.minInstances() && now - active.changedAt >= window;
-        if (now > active.coversUntil && (held == 0 || areRestDead)) {
+        if (now > active.coversUntil && needed == 0 && (held == 0 || areRestDead)) {
             hold = null;
         }
     }

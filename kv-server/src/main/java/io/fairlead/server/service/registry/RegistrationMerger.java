@@ -33,6 +33,7 @@ final class RegistrationMerger {
         return merged.overrides(old.overridesOrNone())
                 .healthy(true)
                 .silence(heartbeatTimeout(old, reported))
+                .silentState(old.silentState())
                 .registeredMillis(old.registeredMillis())
                 .upMillis(old.upMillis() != 0 ? old.upMillis() : upMillis)
                 .build();

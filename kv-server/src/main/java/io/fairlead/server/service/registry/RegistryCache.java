@@ -145,7 +145,12 @@ final class RegistryCache implements ChangeListener {
             drop(all.heapBytes(), all.revision(), startNanos);
         } else {
             selfPreservation.onLoaded(
-                    (int) snapshot.instances().filter(one -> one.lease() != 0).count(), this::snapshot);
+                    (int) snapshot.instances().filter(one -> one.lease() != 0).count(),
+                    snapshot.instances()
+                            .filter(SelfPreservation::hasSilentState)
+                            .map(one -> one.instance().key())
+                            .toList(),
+                    this::snapshot);
             publish(snapshot, all.revision());
             onReplaced(snapshot.heapBytes(), known.heapBytes(), 0);
             stream.create(

@@ -3300,7 +3300,14 @@ components:
         silence:
           allOf:
             - $ref: '#/components/schemas/Silence'
-          description: Present if missed heartbeats make the instance unavailable before it expires, as in Nacos.
+          description: >-
+            Present if missed heartbeats make the instance unavailable before it expires, as in Nacos, or if
+            self-preservation keeps it after its time to live.
+        silent:
+          type: boolean
+          description: >-
+            Present if its heartbeats have stopped, or a probe gets no response to its connection attempts. It is then
+            available only while its service has too few live instances.
         effectiveStatus:
           allOf:
             - $ref: '#/components/schemas/Status'

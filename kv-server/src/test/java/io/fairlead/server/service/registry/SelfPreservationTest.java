@@ -116,13 +116,14 @@ class SelfPreservationTest {
     private SelfPreservation create(RegistryRules rules) {
         SelfPreservation created = new SelfPreservation(
                 rules,
+                SelfPreservation.DEFAULT_PROTECTION_PERCENT,
                 clock,
                 lease -> {
                     Client client = clients.get(lease);
                     return client == null ? null : client.record.instance();
                 },
                 () -> published);
-        created.onLoaded(0, () -> snapshot);
+        created.onLoaded(0, List.of(), () -> snapshot);
         return created;
     }
 
@@ -334,7 +335,8 @@ class SelfPreservationTest {
     @CsvSource({"true,50,50", "true,51,100", "false,100,0"})
     void thresholds_are_configurable(boolean isOn, int dead, int remaining) {
         guard = create(new RegistryRules(isOn, 50, 0, Duration.ofSeconds(5), Duration.ofSeconds(20), Duration.ZERO));
-        cut(fleet(100, 3, 1), 0, dead);
+        List<Client> fleet = fleet(100, 3, 1);
+        IntStream.range(0, dead).forEach(i -> fleet.get(i / 2 + i % 2 * 50).setReachable(false));
         assertThat(run(20)).isEqualTo(remaining);
         assertThat(run(5)).isEqualTo(100 - dead);
     }

@@ -1,0 +1,157 @@
+package io.fairlead.server.service.registry;
+
+import io.fairlead.kv.lease.LeaseTimers;
+import io.fairlead.kv.lease.LeaseTimers.Timer;
+import io.fairlead.server.service.registry.RecentRegistrations.Registration;
+import io.fairlead.server.service.registry.SilentInstance.Capacity;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+
+/**
+ * Compares the silent instances of a service with its other instances, at one moment: which of them are known to be gone,
+ * and whether enough live ones remain. Times are milliseconds of the leader's lease clock.
+ *
+ * @param processOf see {@link RestartDetector}
+ * @param leaderSince when the leader's term began
+ * @param nanos the time of {@link RecentRegistrations} that corresponds to {@code now}
+ * @param window how long before an instance's last heartbeat its replacement may have registered
+ */
+record ServiceReview(
+        RegistrySnapshot snapshot,
+        LeaseTimers timers,
+        RecentRegistrations registrations,
+        ToLongFunction<RegisteredInstance> processOf,
+        long leaderSince,
+        long now,
+        long nanos,
+        long window,
+        int thresholdPercent) {
+
+    /** A live instance that has registered recently. */
+    private record Newcomer(RegisteredInstance record, long registeredAt, long aliveAt) {}
+
+    /**
+     * Updates the silent instances of a service. Returns how many of its processes have gone missing lately, without those
+     * that are known to be gone.
+     *
+     * @param silent by instance ID
+     * @param replacements the IDs of the instances that have replaced another one; this method adds to them
+     */
+    int review(Service service, Map<String, SilentInstance> silent, Set<String> replacements) {
+        int live = 0;
+        int unconfirmed = 0;
+        int missing = 0;
+        Set<Long> processes = new HashSet<>();
+        List<Newcomer> newcomers = new ArrayList<>();
+        for (RegisteredInstance one : service.instances()) {
+            String id = one.instance().id();
+            if (silent.containsKey(id) || !one.instance().isAvailable()) {
+                continue;
+            }
+            Timer timer = timerOf(one);
+            if (timer.lateMillis() <= now) {
+                missing++;
+                if (timer.lateMillis() > now - window) {
+                    processes.add(processOf.applyAsLong(one));
+                }
+            } else if (timer.renewedMillis() == Long.MIN_VALUE) {
+                unconfirmed++;
+            } else {
+                live++;
+                long registeredAt = registeredAt(one);
+                if (registeredAt != Long.MIN_VALUE && !replacements.contains(id)) {
+                    newcomers.add(new Newcomer(one, registeredAt, timer.renewedMillis()));
+                }
+            }
+        }
+        silent.values().forEach(this::releaseIfAddressIsTaken);
+        releaseReplaced(silent.values(), newcomers, replacements);
+        for (SilentInstance one : silent.values()) {
+            if (one.canBeOffered()) {
+                missing++;
+                processes.add(processOf.applyAsLong(one.record));
+            }
+        }
+        long required = (long) thresholdPercent * (live + unconfirmed + missing);
+        Capacity capacity = 100L * live >= required
+                ? Capacity.ENOUGH
+                : 100L * (live + unconfirmed) >= required ? Capacity.UNCONFIRMED : Capacity.TOO_FEW;
+        silent.values().forEach(one -> one.capacity = capacity);
+        return processes.size();
+    }
+
+    /**
+     * When an instance sent its last heartbeat, and when its next one is late. Instances that are cut off together time
+     * out one after another, so a service would seem to have enough if the late ones counted as live.
+     */
+    private Timer timerOf(RegisteredInstance registered) {
+        Timer timer = registered.lease() == 0 ? null : timers.find(registered.lease());
+        HeartbeatTimeout timeout = registered.instance().silence();
+        if (timer == null) {
+            return new Timer(registered.lease() == 0 ? now : Long.MIN_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
+        }
+        if (timeout == null) {
+            return timer;
+        }
+        // Spring Cloud Consul sends a heartbeat after two thirds of the timeout.
+        long late = Math.max(timer.renewedMillis(), leaderSince) + timeout.afterMillis() * 3 / 4;
+        return new Timer(timer.renewedMillis(), Math.min(timer.lateMillis(), late), timer.expiryMillis());
+    }
+
+    /** When the address of an instance was last registered; {@link Long#MIN_VALUE} if that was long ago. */
+    private long registeredAt(RegisteredInstance registered) {
+        Registration last = registrations.atAddressOf(registered.instance());
+        return last == null ? Long.MIN_VALUE : now - TimeUnit.NANOSECONDS.toMillis(nanos - last.nanos());
+    }
+
+    /** One process can register several services at one address, but not after its own last heartbeat. */
+    private void releaseIfAddressIsTaken(SilentInstance silent) {
+        Instance instance = silent.record.instance();
+        Registration last = registrations.atAddressOf(instance);
+        if (last == null || silent.releaseReason != null || instance.primaryPort() == 0) {
+            return;
+        }
+        RegisteredInstance taker = snapshot.find(last.key());
+        if (taker != null
+                && !last.key().equals(instance.key())
+                && !taker.instance().isSilent()
+                && timerOf(taker).lateMillis() > now
+                && registeredAt(silent.record) > silent.aliveAt() - (silent.isTimeoutExact ? 0 : window)) {
+            silent.releaseReason = "another instance has registered its address";
+        }
+    }
+
+    /** Pairs the oldest silent instance with the oldest possible replacement, and so on. */
+    private void releaseReplaced(Collection<SilentInstance> all, List<Newcomer> newcomers, Set<String> replacements) {
+        newcomers.sort(Comparator.comparingLong(Newcomer::registeredAt));
+        List<SilentInstance> oldestFirst = all.stream()
+                .filter(one -> one.releaseReason == null && !newcomers.isEmpty())
+                .sorted(Comparator.comparingLong(one -> one.record.createRevision()))
+                .toList();
+        int next = 0;
+        for (SilentInstance silent : oldestFirst) {
+            while (next < newcomers.size() && silent.releaseReason == null) {
+                Newcomer newcomer = newcomers.get(next++);
+                if (replaces(newcomer, silent)) {
+                    silent.releaseReason = "a new instance has replaced it";
+                    replacements.add(newcomer.record.instance().id());
+                }
+            }
+        }
+    }
+
+    /** Instances that started together do not replace each other, nor does one that may be cut off too. */
+    private boolean replaces(Newcomer newcomer, SilentInstance silent) {
+        return newcomer.record.createRevision() > silent.record.createRevision()
+                && newcomer.registeredAt - silent.timeoutMillis / 2 >= registeredAt(silent.record)
+                && newcomer.registeredAt >= silent.aliveAt() - window
+                && newcomer.aliveAt > silent.missingAt();
+    }
+}
