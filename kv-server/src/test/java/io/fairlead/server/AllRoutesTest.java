@@ -64,6 +64,10 @@ class AllRoutesTest {
             "/asg/{name}/status", // Reports only that auto scaling groups do not exist.
             "/peerreplication/batch"); // Each item of the batch is authorized separately.
 
+    /** Matches the routes that Consul serves without a token. {@code ConsulTokenlessTest} checks what they reveal. */
+    private static final String CONSUL_LISTS =
+            "GET /v1/((status|catalog|health|session)/.*|agent/(services|checks|members))";
+
     @Test
     void openapi_document_lists_exactly_the_served_routes() throws IOException {
         try (TestMember member = new TestMember()) {
@@ -110,7 +114,8 @@ class AllRoutesTest {
                 String name = route.method() + " " + route.template();
                 // The console's static files contain no cluster data.
                 boolean isConsole = route.template().matches("/(ui.*)?");
-                if (isConsole || PUBLIC_ROUTES.stream().anyMatch(route.template()::endsWith)) {
+                boolean isFiltered = credentials.equals("missing") && name.matches(CONSUL_LISTS);
+                if (isConsole || isFiltered || PUBLIC_ROUTES.stream().anyMatch(route.template()::endsWith)) {
                     continue;
                 }
                 String path = route.template()

@@ -60,6 +60,7 @@ public final class ConsulModule implements AdapterModule {
         context.routes().claimWithErrors(ConsulRoutes.ROOT, WebResponse::text);
         ConsulRouter routes = new ConsulRouter(
                 context.routes(),
+                context.replica(),
                 Datacenter.name(context.options()),
                 context.config().adapterOptions().containsKey(Datacenter.OPTION.label()));
         ConsulRoutes consul = new ConsulRoutes(context.registry(), context.replica(), context.worker(), rules);

@@ -36,6 +36,9 @@ final class ConsulResponses {
     /** The empty response to a successful request. */
     static final WebResponse OK = WebResponse.empty(200);
 
+    /** The header of a list that the caller's permissions do not cover. */
+    static final String FILTERED = "X-Consul-Results-Filtered-By-ACLs";
+
     static final RoutePolicy POLICY = RoutePolicy.DEFAULT.withScopePrefix().withErrors(ConsulResponses::error);
 
     private ConsulResponses() {}
@@ -63,12 +66,10 @@ final class ConsulResponses {
 
     /**
      * Marks a list that may be incomplete. This must depend only on the permissions: if it depended on what was left out,
-     * a client could find hidden names by trying prefixes. As in Consul, anonymous callers are not told.
+     * a client could find hidden names by trying prefixes. As in Consul, an anonymous role is not told.
      */
     static WebResponse markFiltered(boolean isFiltered, Rights rights, WebResponse response) {
-        return isFiltered && !rights.isAnonymous()
-                ? response.withHeader("X-Consul-Results-Filtered-By-ACLs", "true")
-                : response;
+        return isFiltered && !rights.isAnonymous() ? response.withHeader(FILTERED, "true") : response;
     }
 
     /** Rejects a request with status 400, as Consul does, if a value is above a limit. */

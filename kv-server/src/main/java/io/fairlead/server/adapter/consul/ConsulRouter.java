@@ -6,6 +6,7 @@ import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.limits.WorkerPools;
+import io.fairlead.server.replica.Replica;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConsulRouter {
     private final WebRoutes routes;
+    private final TokenlessReads tokenless;
     private final String datacenter;
     private final boolean isNamed;
     private final @Nullable Supplier<CompletionStage<?>> consequences;
@@ -28,13 +30,18 @@ final class ConsulRouter {
     }
 
     /** Unless the operator has named the datacenter, the cluster serves whichever name its clients use. */
-    ConsulRouter(WebRoutes table, String datacenter, boolean isNamed) {
-        this(table.with(ConsulResponses.POLICY), datacenter, isNamed, null);
+    ConsulRouter(WebRoutes table, Replica replica, String datacenter, boolean isNamed) {
+        this(table.with(ConsulResponses.POLICY), new TokenlessReads(replica), datacenter, isNamed, null);
     }
 
     private ConsulRouter(
-            WebRoutes routes, String datacenter, boolean isNamed, @Nullable Supplier<CompletionStage<?>> consequences) {
+            WebRoutes routes,
+            TokenlessReads tokenless,
+            String datacenter,
+            boolean isNamed,
+            @Nullable Supplier<CompletionStage<?>> consequences) {
         this.routes = routes;
+        this.tokenless = tokenless;
         this.consequences = consequences;
         this.datacenter = datacenter;
         this.isNamed = isNamed;
@@ -42,7 +49,7 @@ final class ConsulRouter {
 
     /** Returns a router whose writes are answered only after their consequences have taken effect. */
     ConsulRouter awaiting(Supplier<CompletionStage<?>> newConsequences) {
-        return new ConsulRouter(routes, datacenter, isNamed, newConsequences);
+        return new ConsulRouter(routes, tokenless, datacenter, isNamed, newConsequences);
     }
 
     String datacenter() {
@@ -61,7 +68,10 @@ final class ConsulRouter {
         Supplier<CompletionStage<?>> awaited =
                 method.equals("GET") || path.matches("/agent/check/(pass|warn)/.*") ? null : consequences;
         boolean refusesNamespace = hasNoNamespaces(path);
-        routes.add(method, ConsulRoutes.ROOT + path, request -> {
+        WebHandler open = method.equals("GET") ? tokenless.open(path, datacenter, handler) : null;
+        WebHandler chosen = open == null ? handler : open;
+        WebRoutes table = open == null ? routes : routes.forEverybody();
+        table.add(method, ConsulRoutes.ROOT + path, request -> {
             CompletionStage<WebResponse> response;
             try {
                 UnsupportedInput.check(request, refused);
@@ -70,7 +80,7 @@ final class ConsulRouter {
                 }
                 requireLocal(request, path, request.query().find("dc").orElse(""));
                 requireLocal(request, path, request.query().find("datacenter").orElse(""));
-                response = handler.handle(request);
+                response = chosen.handle(request);
                 if (awaited != null) {
                     response = response.thenCompose(done -> awaited.get().thenApply(any -> done));
                 }

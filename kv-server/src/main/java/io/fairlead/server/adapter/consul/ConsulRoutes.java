@@ -46,7 +46,7 @@ public final class ConsulRoutes {
 
     /** Adds the routes, for a datacenter with the default name. */
     public void addTo(WebRoutes table) {
-        addTo(new ConsulRouter(table, Datacenter.DEFAULT, false));
+        addTo(new ConsulRouter(table, replica, Datacenter.DEFAULT, false));
     }
 
     void addTo(ConsulRouter routes) {
