@@ -11,6 +11,7 @@ import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.comparison.TokenKeys;
 import io.fairlead.kv.proto.AuthState;
+import io.fairlead.kv.proto.LeaseRevokeRequest;
 import io.fairlead.kv.proto.User;
 import io.fairlead.kv.watch.WatchRights;
 import io.fairlead.server.auth.ApiTokens;
@@ -375,5 +376,15 @@ final class Authorizer {
     /** The error message if a request exceeds a rate limit, otherwise empty. Unauthorized requests are not counted. */
     String countRequest(Caller caller, Need need, @Nullable MessageLite request) {
         return allows(caller, need) ? limiter.checkRequest(userName(caller), request) : "";
+    }
+
+    /** Whether a write is a deregistration that the caller may make beyond its rate limits. */
+    boolean admitsDeregistration(Caller caller, MessageLite request) {
+        return Deregistrations.subjectOf(store, request)
+                // Unlike the other writes, a revocation is counted without a check of the keys that it deletes.
+                .filter(key ->
+                        !(request instanceof LeaseRevokeRequest revoke) || allows(caller, Need.ofLease(revoke.getID())))
+                .filter(limiter::admitsDeregistration)
+                .isPresent();
     }
 }

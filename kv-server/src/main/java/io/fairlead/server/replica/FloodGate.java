@@ -46,6 +46,9 @@ public final class FloodGate {
         private boolean isThrottled;
         private long proposedNanos;
 
+        /** Set before {@link #enter}, for a write that must not be refused. */
+        boolean joinsFullQueue;
+
         Ticket(Lane lane, Runnable propose) {
             this.lane = lane;
             this.propose = propose;
@@ -65,7 +68,7 @@ public final class FloodGate {
             return true;
         }
         synchronized (this) {
-            if (waiting == MAX_WAITING) {
+            if (waiting >= MAX_WAITING && !ticket.joinsFullQueue) {
                 StoreLimits.THROTTLED_WRITES.count();
                 lane.outstanding.decrementAndGet();
                 return false;

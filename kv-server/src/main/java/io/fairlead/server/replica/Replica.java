@@ -191,7 +191,7 @@ public final class Replica implements AutoCloseable {
         return resume(write);
     }
 
-    /** {@return the caller for the reads of a heartbeat, which no rate limit may refuse because the instance would expire} */
+    /** {@return the caller for the steps of a heartbeat or a deregistration, which no rate limit may refuse} */
     @Internal
     public Caller withoutRateLimit(Caller caller) {
         return authorizer.isRateLimited(caller) ? WritePlan.counted(caller) : caller;
@@ -223,6 +223,7 @@ public final class Replica implements AutoCloseable {
                 return;
             }
             ticket = new FloodGate.Ticket(lane, propose);
+            ticket.joinsFullQueue = Deregistrations.isRegistryRemoval(request);
             if (!writeThrottle.enter(ticket)) {
                 throw refusals.record(new ReplicaException(
                         ReplicaException.Reason.OVERLOADED,

@@ -1,5 +1,6 @@
 package io.fairlead.server.replica;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
@@ -34,16 +35,16 @@ import org.jspecify.annotations.Nullable;
 final class RequestLimiter {
     private static final long SECOND_NANOS = 1_000_000_000;
 
-    /** How often the health of one record may change beyond a rate limit. More is a write burst, not failure detection. */
-    private static final int HEALTH_CHANGES_PER_SECOND = 10;
+    /** How often one record may change its health, and try to deregister, beyond a rate limit. More is a write burst. */
+    private static final int EXEMPTIONS_PER_SECOND = 10;
 
     /** Records share this many counters by the hash of their keys, which bounds the memory. */
-    private static final int HEALTH_COUNTERS = 4096;
+    private static final int EXEMPTION_COUNTERS = 16_384;
 
     private final Supplier<Limits> limits;
     private final LongSupplier nanoTime;
     private final Map<String, Usage> usages = new ConcurrentHashMap<>();
-    private final Map<Integer, Usage> healthChanges = new ConcurrentHashMap<>();
+    private final Map<Integer, Usage> exemptions = new ConcurrentHashMap<>();
 
     /** The usage of one limit. */
     private static final class Usage {
@@ -105,11 +106,18 @@ final class RequestLimiter {
     private boolean admitsHealthChange(@Nullable MessageLite request, long now) {
         return request instanceof AtomicWriteRequest write
                 && write.getChangesHealth()
-                && healthChanges
-                        .computeIfAbsent(
-                                Math.floorMod(write.getPermissionKeysList().hashCode(), HEALTH_COUNTERS),
-                                any -> new Usage())
-                        .tryAcquire(HEALTH_CHANGES_PER_SECOND, now);
+                && admitsExemption(write.getPermissionKeysList().hashCode(), now);
+    }
+
+    /** Whether a deregistration may exceed a rate limit. One whose condition fails could otherwise repeat for ever. */
+    boolean admitsDeregistration(ByteString key) {
+        return admitsExemption(key.hashCode(), nanoTime.getAsLong());
+    }
+
+    private boolean admitsExemption(int hash, long now) {
+        return exemptions
+                .computeIfAbsent(Math.floorMod(hash, EXEMPTION_COUNTERS), any -> new Usage())
+                .tryAcquire(EXEMPTIONS_PER_SECOND, now);
     }
 
     private static boolean changesLimit(@Nullable MessageLite request) {

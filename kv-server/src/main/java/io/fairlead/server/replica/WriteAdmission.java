@@ -220,7 +220,7 @@ public final class WriteAdmission {
     private void checkRateLimits(Write write) {
         if (authorizer.isRateLimited(write.caller)) {
             String error = authorizer.countRequest(write.caller, requiredPermission(write.request), write.request);
-            if (!error.isEmpty()) {
+            if (!error.isEmpty() && !authorizer.admitsDeregistration(write.caller, write.request)) {
                 throw refusal(Reason.LIMITED, error);
             }
         }
@@ -261,7 +261,9 @@ public final class WriteAdmission {
     }
 
     void checkSize(MessageLite request) {
-        if (sizes.isTooLarge(request) && !WriteEffects.changesHealth(request)) {
+        if (sizes.isTooLarge(request)
+                && !WriteEffects.changesHealth(request)
+                && !Deregistrations.isRegistryRemoval(request)) {
             throw refusal(
                     Reason.TOO_LARGE,
                     "the request is larger than " + sizes.limitOf(request) + " bytes (--max-request-bytes)"

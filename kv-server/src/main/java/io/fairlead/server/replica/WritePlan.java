@@ -54,6 +54,7 @@ public final class WritePlan {
     private final Map<Limit, Usage> peaks = new HashMap<>();
 
     private final Map<String, NamespaceUsage> namespaceGrowth = new HashMap<>();
+    private boolean isCounted;
     private int writeCount;
     private long leases;
     private long storeBytes;
@@ -88,12 +89,17 @@ public final class WritePlan {
         AtomicWriteRequest checked = writes.stream()
                 .filter(write -> !replica.allows(client, Need.of(write)))
                 .findFirst()
+                // A change of health must not take the other writes past a rate limit.
+                .or(() -> writes.stream()
+                        .filter(write -> !write.getChangesHealth())
+                        .findFirst())
                 .orElse(writes.get(0));
-        return replica.read(
-                writeCount == 0 ? client : caller, Need.of(checked), Freshness.LOCAL, Length.LONG, store -> {
-                    writes.forEach(write -> add(store, write));
-                    return true;
-                });
+        Caller reader = isCounted ? caller : client;
+        isCounted |= !checked.getChangesHealth();
+        return replica.read(reader, Need.of(checked), Freshness.LOCAL, Length.LONG, store -> {
+            writes.forEach(write -> add(store, write));
+            return true;
+        });
     }
 
     private void add(KvStore store, AtomicWriteRequest write) {

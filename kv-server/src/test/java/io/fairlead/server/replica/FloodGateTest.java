@@ -125,4 +125,14 @@ class FloodGateTest {
         assertThat(new Client(2 * FloodGate.MAX_WAITING).trySendWrite()).isFalse();
         assertThat(new Client(0).trySendWrite()).isTrue();
     }
+
+    @Test
+    void deregistration_joins_a_full_queue() {
+        Client busy = new Client(2 * FloodGate.MAX_WAITING);
+        Ticket deregistration = new Ticket(busy.lane, () -> {});
+        deregistration.joinsFullQueue = true;
+
+        assertThat(gate.enter(deregistration)).isTrue();
+        assertThat(busy.trySendWrite()).isFalse();
+    }
 }

@@ -48,7 +48,12 @@ class ServiceCommandsTest {
                     .contains("cart", "AVAILABLE")
                     .doesNotContain("orders");
 
+            assertThat(runKvctl(member, "put @sys/limits/prefix/@sys/registry/ requests=0")
+                            .exitCode())
+                    .isZero();
             runServiceCommand(member, "deregister orders a b/1 --reason retired -n prod");
+            assertThat(runKvctl(member, "del @sys/limits/prefix/@sys/registry/").exitCode())
+                    .isZero();
             assertThat(runServiceCommand(member, "events orders -n prod")
                             .lines()
                             .filter(line -> line.contains("retired")))

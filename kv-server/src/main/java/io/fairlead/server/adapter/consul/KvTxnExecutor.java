@@ -188,7 +188,9 @@ final class KvTxnExecutor {
                         return completedFuture(Optional.<WebResponse>empty());
                     }
                     TxnMemory memory = new TxnMemory(replica.memory());
-                    return read(caller, operations, Freshness.LINEARIZABLE, memory)
+                    // The catalog has counted the request, unless no rate limit may refuse it.
+                    Caller reader = operations.isEmpty() ? replica.withoutRateLimit(caller) : caller;
+                    return read(reader, operations, Freshness.LINEARIZABLE, memory)
                             .thenComposeAsync(
                                     input -> attempt(
                                             caller, operations, input, memory, true, attempt > 1, prepared.get()),

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -139,12 +140,16 @@ final class NamingRpcHandler {
                     return replica.require(request.caller(), service.anyWrite()).thenAccept(allowed -> {});
                 }
             }
+            // A client deregisters a part of its batch by sending the rest again.
+            Caller caller = !obsolete.isEmpty() && hasAll(connection, service, batch)
+                    ? replica.withoutRateLimit(request.caller())
+                    : request.caller();
             if (batch.size() + obsolete.size() <= 1) {
                 return batch.isEmpty()
-                        ? deregister(connection, request.caller(), obsolete.stream())
-                        : register(connection, request.caller(), new OwnedInstance(batch.get(0), owner));
+                        ? deregister(connection, caller, obsolete.stream())
+                        : register(connection, caller, new OwnedInstance(batch.get(0), owner));
             }
-            WritePlan plan = new WritePlan(replica, request.caller());
+            WritePlan plan = new WritePlan(replica, caller);
             return registry.verify(plan, batch, obsolete)
                     .thenComposeAsync(
                             any -> registerAllOrNone(connection, plan.caller(), owner, batch), WorkerPools.RENDER)
@@ -152,6 +157,20 @@ final class NamingRpcHandler {
                             .exceptionallyCompose(failure -> incomplete(
                                     "all instances were registered, but not all earlier ones were removed", failure)));
         });
+    }
+
+    /** Whether a connection has registered these instances already. The numbers in their IDs may have changed. */
+    private static boolean hasAll(NacosConnection connection, NacosServiceName service, List<Instance> batch) {
+        Set<Instance> registered = connection.instances().values().stream()
+                .map(OwnedInstance::instance)
+                .filter(instance -> ServiceKey.of(instance.key()).equals(service.key()))
+                .map(NamingRpcHandler::withoutNumber)
+                .collect(Collectors.toSet());
+        return batch.stream().map(NamingRpcHandler::withoutNumber).allMatch(registered::contains);
+    }
+
+    private static Instance withoutNumber(Instance instance) {
+        return instance.toBuilder().id("any").build();
     }
 
     /** Different instances of a batch can have one address, as Dubbo's protocols do. The later ones get a number. */
@@ -198,7 +217,11 @@ final class NamingRpcHandler {
         CompletionStage<?> replaced = next == null
                 ? completedFuture(true)
                 : registry.register(
-                        caller, key, found -> found != null && isOwnedBy(connection, found) ? next.instance() : null);
+                                caller,
+                                key,
+                                found -> found != null && isOwnedBy(connection, found) ? next.instance() : null)
+                        // A quota may refuse the other instance, but not the removal. Its client tries again later.
+                        .handle((registered, refusal) -> true);
         // The other client may have left meanwhile, and found nothing of its own to remove.
         return replaced.thenCompose(any -> registry.disconnect(
                 caller,

@@ -6,6 +6,7 @@ import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.Compare;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Deregistrations;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
@@ -104,15 +105,17 @@ public final class RegistryEditor {
                     || refused.reason() != ReplicaException.Reason.LIMITED) {
                 return counted;
             }
-            // Only the computed edit shows whether it is a change of health, which a rate limit must not refuse.
+            // Only the computed edit shows whether a rate limit may refuse it.
             return compute(replica.withoutRateLimit(caller), length, change)
-                    .thenCompose(prepared -> prepared.isEmpty()
-                                    || (prepared.get().write.getChangesHealth()
-                                            && !prepared.get().isEmpty())
+                    .thenCompose(prepared -> prepared.isEmpty() || isExemptFromRateLimits(prepared.get())
                             ? completedFuture(prepared)
                             : counted)
                     .exceptionallyCompose(other -> counted);
         });
+    }
+
+    private static boolean isExemptFromRateLimits(Prepared<?> edit) {
+        return (edit.write.getChangesHealth() && !edit.isEmpty()) || Deregistrations.isRegistryRemoval(edit.write);
     }
 
     private <T> CompletionStage<Optional<Prepared<T>>> compute(

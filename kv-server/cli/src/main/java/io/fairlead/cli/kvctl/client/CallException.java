@@ -43,6 +43,11 @@ public final class CallException extends CommandException {
         return status == Code.RESOURCE_EXHAUSTED;
     }
 
+    /** Returns whether the request exceeds a {@code requests} limit. */
+    public boolean isRateLimited() {
+        return reason.contains("requests per second");
+    }
+
     /** Returns whether the endpoint does not implement the request. */
     public boolean isUnsupported() {
         return status == Code.UNIMPLEMENTED;

@@ -240,13 +240,25 @@ final class RegistryApi {
     /** Applies a change to each instance in turn. All IDs are checked first, so a misspelled ID changes nothing. */
     void changeInstances(ServiceRef service, List<String> ids, Change change, boolean isConfirmed) {
         if (ids.size() > 1) {
-            ids.forEach(id ->
-                    callWithHintIfIdNotFound(service, id, () -> api.get(service.instancePath(id, "") + "&consistent")));
+            checkIds(service, ids);
         }
         if (change.stopsRequests != null && leavesNoInstance(service, ids, change)) {
             confirmOutage(List.of(service), isConfirmed);
         }
         apply(ids.stream().distinct().map(id -> new Target(service, id)).toList(), change);
+    }
+
+    private void checkIds(ServiceRef service, List<String> ids) {
+        try {
+            ids.forEach(id ->
+                    callWithHintIfIdNotFound(service, id, () -> api.get(service.instancePath(id, "") + "&consistent")));
+        } catch (CallException e) {
+            if (!e.isRateLimited()) {
+                throw e;
+            }
+            // The limit refuses lookups, but no deregistration.
+            terminal.warn("Warning: cannot check the IDs first: " + e.reason());
+        }
     }
 
     private boolean leavesNoInstance(ServiceRef service, List<String> ids, Change change) {
