@@ -111,6 +111,8 @@ public enum Feature {
     ENTRY_LEASES(3),
     /** Enables {@link KvCommand.Kind#REVIEWED_WRITE}, and with it change requests and protected namespaces. */
     CHANGE_REQUESTS(3),
+    /** Nacos' {@code lastRefTime} counts from a stored time. {@code RefTimes} handles lower feature levels. */
+    NACOS_EPOCH(4),
     /**
      * An instance that is kept after its heartbeats have stopped is marked as silent. At lower levels, it stays
      * available while it is kept.

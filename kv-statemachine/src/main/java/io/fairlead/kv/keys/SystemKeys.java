@@ -30,6 +30,7 @@ public final class SystemKeys {
     public static final String PREFIX_LIMITS = LIMITS_ROOT + "prefix/";
     public static final String USER_LIMITS = LIMITS_ROOT + "user/";
 
+    public static final String NACOS_EPOCH = ROOT + "nacos/epoch";
     public static final String NACOS_NAMESPACES = ROOT + "nacos/namespaces/";
     public static final String NACOS_SERVICES = ROOT + "nacos/services/";
 

@@ -37,7 +37,7 @@ public final class NacosAdapter {
     public NacosAdapter(Replica replica, Registry registry, ConfigCenter center, Worker worker) {
         this.replica = replica;
         this.worker = worker;
-        catalog = new NacosCatalog(registry, new ServiceMetadataStore(replica));
+        catalog = new NacosCatalog(registry, new ServiceMetadataStore(replica), new RefTimes(replica));
         subscribers = new ServiceSubscribers(catalog, worker, replica.memory());
         pushes = new UdpPushService(replica, subscribers);
         documents = new NacosConfigService(center);

@@ -27,18 +27,20 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** Looks up and changes services for both HTTP and gRPC clients. */
-record NacosCatalog(Registry registry, ServiceMetadataStore metadataStore) {
+record NacosCatalog(Registry registry, ServiceMetadataStore metadataStore, RefTimes refTimes) {
     CompletionStage<RegistrySnapshot> snapshot(Caller caller, NacosServiceName service) {
         return registry.snapshot(caller, service.range(), Freshness.LINEARIZABLE);
     }
 
     CompletionStage<ObjectNode> find(Caller caller, ServiceQuery lookup) {
+        ServiceKey key = lookup.service().key();
         return snapshot(caller, lookup.service())
-                .thenCompose(snapshot -> metadataStore
-                        .protectThreshold(lookup.service().key())
-                        .thenCompose(threshold -> WorkerPools.renderItems(
-                                snapshot.instances(lookup.service().key()).size(),
-                                () -> lookup.evaluate(snapshot, threshold))));
+                .thenCompose(snapshot -> refTimes.current()
+                        .thenCompose(refTime -> metadataStore
+                                .protectThreshold(key)
+                                .thenCompose(threshold -> WorkerPools.renderItems(
+                                        snapshot.instances(key).size(),
+                                        () -> lookup.evaluate(snapshot, threshold, refTime)))));
     }
 
     CompletionStage<NacosService> service(Caller caller, NacosServiceName name) {

@@ -20,13 +20,6 @@ record ServiceQuery(NacosServiceName service, String clusters, boolean onlyHealt
     static final int POLL_CACHE_MILLIS = 3_000;
     static final int PUSH_CACHE_MILLIS = 10_000;
 
-    /**
-     * The base of {@code lastRefTime}. Clients discard data that seems older than their own, so it is derived from the
-     * revision, which is ordered across members, unlike clocks. Starting in the year 2096 makes it later than any value
-     * that a migrating client received from a real Nacos server.
-     */
-    private static final long FIRST_REF_TIME = 4_000_000_000_000L;
-
     /** Estimates the heap of a subscription to this query, with a pending push. */
     long subscriptionBytes() {
         return 1_024
@@ -41,7 +34,7 @@ record ServiceQuery(NacosServiceName service, String clusters, boolean onlyHealt
      * Builds the response. If the healthy share is at most {@code threshold}, all instances are reported as healthy, so
      * that the remaining ones are not overloaded.
      */
-    ObjectNode evaluate(RegistrySnapshot snapshot, double threshold) {
+    ObjectNode evaluate(RegistrySnapshot snapshot, double threshold, long refTime) {
         Set<String> wanted = Set.copyOf(List.of(clusters.split(",", -1)));
         ServiceKey key = service.key();
         ServiceWeights weights = ServiceWeights.of(snapshot, key);
@@ -69,7 +62,7 @@ record ServiceQuery(NacosServiceName service, String clusters, boolean onlyHealt
                         hosts,
                         one -> NacosInstanceMapper.toJson(one, service, weights)
                                 .put("healthy", isProtected || NacosInstanceMapper.isHealthy(one.instance()))));
-        info.put("lastRefTime", FIRST_REF_TIME + snapshot.revision());
+        info.put("lastRefTime", refTime);
         return info.put("checksum", "")
                 .put("allIPs", false)
                 .put("reachProtectionThreshold", isProtected)

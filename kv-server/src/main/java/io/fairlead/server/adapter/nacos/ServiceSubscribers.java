@@ -135,9 +135,11 @@ final class ServiceSubscribers {
         pending.put(service, false);
         var unused = catalog.registry()
                 .snapshot(Caller.SERVER, InstanceKey.all(), Freshness.LOCAL)
-                .thenCompose(snapshot -> catalog.metadataStore()
-                        .protectThreshold(service)
-                        .thenCompose(threshold -> push(service, snapshot, threshold)))
+                .thenCompose(snapshot -> catalog.refTimes()
+                        .current()
+                        .thenCompose(refTime -> catalog.metadataStore()
+                                .protectThreshold(service)
+                                .thenCompose(threshold -> push(service, snapshot, threshold, refTime))))
                 .whenComplete((none, failure) -> {
                     if (!pending.remove(service, false)) {
                         worker.schedule(BATCH_DELAY_NANOS, () -> startPush(service));
@@ -146,7 +148,7 @@ final class ServiceSubscribers {
     }
 
     /** Each distinct query is a task of its own, so that many of them do not hold up other responses. */
-    private CompletionStage<Void> push(ServiceKey key, RegistrySnapshot snapshot, double threshold) {
+    private CompletionStage<Void> push(ServiceKey key, RegistrySnapshot snapshot, double threshold, long refTime) {
         Service service = snapshot.find(key);
         PushedState now = new PushedState(service == null ? null : new WeakReference<>(service), threshold);
         Map<ServiceQuery, List<Subscriber>> due = new HashMap<>();
@@ -161,7 +163,7 @@ final class ServiceSubscribers {
         CompletionStage<Void> done = CompletableFuture.allOf();
         for (Map.Entry<ServiceQuery, List<Subscriber>> query : due.entrySet()) {
             done = done.thenRunAsync(
-                    () -> push(query.getValue(), now, () -> query.getKey().evaluate(snapshot, threshold)),
+                    () -> push(query.getValue(), now, () -> query.getKey().evaluate(snapshot, threshold, refTime)),
                     WorkerPools.RENDER);
         }
         return done;

@@ -17,6 +17,7 @@ import io.fairlead.server.embedded.KvCluster;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Properties;
@@ -79,6 +80,24 @@ class NacosClientTest {
             provider.shutDown();
             consumer.shutDown();
         }
+    }
+
+    @Test
+    void last_ref_time_rises_with_each_change_and_never_drops_between_members(EmbeddedKv kv) {
+        List<HttpTester> members = kv.members().stream()
+                .filter(EmbeddedMember::isRunning)
+                .map(AdapterSupport::httpClientFor)
+                .toList();
+        String list = "/nacos/v1/ns/instance/list?serviceName=ordered";
+        List<Long> refTimes = new ArrayList<>();
+        for (int port = 1; port <= 3; port++) {
+            AdapterSupport.registerInstance(members.get(0), "ordered", "a", "'host':'127.0.0.1','port':" + port);
+            members.forEach(http -> refTimes.add(
+                    http.send("GET", list).json().required("lastRefTime").asLong()));
+        }
+
+        assertThat(refTimes).isSorted();
+        assertThat(refTimes.stream().distinct()).hasSizeGreaterThanOrEqualTo(3);
     }
 
     @Test
