@@ -90,6 +90,16 @@ groups:
         annotations:
           summary: "Self-preservation keeps {{ $value | humanize }} instances registered that missed their heartbeats"
           description: Many service instances missed their heartbeats at the same time, so their expiry is suspended. Check the network between the instances and the cluster.
+      - alert: FairleadSilentInstancesOffered
+        expr: >-
+          max by (job, service_namespace, service_group, service_name) (fairlead_registry_service_offered_silent_instances{job="fairlead"} and on (job, instance) etcd_server_has_leader == 1) > 0
+          or (min by (job) (fairlead_registry_silent_instances{job="fairlead",state="offered"}) > 0
+          unless on (job) fairlead_registry_service_offered_silent_instances)
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ if $labels.service_name }}The service {{ $labels.service_name }} in {{ $labels.service_namespace }}{{ else }}A service{{ end }} has too few live instances"
+          description: Its callers also get instances whose heartbeats have stopped. If those are dead, deregister them or end self-preservation.
       - alert: FairleadServiceUnavailable
         # A member without a leader has outdated figures. The part after "or" is for a port that hides the names of services.
         expr: >-
@@ -100,7 +110,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ if $labels.service_name }}The service {{ $labels.service_name }} in {{ $labels.service_namespace }}{{ else }}A service{{ end }} has no available instance"
-          description: Its callers find no instance. Run 'kvctl service list --all-namespaces --unhealthy', or open the console.
+          description: Its callers find no instance, or only instances whose heartbeats have stopped. Run 'kvctl service list --all-namespaces --unhealthy', or open the console.
       - alert: FairleadLeaderJobFailing
         # The last success alone proves nothing: it is old on followers, after an election, and for a long interval.
         expr: fairlead_leader_job_stalled_seconds{job="fairlead"} > 60

@@ -68,7 +68,22 @@ tests:
           - exp_labels: {severity: critical, job: fairlead, service_namespace: prod, service_group: g, service_name: sms}
             exp_annotations:
               summary: The service sms in prod has no available instance
-              description: Its callers find no instance. Run 'kvctl service list --all-namespaces --unhealthy', or open the console.
+              description: Its callers find no instance, or only instances whose heartbeats have stopped. Run 'kvctl service list --all-namespaces --unhealthy', or open the console.
+  - name: a service whose silent instances are offered is named once
+    interval: 1m
+    input_series:
+      - {series: 'fairlead_registry_service_offered_silent_instances{job="fairlead",instance="n1",service_namespace="prod",service_group="g",service_name="sms"}', values: '_x5 4x10'}
+      - {series: 'fairlead_registry_silent_instances{job="fairlead",instance="n1",state="offered"}', values: '0x4 4x10'}
+      - {series: 'etcd_server_has_leader{job="fairlead",instance="n1"}', values: '1x15'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: FairleadSilentInstancesOffered}
+      - eval_time: 10m
+        alertname: FairleadSilentInstancesOffered
+        exp_alerts:
+          - exp_labels: {severity: warning, job: fairlead, service_namespace: prod, service_group: g, service_name: sms}
+            exp_annotations:
+              summary: The service sms in prod has too few live instances
+              description: Its callers also get instances whose heartbeats have stopped. If those are dead, deregister them or end self-preservation.
   - name: a service without instances is reported also if the names are hidden
     interval: 1m
     input_series:
@@ -80,7 +95,7 @@ tests:
           - exp_labels: {severity: critical, job: fairlead}
             exp_annotations:
               summary: A service has no available instance
-              description: Its callers find no instance. Run 'kvctl service list --all-namespaces --unhealthy', or open the console.
+              description: Its callers find no instance, or only instances whose heartbeats have stopped. Run 'kvctl service list --all-namespaces --unhealthy', or open the console.
   - name: FairleadNoSpaceAlarm fires only after its condition has begun
     interval: 1m
     input_series:

@@ -197,6 +197,7 @@ record ConsulCatalogRoutes(CatalogQueries queries, ConsulCatalogJson format) {
     private static Stream<RegisteredInstance> instancesOfService(View view) {
         return view.catalog()
                 .instances(view.request().parameter("name"))
+                .filter(one -> !one.instance().isOnlyKept())
                 .sorted(Comparator.<RegisteredInstance, String>comparing(
                                 one -> one.instance().nodeName(), nodeOrder(view))
                         .thenComparing(one -> one.instance().serviceId(), String.CASE_INSENSITIVE_ORDER));

@@ -39,7 +39,8 @@ record ServiceQuery(NacosServiceName service, String clusters, boolean onlyHealt
         ServiceKey key = service.key();
         ServiceWeights weights = ServiceWeights.of(snapshot, key);
         List<RegisteredInstance> found = snapshot.instances(key).stream()
-                .filter(one -> NacosInstanceMapper.isEnabled(one.instance()))
+                .filter(one -> NacosInstanceMapper.isEnabled(one.instance())
+                        && !one.instance().isOnlyKept())
                 .filter(one -> clusters.isEmpty() || wanted.contains(NacosInstanceMapper.cluster(one.instance())))
                 .toList();
         long healthy = found.stream()

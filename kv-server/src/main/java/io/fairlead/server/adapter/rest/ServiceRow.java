@@ -53,12 +53,12 @@ record ServiceRow(ServiceKey key, ServiceHealth health, Predicate<String> contai
                 .add("services", () -> page, one -> one.json.get().put("state", one.state()));
     }
 
-    /** Instances that were taken out of service on purpose do not make a service degraded. */
+    /** Silent instances count as failed even while they are offered. Those taken out of service on purpose do not. */
     private String state() {
-        if (health.available() == 0) {
+        if (health.live() == 0) {
             return health.instances() == 0 ? "lost" : "unavailable";
         }
-        return health.available() + health.outOfService() < health.instances() || health.warningChecks() > 0
+        return health.live() + health.outOfService() < health.instances() || health.warningChecks() > 0
                 ? "degraded"
                 : "healthy";
     }
@@ -68,6 +68,6 @@ record ServiceRow(ServiceKey key, ServiceHealth health, Predicate<String> contai
     }
 
     private double rank() {
-        return STATES.indexOf(state()) + (isIn("healthy") ? 0 : health.available() / (health.instances() + 1.0));
+        return STATES.indexOf(state()) + (isIn("healthy") ? 0 : health.live() / (health.instances() + 1.0));
     }
 }

@@ -168,6 +168,7 @@ record SummaryRoutes(Registry registry, MemoryBudget memory) {
         ObjectNode json = nameOf(service.key(), service.name())
                 .put("instances", health.instances())
                 .put("available", health.available())
+                .put("silent", health.offeredSilent())
                 .put("outOfService", health.outOfService())
                 .put("warningChecks", health.warningChecks());
         count(json.putObject("zones"), service, InstanceMapping::zone);

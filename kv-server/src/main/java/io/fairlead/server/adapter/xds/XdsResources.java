@@ -258,7 +258,7 @@ final class XdsResources {
         for (RegisteredInstance registered : service == null ? List.<RegisteredInstance>of() : service.instances()) {
             Instance instance = registered.instance();
             String address = address(instance);
-            if (address != null && instance.effectiveStatus() != InstanceStatus.STARTING) {
+            if (address != null && instance.effectiveStatus() != InstanceStatus.STARTING && !instance.isOnlyKept()) {
                 byAddress.merge(
                         address + " " + instance.primaryPort(),
                         instance,

@@ -52,7 +52,7 @@ public final class FleetMetrics {
         registry.localServices().forEach(service -> byKey.put(service.key(), new Row(service.key(), service.health())));
         List<Row> rows = new ArrayList<>(byKey.values());
         rows.sort(Comparator.comparingDouble(
-                        (Row row) -> row.health.available() / (double) Math.max(1, row.health.instances()))
+                        (Row row) -> row.health.live() / (double) Math.max(1, row.health.instances()))
                 .thenComparing(Row::key));
         List<Row> monitored = RegistryLimits.MONITORED_SERVICES.isExceededBy(rows.size())
                 ? rows.subList(0, RegistryLimits.MONITORED_SERVICES.maxInt())
@@ -67,24 +67,39 @@ public final class FleetMetrics {
                         ServiceHealth::instances),
                 perService(
                         "available_instances",
-                        "Number of instances of a service that can receive requests.",
+                        "Number of instances of a service that can receive requests, without the silent ones.",
                         monitored,
-                        ServiceHealth::available),
+                        ServiceHealth::live),
+                perService(
+                        "offered_silent_instances",
+                        "Number of silent instances that callers get because their service has too few live ones."
+                                + " Absent if there are none.",
+                        monitored.stream()
+                                .filter(row -> row.health.offeredSilent() > 0)
+                                .toList(),
+                        ServiceHealth::offeredSilent),
                 byLabel(
                         "fairlead_registry_services",
-                        "Number of services, by state: available, unavailable (no instance is available), lost (no instance is left).",
+                        "Number of services, by state: available, unavailable (no instance is available, or only silent ones), lost (no instance is left).",
                         "state",
                         Map.of(
-                                "available", sum.apply(one -> one.available() > 0 ? 1 : 0),
-                                "unavailable", sum.apply(one -> one.available() == 0 && one.instances() > 0 ? 1 : 0),
+                                "available", sum.apply(one -> one.live() > 0 ? 1 : 0),
+                                "unavailable", sum.apply(one -> one.live() == 0 && one.instances() > 0 ? 1 : 0),
                                 "lost", sum.apply(one -> one.instances() == 0 ? 1 : 0))),
                 byLabel(
                         "fairlead_registry_registered_instances",
-                        "Number of all instances, by state: available, unavailable.",
+                        "Number of all instances, by state: available, unavailable. A silent instance counts as unavailable.",
                         "state",
                         Map.of(
-                                "available", sum.apply(ServiceHealth::available),
-                                "unavailable", sum.apply(one -> one.instances() - one.available()))),
+                                "available", sum.apply(ServiceHealth::live),
+                                "unavailable", sum.apply(one -> one.instances() - one.live()))),
+                byLabel(
+                        "fairlead_registry_silent_instances",
+                        "Number of silent instances that may still be running, by state: offered, withheld.",
+                        "state",
+                        Map.of(
+                                "offered", sum.apply(ServiceHealth::offeredSilent),
+                                "withheld", sum.apply(ServiceHealth::withheld))),
                 byLabel(
                         "fairlead_registry_checks",
                         "Number of health checks of instances, by status: passing, warning, critical.",

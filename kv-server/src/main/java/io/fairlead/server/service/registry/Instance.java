@@ -334,6 +334,14 @@ public final class Instance {
                         .build();
     }
 
+    /**
+     * Whether it would have expired without self-preservation, and is not offered. Protocols whose clients can call
+     * unhealthy instances leave it out of their lookups.
+     */
+    public boolean isOnlyKept() {
+        return isTtlOver() && silentState() != SilentState.OFFERED;
+    }
+
     /** Whether it has a heartbeat timeout only because of {@link #withTtlOver}. */
     boolean isTtlOver() {
         HeartbeatTimeout timeout = liveness.timeout();
@@ -407,6 +415,11 @@ public final class Instance {
     /** Whether it should receive requests. */
     public boolean isAvailable() {
         return InstanceMapping.weight(this) > 0 && effectiveStatus() == InstanceStatus.UP;
+    }
+
+    /** Whether it is available and not silent. */
+    public boolean isLive() {
+        return silentState() != SilentState.OFFERED && isAvailable();
     }
 
     /** The plaintext port, or the TLS port if there is none; for protocols that have only one port. */

@@ -124,8 +124,8 @@ public final class LostServices {
             RegisteredInstance before = event.before();
             boolean isLoss = event.kind() == RegistryEvent.Kind.LEFT
                     || (before != null
-                            && before.instance().isAvailable()
-                            && !event.instance().instance().isAvailable());
+                            && before.instance().isLive()
+                            && !event.instance().instance().isLive());
             if (isLoss) {
                 lastLosses.put(ServiceKey.of(event.instance().instance().key()), event);
             }
@@ -141,9 +141,9 @@ public final class LostServices {
             remember(key, event.atMillis(), event.revision());
             state = "lost all instances";
         } else if (before != null
-                && before.instance().isAvailable()
-                && service.instances().stream().noneMatch(one -> one.instance().isAvailable())) {
-            state = "has no available instance";
+                && before.instance().isLive()
+                && service.instances().stream().noneMatch(one -> one.instance().isLive())) {
+            state = service.health().available() == 0 ? "has no available instance" : "has only silent instances";
         } else {
             return;
         }

@@ -14,12 +14,12 @@ export const STATES = {
   healthy: { kind: 'good', text: () => t('Healthy') },
 };
 
-/** Instances that were taken out of service on purpose do not make a service degraded. */
-export function stateOf({ instances, available, outOfService, warningChecks }) {
-  if (available === 0) {
+/** Silent instances count as failed even while they are offered. Those taken out of service on purpose do not. */
+export function stateOf({ instances, available, silent = 0, outOfService, warningChecks }) {
+  if (available === silent) {
     return instances === 0 ? 'lost' : 'unavailable';
   }
-  return available + outOfService < instances || warningChecks > 0 ? 'degraded' : 'healthy';
+  return available - silent + outOfService < instances || warningChecks > 0 ? 'degraded' : 'healthy';
 }
 
 /** The services of a namespace or of all, the least healthy first. */
@@ -28,20 +28,24 @@ export const useServices = (namespace, filter, limit) =>
 
 export const keyOf = ({ namespace, group, service }) => JSON.stringify([namespace, group, service]);
 
-export const Health = ({ service }) => html`<${Badge} kind=${STATES[stateOf(service)].kind}>${STATES[stateOf(service)].text()}<//>`;
+export function Health({ service }) {
+  const { kind, text } = STATES[stateOf(service)];
+  return html`<${Badge} kind=${kind}>${service.silent > 0 && service.silent === service.available ? t('No live instances') : text()}<//>`;
+}
 
 export const ServiceLink = ({ service: { namespace, group, service }, query }) => html`
   <a class="name" href=${link(['services', namespace, group, service], query)}>${service}</a>
   ${group !== DEFAULT_GROUP && html` <small>${group}</small>`}`;
 
-/** A bar of the available, failing and out-of-service instances. */
-export function Availability({ service: { instances, available, outOfService, lostMillis } }) {
+/** A bar of the live, silent, failing and out-of-service instances. */
+export function Availability({ service: { instances, available, silent = 0, outOfService, lostMillis } }) {
   if (lostMillis) {
     return html`<small>${t('last one removed')} <${Ago} millis=${lostMillis} /></small>`;
   }
-  return html`<span class="bar" aria-hidden="true">${[['good', available], ['bad', instances - available - outOfService], ['plain', outOfService]]
+  return html`<span class="bar" aria-hidden="true">${[['good', available - silent], ['some', silent], ['bad', instances - available - outOfService], ['plain', outOfService]]
     .map(([kind, count]) => count > 0 && html`<i class=${kind} style=${{ flexGrow: count }}></i>`)}</span>
     <span class="figure">${t('{0} of {1}', number(available), number(instances))}</span>
+    ${silent > 0 && html` <small>${t('{0} silent', number(silent))}</small>`}
     ${outOfService > 0 && html` <small>${t('{0} out of service', number(outOfService))}</small>`}`;
 }
 

@@ -79,10 +79,12 @@ export function Instances({ all, services, place, host, search = '', identity, o
 }
 
 function Status({ one }) {
-  const kind = { available: unwellChecks(one).length ? 'some' : 'good', out: 'plain', failing: one.effectiveStatus === 'STARTING' ? 'some' : 'bad' }[groupOf(one)];
-  const notes = [one.overrides?.drainReason, one.overrides?.reason, one.overrides?.keptOn && t('stays out after a restart')];
+  const kind = { available: unwellChecks(one).length || one.silent ? 'some' : 'good', out: 'plain', failing: one.effectiveStatus === 'STARTING' ? 'some' : 'bad' }[groupOf(one)];
+  const notes = [one.overrides?.drainReason, one.overrides?.reason, one.overrides?.keptOn && t('stays out after a restart'),
+    one.silent && one.available && t('offered because too few instances are live')];
   const isFailingCheck = one.effectiveStatus === 'DOWN' && !one.healthy;
-  return html`<${Badge} kind=${kind}>${isFailingCheck ? t('Check failing') : STATUSES[one.effectiveStatus]()}<//>
+  const isSilent = one.silent && (one.available || (one.effectiveStatus === 'DOWN' && one.checks === undefined));
+  return html`<${Badge} kind=${kind}>${isSilent ? t('Silent') : isFailingCheck ? t('Check failing') : STATUSES[one.effectiveStatus]()}<//>
     ${notes.map((note) => note && html`<small class="why">${note}</small>`)}`;
 }
 

@@ -24,6 +24,7 @@ export function Service({ place, query, identity }) {
   useEvery(PERIOD_MILLIS, reload);
   const counts = all && countsOf(all, groupOf);
   const health = all && { instances: all.length, available: counts.available ?? 0, outOfService: counts.out ?? 0,
+    silent: all.filter((one) => one.available && one.silent).length,
     warningChecks: all.flatMap(unwellChecks).filter(({ status }) => status === 'warning').length };
   return html`
     <p class="crumbs"><a href=${link(['services'])}>${t('Services')}</a></p>

@@ -4367,6 +4367,9 @@ components:
         available:
           type: integer
           description: The number that can receive requests.
+        silent:
+          type: integer
+          description: Those of them that are silent, and are offered because the service has too few live instances.
         outOfService:
           type: integer
           description: The number that are out of service.
@@ -4390,7 +4393,7 @@ components:
           description: The number of instances by protocol.
         state:
           type: string
-          description: 'In a page: `lost`, `unavailable`, `degraded` or `healthy`.'
+          description: 'In a page: `lost`, `unavailable` (no live instance), `degraded` or `healthy`.'
         lostMillis:
           type: integer
           format: int64

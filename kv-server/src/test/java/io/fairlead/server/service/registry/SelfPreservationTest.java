@@ -1,5 +1,6 @@
 package io.fairlead.server.service.registry;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -62,6 +63,7 @@ class SelfPreservationTest {
         long renewedAt = now;
         long expiry;
         boolean isReachable = true;
+        Reachability port = Reachability.UNKNOWN;
 
         Client(InstanceBuilder builder, int ttlSeconds, int intervalSeconds) {
             ttl = ttlSeconds * 1000L;
@@ -103,8 +105,16 @@ class SelfPreservationTest {
                 if (isReachable) {
                     renewedAt = now;
                     expiry = now + ttl;
+                    if (record.instance().isSilent()) {
+                        update(record.instance().withTimedOut(false));
+                    }
                 }
             }
+        }
+
+        void update(Instance changed) {
+            record = new RegisteredInstance(changed, record.lease(), snapshot.revision() + 1, id);
+            store(record);
         }
 
         void remove() {
@@ -123,8 +133,37 @@ class SelfPreservationTest {
                     return client == null ? null : client.record.instance();
                 },
                 () -> published);
+        created.testConnectionsWith(instance -> completedFuture(clientOf(instance).port));
         created.onLoaded(0, List.of(), () -> snapshot);
         return created;
+    }
+
+    private Client clientOf(Instance instance) {
+        return clients.get(Long.valueOf(instance.id().substring(1)));
+    }
+
+    private List<Client> service(String name, int size) {
+        return IntStream.range(0, size)
+                .mapToObj(i -> new Client(
+                        new InstanceBuilder().service(name).host("h" + lastId).port(80), 30, 10))
+                .toList();
+    }
+
+    private long available(List<Client> service) {
+        return service.stream()
+                .filter(one ->
+                        clients.containsKey(one.id) && one.record.instance().isAvailable())
+                .count();
+    }
+
+    /** Returns the lowest number of available instances during that time. */
+    private long runAndWatch(int seconds, List<Client> service) {
+        long lowest = Long.MAX_VALUE;
+        for (int tick = 0; tick < 4 * seconds; tick++) {
+            run(0.25);
+            lowest = Math.min(lowest, available(service));
+        }
+        return lowest;
     }
 
     private List<Client> fleet(String namespace, int size, int ttl, int interval) {
@@ -160,6 +199,10 @@ class SelfPreservationTest {
             clock.advance(Duration.ofMillis(LeaseExpiryPolicy.HOLD_MILLIS));
             clients.values().forEach(Client::sendHeartbeat);
             guard.onTick(timers);
+            for (SilentInstances.Decision decision : guard.takeDecisions(1, Integer.MAX_VALUE)) {
+                Client client = clientOf(decision.reviewed().instance());
+                client.update(decision.applyTo(client.record.instance()));
+            }
             for (Client one : List.copyOf(clients.values())) {
                 if (one.expiry <= now && !(one.ttl == 0 ? guard.holds(one.record) : guard.suspendsExpiry(one.id))) {
                     one.remove();
@@ -352,6 +395,120 @@ class SelfPreservationTest {
         assertThat(timerReads).isLessThan(5_100);
         cut(fleet, 1, size / 5);
         assertThat(run(6)).isEqualTo(size - 1);
+    }
+
+    @Test
+    void instances_of_a_dead_host_stay_registered_but_are_not_offered() {
+        List<Client> orders = service("orders", 24);
+        run(100);
+        cut(orders, 0, 4);
+
+        assertThat(run(32)).isEqualTo(24);
+        assertThat(available(orders)).isEqualTo(20);
+        changeLeader();
+        assertThat(run(5)).isEqualTo(24);
+        assertThat(available(orders)).isEqualTo(20);
+        orders.get(0).setReachable(true);
+        run(10);
+        assertThat(available(orders)).isEqualTo(21);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4,UNKNOWN", "1,CONNECTED", "2,CONNECTED"})
+    void service_that_is_cut_off_is_offered_for_the_maximum_duration(int size, Reachability port) {
+        service("other", 100);
+        List<Client> orders = service("orders", size);
+        orders.forEach(one -> one.port = port);
+        run(100);
+        cut(orders, 0, size);
+
+        assertThat(runAndWatch(300, orders)).isEqualTo(size);
+        assertThat(guard.state().held()).isEqualTo(size);
+        changeLeader();
+        assertThat(runAndWatch(310, orders)).isEqualTo(size);
+        assertThat(run(30)).isEqualTo(100);
+    }
+
+    @Test
+    void hold_for_one_service_does_not_shorten_that_for_a_later_network_failure() {
+        List<Client> fleet = service("other", 20);
+        List<Client> frozen = service("frozen", 1);
+        frozen.get(0).port = Reachability.CONNECTED;
+        cut(frozen, 0, 1);
+        run(540);
+        cut(fleet, 0, 20);
+
+        assertThat(runAndWatch(550, fleet)).isEqualTo(20);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3,UNKNOWN", "6,REFUSED"})
+    void service_that_has_died_expires_on_time(int size, Reachability port) {
+        service("other", 20);
+        List<Client> orders = service("orders", size);
+        orders.forEach(one -> one.port = port);
+        run(100);
+        cut(orders, 0, size);
+
+        assertThat(run(31)).isEqualTo(20);
+        assertThat(guard.state().holds()).isEmpty();
+    }
+
+    @Test
+    void new_instances_on_other_hosts_replace_each_generation() {
+        List<Client> old = service("orders", 6);
+        for (int generation = 0; generation < 4; generation++) {
+            run(40);
+            List<Client> next = service("orders", 6);
+            cut(old, 0, 6);
+
+            assertThat(run(31)).isEqualTo(6);
+            assertThat(guard.state().holds()).isEmpty();
+            old = next;
+        }
+    }
+
+    @Test
+    void offered_instances_are_withheld_once_enough_others_are_live() {
+        List<Client> orders = service("orders", 10);
+        run(100);
+        cut(orders, 0, 8);
+        run(35);
+        assertThat(available(orders)).isEqualTo(10);
+
+        orders.subList(0, 3).forEach(one -> one.setReachable(true));
+
+        assertThat(run(11)).isEqualTo(10);
+        assertThat(available(orders)).isEqualTo(5);
+    }
+
+    @Test
+    void offered_instance_is_released_when_its_address_is_taken_or_refuses() {
+        List<Client> orders = service("orders", 6);
+        run(100);
+        cut(orders, 0, 6);
+        run(60);
+
+        orders.get(0).port = Reachability.REFUSED;
+        new Client(
+                orders.get(1).record.instance().withTimedOut(false).toBuilder().service("shop"), 30, 10);
+
+        assertThat(run(3)).isEqualTo(5);
+        assertThat(available(orders.subList(2, 6))).isEqualTo(4);
+    }
+
+    @Test
+    void services_of_one_process_do_not_take_each_others_address() {
+        for (int i = 0; i < 6; i++) {
+            new Client(new InstanceBuilder().service("s" + i).host("h").port(80), i < 3 ? 30 : 90, i < 3 ? 10 : 30);
+            run(1);
+        }
+        run(100);
+        List<Client> all = List.copyOf(clients.values());
+        all.forEach(one -> one.port = Reachability.CONNECTED);
+        cut(all, 0, 6);
+
+        assertThat(runAndWatch(120, all)).isEqualTo(6);
     }
 
     @Test

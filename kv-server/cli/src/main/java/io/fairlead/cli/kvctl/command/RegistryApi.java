@@ -94,9 +94,9 @@ final class RegistryApi {
 
     /** As in the console, instances that were taken out of service on purpose do not make a service unhealthy. */
     private static boolean isHealthy(JsonNode service) {
-        int available = service.path("available").asInt();
-        return available > 0
-                && available + service.path("outOfService").asInt()
+        int live = liveCount(service);
+        return live > 0
+                && live + service.path("outOfService").asInt()
                         >= service.path("instances").asInt()
                 && service.path("warningChecks").asInt() == 0;
     }
@@ -105,17 +105,22 @@ final class RegistryApi {
         return instance.path("available").asBoolean();
     }
 
+    private static int liveCount(JsonNode service) {
+        return service.path("available").asInt() - service.path("silent").asInt();
+    }
+
     private static double availableFraction(JsonNode service) {
-        return service.path("available").asDouble()
+        return (double) liveCount(service)
                 / Math.max(1, service.path("instances").asInt());
     }
 
     private static JsonNode serviceRow(JsonNode service) {
+        int silent = service.path("silent").asInt();
         ObjectNode row = ConfigCommands.printableRow(service, "namespace", "group", "service")
                 .put(
                         "available",
                         service.path("available").asInt() + " of "
-                                + service.path("instances").asInt());
+                                + service.path("instances").asInt() + (silent == 0 ? "" : " (" + silent + " silent)"));
         for (String field : List.of("zones", "versions", "protocols")) {
             row.put(
                     field,
@@ -200,7 +205,10 @@ final class RegistryApi {
         return ConfigCommands.printableRow(instance, "namespace", "group", "service", "id", "weight", "zone")
                 .put("reason", replaceControlCharacters(reason))
                 .put("address", replaceControlCharacters(addressOf(instance)))
-                .put("status", instance.path("effectiveStatus").asText())
+                .put(
+                        "status",
+                        instance.path("effectiveStatus").asText()
+                                + (instance.path("silent").asBoolean() ? " (silent)" : ""))
                 .put(
                         "version",
                         replaceControlCharacters(
