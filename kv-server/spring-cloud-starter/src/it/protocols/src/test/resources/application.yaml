@@ -5,6 +5,7 @@ server:
   shutdown: immediate
   ssl.bundle: provider
 logging.level.root: warn
+management.endpoint.health.show-details: always
 eureka.client.enabled: false
 spring:
   main.banner-mode: "off"
@@ -26,7 +27,8 @@ spring.config.activate.on-profile: eureka
 eureka:
   client:
     enabled: true
-    service-url.defaultZone: http://127.0.0.1:${member.port}/ns/prod/eureka/
+    service-url.defaultZone: http://any:${own.token}@127.0.0.1:${member.port}/ns/prod/eureka/
+    healthcheck.enabled: true
     registry-fetch-interval-seconds: 1
   instance:
     # The certificate is valid only for the name.
@@ -44,6 +46,7 @@ spring.cloud.consul:
   port: ${member.port}
   path: /ns/prod
   discovery:
+    acl-token: ${own.token}
     hostname: localhost
     scheme: https
     instance-zone: ${own.zone}
@@ -57,6 +60,9 @@ spring.config.activate.on-profile: nacos
 spring.cloud.nacos.discovery:
   enabled: true
   server-addr: 127.0.0.1:${member.port}
+  username: any
+  password: ${own.token}
+  health-indicator.enabled: true
   namespace: prod
   ip: localhost
   secure: true
@@ -81,6 +87,7 @@ spring.config.activate.on-profile: fairlead
 spring.cloud.fairlead:
   enabled: true
   endpoints: 127.0.0.1:${member.port}
+  token: ${own.token}
   namespace: prod
   cache.enabled: false
   discovery:

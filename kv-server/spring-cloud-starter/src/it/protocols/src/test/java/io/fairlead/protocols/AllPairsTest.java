@@ -9,6 +9,7 @@ import io.fairlead.server.embedded.KvCluster;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,24 +25,34 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
+import org.springframework.cloud.zookeeper.CuratorFrameworkCustomizer;
 import org.springframework.cloud.zookeeper.serviceregistry.ZookeeperAutoServiceRegistration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.http.HttpMethod;
+import org.springframework.http.MediaType;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.client.NoOpResponseErrorHandler;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
 /**
  * Each client registers a service in the namespace "prod", and calls all five services. A service has two instances,
  * which serve only TLS. "east" has three times the weight of "west". As callers, "east" uses Spring's weighted load
- * balancer, and "west" prefers its own zone. See application.yaml for the clients' settings.
+ * balancer, and "west" prefers its own zone. Authentication is enabled, each client has a token of the team that owns
+ * the namespace, and all applications have Actuator. See application.yaml for the clients' settings.
  */
 @KvCluster
 class AllPairsTest {
     private static final List<String> CLIENTS = List.of("eureka", "consul", "nacos", "zookeeper", "fairlead");
+    private static final Map<String, String> INDICATORS = Map.of(
+            "eureka", "eureka",
+            "consul", "consul",
+            "nacos", "nacosDiscovery",
+            "zookeeper", "zookeeper",
+            "fairlead", "fairleadClient");
     private static final int CALLS = 8;
 
     private final Map<String, ConfigurableApplicationContext> east = new HashMap<>();
@@ -58,9 +69,19 @@ class AllPairsTest {
             return zone;
         }
 
+        /** Spring Cloud ZooKeeper has no property for credentials. */
+        @Bean
+        CuratorFrameworkCustomizer zooKeeperLogin(@Value("${own.token}") String token) {
+            return curator -> curator.authorization("digest", ("any:" + token).getBytes(StandardCharsets.UTF_8));
+        }
+
         @Bean
         @LoadBalanced
         RestTemplate balanced(SslBundles bundles) {
+            return trustingProviders(bundles);
+        }
+
+        static RestTemplate trustingProviders(SslBundles bundles) {
             return new RestTemplate(new JdkClientHttpRequestFactory(HttpClient.newBuilder()
                     .sslContext(bundles.getBundle("caller").createSslContext())
                     .build()));
@@ -70,23 +91,72 @@ class AllPairsTest {
     @Test
     void calls_follow_tls_weights_zones_and_drains(EmbeddedKv kv, @TempDir Path directory) throws Exception {
         Path keys = createCertificate(directory.resolve("keys.p12"));
+        RestClient operator = enableAuthentication(kv);
         for (String client : CLIENTS) {
-            east.put(client, start(kv, keys, client, "east", 3, "weighted"));
-            west.put(client, start(kv, keys, client, "west", 1, "zone-preference"));
+            String token = createToken(operator, client, "role", "team");
+            east.put(client, start(kv, keys, client, token, "east", 3, "weighted"));
+            west.put(client, start(kv, keys, client, token, "west", 1, "zone-preference"));
         }
+        east.forEach(AllPairsTest::assertHealthy);
+        west.forEach(AllPairsTest::assertHealthy);
+
         // A service with only Nacos instances is returned as by Nacos, whose weight field this balancer does not read.
         assertCallsToWest("weights", east, 2, Map.of("nacos", 4));
         assertCallsToWest("zones", west, CALLS, Map.of());
 
         // ZooKeeper clients read each other's own znodes, which an operator's overrides do not change.
-        changeInstances(kv, "east", HttpMethod.PATCH, "", "{\"weight\":0.5}");
-        changeInstances(kv, "west", HttpMethod.PATCH, "", "{\"weight\":1.5}");
+        changeInstances(operator, "east", HttpMethod.PATCH, "", "{\"weight\":0.5}");
+        changeInstances(operator, "west", HttpMethod.PATCH, "", "{\"weight\":1.5}");
         assertCallsToWest("overridden weights", east, 6, Map.of("zookeeper", 2));
 
-        changeInstances(kv, "west", HttpMethod.POST, "/drain", "");
+        changeInstances(operator, "west", HttpMethod.POST, "/drain", "");
         assertCallsToWest("drain", west, 0, Map.of("zookeeper", CALLS));
         west.get("zookeeper").getBean(ZookeeperAutoServiceRegistration.class).stop();
         assertCallsToWest("drain and deregistration", east, 0, Map.of());
+    }
+
+    /** Returns a client with a token of root. */
+    private static RestClient enableAuthentication(EmbeddedKv kv) {
+        RestClient open = RestClient.create(kv.endpoints().get(0).toString());
+        post(open, "/v3/auth/user/add", Map.of("name", "root", "password", "root"));
+        post(open, "/v3/auth/user/grant", Map.of("user", "root", "role", "root"));
+        post(open, "/v3/auth/role/add", Map.of("name", "team"));
+        post(open, "/auth/v1/roles/team/grants", Map.of("access", "write", "type", "namespace", "name", "prod"));
+        String token = createToken(open, "operator", "user", "root");
+        post(open, "/v3/auth/enable", Map.of());
+        return open.mutate().defaultHeader("Authorization", "Bearer " + token).build();
+    }
+
+    private static String createToken(RestClient operator, String name, String holderType, String holder) {
+        return post(operator, "/auth/v1/tokens", Map.of("name", name, holderType, holder))
+                .get("token")
+                .asText();
+    }
+
+    private static JsonNode post(RestClient client, String path, Map<String, String> body) {
+        return client.post()
+                .uri(path)
+                .contentType(MediaType.APPLICATION_JSON)
+                .body(body)
+                .retrieve()
+                .body(JsonNode.class);
+    }
+
+    /** The client's own indicator must be among the components, or UP would prove nothing. */
+    private static void assertHealthy(String client, ConfigurableApplicationContext application) {
+        RestTemplate http = Application.trustingProviders(application.getBean(SslBundles.class));
+        http.setErrorHandler(new NoOpResponseErrorHandler());
+        String url = "https://localhost:" + application.getEnvironment().getProperty("own.port") + "/actuator/health";
+        await("health of " + client)
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> {
+                    JsonNode health = http.getForObject(url, JsonNode.class);
+                    assertThat(health.path("status").asText()).as("%s", health).isEqualTo("UP");
+                    assertThat(health.findPath(INDICATORS.get(client)).path("status").asText())
+                            .as("%s", health)
+                            .isEqualTo("UP");
+                });
     }
 
     /** Checks all 25 pairs. {@code toOwnService} has the clients for which their own service has another result. */
@@ -114,16 +184,16 @@ class AllPairsTest {
         }
     }
 
-    private static void changeInstances(EmbeddedKv kv, String zone, HttpMethod method, String action, String body) {
-        RestClient operator = RestClient.create(kv.endpoints().get(0) + "/registry/v1/services");
+    private static void changeInstances(
+            RestClient operator, String zone, HttpMethod method, String action, String body) {
         for (String client : CLIENTS) {
             JsonNode found = operator.get()
-                    .uri("/by-{client}/resolve?namespace=prod&zone={zone}", client, zone)
+                    .uri("/registry/v1/services/by-{client}/resolve?namespace=prod&zone={zone}", client, zone)
                     .retrieve()
                     .body(JsonNode.class);
             operator.method(method)
                     .uri(
-                            "/by-{client}/instances/{id}" + action + "?namespace=prod",
+                            "/registry/v1/services/by-{client}/instances/{id}" + action + "?namespace=prod",
                             client,
                             found.at("/instances/0/id").asText())
                     .body(body)
@@ -133,7 +203,8 @@ class AllPairsTest {
     }
 
     private static ConfigurableApplicationContext start(
-            EmbeddedKv kv, Path keys, String client, String zone, int weight, String balancer) throws IOException {
+            EmbeddedKv kv, Path keys, String client, String token, String zone, int weight, String balancer)
+            throws IOException {
         return SpringApplication.run(
                 Application.class,
                 "--spring.profiles.active=" + client,
@@ -143,6 +214,7 @@ class AllPairsTest {
                 "--member.zookeeper=" + kv.members().get(0).zooKeeper(),
                 "--own.port=" + freePort(),
                 "--own.keys=" + keys.toUri(),
+                "--own.token=" + token,
                 "--own.zone=" + zone,
                 "--own.weight=" + weight);
     }
