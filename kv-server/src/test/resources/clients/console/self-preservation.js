@@ -7,7 +7,7 @@ const send = application(base);
 const NUMBERS = Array.from({ length: 10 }, (_, i) => i + 1);
 
 const register = (service, port, ttlSeconds) => Promise.all(NUMBERS.map((i) =>
-  send('PUT', `/registry/v1/services/${service}/instances/${service}-${i}`, { host: `127.0.0.${i}`, port, ttlSeconds })));
+  send('PUT', `/registry/v1/services/${service}/instances/${service}-${i}`, { host: `192.0.2.${i}`, port, ttlSeconds })));
 
 run(async (browser) => {
   const admin = await User.open(browser, `${base}/`, pictures);
@@ -22,6 +22,7 @@ run(async (browser) => {
     await admin.go(page);
     await banner.waitFor();
   }
+  await admin.row('orders', 'No live instances').waitFor();
   await admin.page.setViewportSize({ width: 390, height: 800 });
   await admin.look('phone-self-preservation');
   await admin.page.setViewportSize({ width: 1280, height: 800 });

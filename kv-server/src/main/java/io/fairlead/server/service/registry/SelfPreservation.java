@@ -367,7 +367,7 @@ public final class SelfPreservation implements LeaseExpiryPolicy {
             return one == null || (one.isReviewed(now) && one.releaseReason == null);
         }
 
-        /** Notes that the lease or the heartbeat timeout of an instance has run out. */
+        /** Notes that the lease, the heartbeat timeout or the time for a critical check of an instance has run out. */
         SilentInstance noteDue(RegisteredInstance record, long timeoutMillis) {
             SilentInstance one =
                     silent.track(record, now, timeoutMillis, now - timeoutMillis > startedAt + TAKEOVER_MILLIS);
@@ -401,6 +401,7 @@ public final class SelfPreservation implements LeaseExpiryPolicy {
 
         boolean holds(RegisteredInstance critical) {
             InstanceKey key = critical.instance().key();
+            noteDue(critical, now - criticalAt(critical));
             return holds(
                     dueChecks,
                     key,

@@ -30,7 +30,7 @@ final class SilentInstances {
     /** An instance that is removed within this time of its expiry needs no write before that. */
     private static final long REMOVAL_MILLIS = 1_000;
     /** A lease or timeout that has not been reported as due for this long is no longer due. */
-    private static final long DUE_MILLIS = 2_000;
+    private static final long DUE_MILLIS = 5_000;
     /** Limits the load on the lease thread. */
     private static final int REVIEWED_PER_TICK = 20_000;
 

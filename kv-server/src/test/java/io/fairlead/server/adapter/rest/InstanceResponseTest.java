@@ -22,7 +22,7 @@ class InstanceResponseTest {
     /** Has every stored field, and one that this release does not know. Private values contain "hidden". */
     private static final String RECORD = """
             {"service":"s","id":"i","host":"h","port":1,"zone":"z","metadata":{"a":"b"},"ttlSeconds":9,
-             "silence":{"afterSeconds":5},"check":{"kind":"http","path":"/","further":[{"kind":"tcp"}]},
+             "silence":{"afterSeconds":5,"isOver":true},"check":{"kind":"http","path":"/","further":[{"kind":"tcp"}]},
              "checks":[{"id":"t","expired":true,"timer":7,"definition":{"kind":"ttl","ttlMillis":1000}},
               {"id":"c","name":"n","notes":"n","output":"o","definition":{
                "kind":"http","target":"http://h/","localHost":"h","method":"PUT","headers":{"a":["b"]},"body":"b",

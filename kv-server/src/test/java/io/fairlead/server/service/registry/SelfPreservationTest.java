@@ -264,6 +264,16 @@ class SelfPreservationTest {
     }
 
     @Test
+    void probed_instances_that_refuse_connections_are_not_kept() {
+        List<Client> fleet = fleet(20, 0, 0);
+        fleet.forEach(one -> one.port = Reachability.REFUSED);
+        cut(fleet, 0, 8);
+
+        assertThat(run(61)).isEqualTo(12);
+        assertThat(guard.state().holds()).isEmpty();
+    }
+
+    @Test
     void gradual_return_keeps_the_rest_but_not_a_later_failure() {
         List<Client> fleet = fleet(100, 30, 10);
         cut(fleet, 0, 25);
