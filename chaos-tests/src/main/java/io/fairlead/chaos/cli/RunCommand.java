@@ -5,6 +5,7 @@ import io.fairlead.chaos.real.ExperimentPlan;
 import io.fairlead.chaos.real.Nemesis;
 import io.fairlead.chaos.real.Program;
 import io.fairlead.chaos.real.Report;
+import io.fairlead.chaos.real.RunLength;
 import io.fairlead.chaos.real.Workload;
 import io.fairlead.chaos.real.nemesis.Nemeses;
 import io.fairlead.chaos.real.workload.Workloads;
@@ -48,7 +49,7 @@ import picocli.CommandLine.TypeConversionException;
             "0:all checks passed",
             "1:a check failed",
             "2:invalid usage",
-            "3:undecided: the experiment did not run, or a check was aborted"
+            "3:undecided: the experiment did not run, or a check was aborted or not applied"
         })
 final class RunCommand implements Callable<Integer> {
     private static final int EXIT_FAILED = 1;
@@ -91,10 +92,10 @@ final class RunCommand implements Callable<Integer> {
     @Option(
             names = "--duration",
             paramLabel = "TIME",
-            defaultValue = "60s",
             converter = DurationConverter.class,
-            description = "Duration of fault injection, for example 90s, 5m or 2h (default: ${DEFAULT-VALUE}).")
-    private Duration duration = Duration.ofMinutes(1);
+            description = "Duration of fault injection, for example 90s, 5m or 2h. It is extended to up to 3m if a"
+                    + " check needs that (default: 60s, or what the checks need).")
+    private @Nullable Duration duration;
 
     @Option(
             names = "--seed",
@@ -112,15 +113,15 @@ final class RunCommand implements Callable<Integer> {
     @Option(
             names = "--clients",
             paramLabel = "N",
-            defaultValue = "10",
-            description = "Number of concurrent clients of each workload (default: ${DEFAULT-VALUE}).")
-    private int clients;
+            description = "Number of concurrent clients of each workload (default: one for every 10 requests per"
+                    + " second, from 10 to 200).")
+    private @Nullable Integer clients;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
             defaultValue = "400",
-            description = "Maximum requests per second of all clients together (default: ${DEFAULT-VALUE}).")
+            description = "Requests per second of all clients together (default: ${DEFAULT-VALUE}).")
     private int rate;
 
     @Option(
@@ -167,7 +168,10 @@ final class RunCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (nodes < 3 || clients < 1 || rate < 1 || duration.isNegative() || duration.isZero()) {
+        if (nodes < 3
+                || (clients != null && clients < 1)
+                || rate < 1
+                || (duration != null && duration.compareTo(Duration.ZERO) <= 0)) {
             throw new ParameterException(
                     spec.commandLine(),
                     "--nodes must be at least 3, --clients and --rate at least 1, and --duration greater than 0");
@@ -184,15 +188,17 @@ final class RunCommand implements Callable<Integer> {
         if (from != null && target == Target.STORE) {
             throw new ParameterException(spec.commandLine(), "--from cannot be combined with --target store");
         }
+        RunLength length = RunLength.of(duration, running);
         PrintWriter out = spec.commandLine().getOut();
         String title = String.format(
                 "%s under %s: %d members, %s, seed %d",
                 String.join(", ", running.keySet()),
                 String.join(", ", byName.keySet()),
                 nodes,
-                duration.toString().substring(2).toLowerCase(Locale.ROOT),
+                length.duration().toString().substring(2).toLowerCase(Locale.ROOT),
                 runSeed);
         out.println(title);
+        length.notices().forEach(notice -> out.println("warning    " + notice));
         out.flush();
         Program newest = switch (target) {
             case FAIRLEAD -> server != null ? Program.ofLauncher(server) : Program.ofThisBuild();
@@ -200,7 +206,9 @@ final class RunCommand implements Callable<Integer> {
             case STORE -> Program.storeApplication();
         };
         Program first = from == null ? newest : Program.ofBuild(from);
-        ExperimentPlan plan = new ExperimentPlan(nodes, first, newest, clients, rate, duration, runSeed, secure);
+        int clientCount = clients != null ? clients : ExperimentPlan.clientsFor(rate, running.size());
+        ExperimentPlan plan =
+                new ExperimentPlan(nodes, first, newest, clientCount, rate, length.duration(), runSeed, secure);
         Report report = new Experiment(plan, running, byName).run();
         String summary = ExperimentSummary.of(report);
         out.print(summary);

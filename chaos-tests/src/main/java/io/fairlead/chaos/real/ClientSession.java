@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -26,30 +25,55 @@ import javax.net.ssl.SSLException;
  */
 public final class ClientSession {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final long FAILURE_BACKOFF_MILLIS = 50;
+    private static final Duration FAILURE_BACKOFF = Duration.ofMillis(50);
 
     private final Cluster cluster;
     private final HistoryRecorder recorder;
+    private final Load load;
     private final int clientIndex;
+    private final int clientCount;
     private final RandomGenerator random;
-    private final long pauseNanos;
-    private final CountDownLatch end;
+    private boolean isPaced = true;
+    private boolean failsOver;
+    private volatile int memberIndex;
     private long process;
 
     ClientSession(
             Cluster cluster,
             HistoryRecorder recorder,
+            Load load,
             int clientIndex,
-            RandomGenerator random,
-            Duration pause,
-            CountDownLatch end) {
+            int clientCount,
+            RandomGenerator random) {
         this.cluster = cluster;
         this.recorder = recorder;
+        this.load = load;
         this.clientIndex = clientIndex;
+        this.clientCount = clientCount;
         this.random = random;
-        this.pauseNanos = pause.toNanos();
-        this.end = end;
+        this.memberIndex = clientIndex % cluster.members().size();
         this.process = recorder.nextProcessId();
+    }
+
+    /** Returns a session of the same client that moves to the next member after each failed call. */
+    public ClientSession withFailover() {
+        ClientSession session = copy();
+        session.failsOver = true;
+        return session;
+    }
+
+    /** Returns a session of the same client whose calls neither wait for their turn nor count toward the rate. */
+    public ClientSession withoutPacing() {
+        ClientSession session = copy();
+        session.isPaced = false;
+        return session;
+    }
+
+    private ClientSession copy() {
+        ClientSession copy = new ClientSession(cluster, recorder, load, clientIndex, clientCount, random);
+        copy.isPaced = isPaced;
+        copy.failsOver = failsOver;
+        return copy;
     }
 
     /** Returns the cluster under test. */
@@ -62,9 +86,14 @@ public final class ClientSession {
         return clientIndex;
     }
 
+    /** Returns the number of clients of this workload, without observers. */
+    public int clientCount() {
+        return clientCount;
+    }
+
     /** Returns the member that this client uses if it connects to only one. */
     public Member assignedMember() {
-        return cluster.members().get(clientIndex % cluster.members().size());
+        return cluster.members().get(memberIndex);
     }
 
     /** Returns this client's seeded random generator. */
@@ -101,21 +130,22 @@ public final class ClientSession {
         }
     }
 
-    /** Waits until the next call is due. Returns false if the experiment has ended. */
-    public boolean awaitNextCall() throws InterruptedException {
-        return !end.await(pauseNanos, TimeUnit.NANOSECONDS);
+    /** Returns whether the client should continue. */
+    public boolean isRunning() {
+        return load.isRunning();
     }
 
-    /** Waits for the given time instead of the usual request interval. Returns false if the experiment has ended. */
-    public boolean awaitNextCallAfter(Duration time) throws InterruptedException {
-        return !end.await(time.toNanos(), TimeUnit.NANOSECONDS);
+    /** Waits for the given time and returns true, or returns false as soon as the client should stop. */
+    public boolean isRunningAfter(Duration time) throws InterruptedException {
+        return load.isRunningAfter(time);
     }
 
     /**
-     * Makes a call and records it in the history. A failure or timeout is recorded as an unknown outcome, unless it is
-     * a {@link NotAppliedException}.
+     * Makes a call when it is due, and records it in the history. A failure or timeout is recorded as an unknown
+     * outcome, unless it is a {@link NotAppliedException}.
      *
-     * @param requestFields the fields of the invocation, including the operation name {@code f}
+     * @param requestFields the fields of the invocation, including the operation name {@code f}. If the model has one
+     *     name for several kinds of call, {@code op} is the name for the report
      * @param request sends the request
      * @param responseFields extracts the fields to record from the response
      * @return the response, or empty if the call failed or timed out
@@ -135,19 +165,24 @@ public final class ClientSession {
             Function<T, Map<String, ?>> responseFields,
             Duration timeout)
             throws IOException, InterruptedException {
-        HistoryRecorder.PendingCall call = recorder.recordInvocation(process, requestFields);
+        if (isPaced) {
+            load.awaitNextCall();
+        }
+        HistoryRecorder.PendingCall call = recorder.recordInvocation(process, requestFields, isPaced);
         CompletableFuture<T> response = request.get();
         try {
             T result = response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-            recorder.recordCompletion(call, Outcome.OK, responseFields.apply(result));
+            recorder.recordSuccess(call, responseFields.apply(result));
             return Optional.of(result);
         } catch (ExecutionException | TimeoutException e) {
             response.cancel(true);
-            recorder.recordFailure(e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e);
             Outcome outcome = e.getCause() instanceof NotAppliedException ? Outcome.FAILED : Outcome.UNKNOWN;
-            recorder.recordCompletion(call, outcome, Map.of());
+            recorder.recordFailure(call, outcome, FailureCause.describe(e));
             process = recorder.nextProcessId();
-            end.await(FAILURE_BACKOFF_MILLIS, TimeUnit.MILLISECONDS);
+            if (failsOver) {
+                memberIndex = (memberIndex + 1) % cluster.members().size();
+            }
+            var unused = load.isRunningAfter(FAILURE_BACKOFF);
             return Optional.empty();
         }
     }

@@ -187,7 +187,9 @@ public final class Cluster implements AutoCloseable {
                 .filter(member -> member.unexpectedExitCount() > 0)
                 .map(member -> member + " exited unexpectedly, count: " + member.unexpectedExitCount())
                 .toList();
-        return ended.isEmpty() ? new Verdict.Linearizable(0) : new Verdict.NotLinearizable(String.join("; ", ended));
+        return ended.isEmpty()
+                ? new Verdict.Linearizable(members.size())
+                : new Verdict.NotLinearizable(String.join("; ", ended));
     }
 
     /**

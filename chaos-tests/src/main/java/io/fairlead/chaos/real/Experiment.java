@@ -1,5 +1,6 @@
 package io.fairlead.chaos.real;
 
+import io.fairlead.chaos.check.Operation.Outcome;
 import io.fairlead.chaos.check.Verdict;
 import io.fairlead.kv.rocks.Directories;
 import java.io.IOException;
@@ -13,21 +14,26 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /** One chaos test run: starts a cluster, injects and heals faults under client load, and checks the results. */
 public final class Experiment {
     /** The number of calls that must succeed before the first fault, as a baseline for the effect of faults. */
     private static final int WARM_UP_CALLS = 200;
 
+    /** How long the clients may take to make progress, in addition to the time for {@link #CALLS_PER_CYCLE}. */
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    /** The number of calls in which a client of any workload gets to each of its required operations. */
+    private static final int CALLS_PER_CYCLE = 200;
+
+    private static final Duration MIN_TIME_AFTER_FAULTS = Duration.ofSeconds(2);
+    private static final String PROGRESS = "the clients make progress";
     private static final Duration MIN_SLICE = Duration.ofMillis(100);
     private static final int MAX_SLICES = 600;
-    private static final long MAJORITY_PROBE_MILLIS = 100;
+    private static final Duration MAJORITY_PROBE_INTERVAL = Duration.ofMillis(100);
 
     private final ExperimentPlan plan;
     private final Map<String, Workload> workloads;
@@ -35,7 +41,8 @@ public final class Experiment {
     private final SplittableRandom random;
     private final Map<String, String> skipped = new LinkedHashMap<>();
     private final Map<String, Verdict> verdicts = new LinkedHashMap<>();
-    private final CountDownLatch end = new CountDownLatch(1);
+    private final Map<String, Map<String, Long>> cases = new LinkedHashMap<>();
+    private final List<ActiveWorkload> active = new ArrayList<>();
 
     /**
      * Creates an experiment with one workload.
@@ -43,7 +50,7 @@ public final class Experiment {
      * @param nemeses the fault injectors by name
      */
     public Experiment(ExperimentPlan plan, Workload workload, Map<String, Nemesis> nemeses) {
-        this(plan, Map.of("history", workload), nemeses);
+        this(plan, Map.of("workload", workload), nemeses);
     }
 
     /** An experiment in which several workloads, given by their names, run at the same time. */
@@ -73,9 +80,10 @@ public final class Experiment {
         try (Cluster cluster = new Cluster(directory, plan)) {
             prepareNemeses(cluster);
             if (nemeses.isEmpty()) {
-                Verdict none = new Verdict.Unknown("this machine cannot inject any of the selected faults");
-                return new Report(
-                        newTimeline(), List.of(), skipped, 0, Map.of("fault injection", none), List.of(), directory);
+                verdicts.put(
+                        "fault injection",
+                        new Verdict.Unknown("this machine cannot inject any of the selected faults"));
+                return newReport(newLoad(), List.of(), 0, List.of(), directory);
             }
             workloads.values().forEach(workload -> workload.configureMembers(cluster));
             cluster.startAll();
@@ -83,17 +91,17 @@ public final class Experiment {
             if (plan.isSecure() && plan.program().isServer()) {
                 cluster.enableAuthentication();
             }
-            Timeline timeline = newTimeline();
-            List<ActiveWorkload> all = new ArrayList<>();
+            Load load = newLoad();
             try {
                 for (Map.Entry<String, Workload> each : workloads.entrySet()) {
                     Path file = directory.resolve((workloads.size() == 1 ? "history" : each.getKey()) + ".jsonl");
-                    all.add(new ActiveWorkload(each.getKey(), each.getValue(), new HistoryRecorder(file, timeline)));
+                    active.add(new ActiveWorkload(
+                            each.getKey(), each.getValue(), new HistoryRecorder(each.getKey(), file, load)));
                 }
-                report = runAndCheck(cluster, all, timeline, directory);
+                report = runAndCheck(cluster, load, directory);
             } finally {
-                for (ActiveWorkload each : all) {
-                    each.recorder.close();
+                for (ActiveWorkload each : active) {
+                    each.recorder().close();
                 }
             }
         }
@@ -103,60 +111,94 @@ public final class Experiment {
         return report;
     }
 
-    private Timeline newTimeline() {
+    private Load newLoad() {
         Duration slice = plan.duration().dividedBy(MAX_SLICES);
-        return new Timeline(slice.compareTo(MIN_SLICE) < 0 ? MIN_SLICE : slice);
+        return new Load(new Timeline(slice.compareTo(MIN_SLICE) < 0 ? MIN_SLICE : slice), plan.rate());
     }
 
-    private Report runAndCheck(Cluster cluster, List<ActiveWorkload> all, Timeline timeline, Path directory)
-            throws Exception {
+    private Report runAndCheck(Cluster cluster, Load load, Path directory) throws Exception {
         long firstTerm = cluster.fetchHighestTerm();
-        for (ActiveWorkload each : all) {
-            each.workload.setUp(newSession(cluster, each.recorder, 0));
+        for (ActiveWorkload each : active) {
+            each.workload().setUp(newSession(cluster, each, load, 0).withoutPacing());
         }
-        List<Fault> faults = injectFaultsUnderLoad(cluster, all, timeline);
+        long start = load.timeline().elapsedNanos();
+        List<Fault> faults = injectFaultsUnderLoad(cluster, load);
+        Duration underLoad = Duration.ofNanos(load.timeline().elapsedNanos() - start);
         long elections = Math.max(firstTerm, cluster.fetchHighestTerm()) - firstTerm;
-        if (verdicts.isEmpty()) {
-            for (ActiveWorkload each : all) {
-                each.workload.readFinalState(newSession(cluster, each.recorder, 0));
+        // The final reads need a cluster that works.
+        if (verdicts.values().stream().noneMatch(Verdict.NotLinearizable.class::isInstance)) {
+            for (ActiveWorkload each : active) {
+                each.workload()
+                        .readFinalState(newSession(cluster, each, load, 0).withoutPacing());
             }
             if (plan.program().isServer()) {
-                verdicts.put("all members have the same data", StoreHashChecker.check(cluster));
+                addVerdict("all members have the same data", StoreHashChecker.check(cluster), "members");
             }
-            verdicts.put("no member exited unexpectedly", cluster.checkNoUnexpectedExits());
         }
-        nemeses.values().forEach(nemesis -> verdicts.putAll(nemesis.verdicts()));
-        List<String> measurements = new ArrayList<>();
-        for (ActiveWorkload each : all) {
-            verdicts.put(all.size() == 1 ? each.workload.checkedPropertyName() : each.name, each.checkHistory());
-            if (all.size() > 1) {
-                measurements.add(String.format(
+        addVerdict("no member exited unexpectedly", cluster.checkNoUnexpectedExits(), "members");
+        nemeses.values()
+                .forEach(nemesis ->
+                        nemesis.verdicts().forEach((check, verdict) -> addVerdict(check, verdict, "faults")));
+        for (ActiveWorkload each : active) {
+            String check = active.size() == 1 ? each.workload().checkedPropertyName() : each.name();
+            verdicts.put(check, each.checkHistory());
+            cases.put(check, each.workload().judgedCases(each.recorder()));
+            verdicts.putAll(each.checksNotAppliedIn(underLoad));
+        }
+        return newReport(load, faults, elections, measurements(cluster), directory);
+    }
+
+    /** Adds the result of a check whose steps are cases of one kind. */
+    private void addVerdict(String check, Verdict verdict, String kind) {
+        verdicts.put(check, verdict);
+        if (verdict instanceof Verdict.Linearizable passed) {
+            cases.put(check, Map.of(kind, passed.steps()));
+        }
+    }
+
+    private List<String> measurements(Cluster cluster) throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (ActiveWorkload each : active) {
+            if (active.size() > 1) {
+                lines.add(String.format(
                         Locale.ROOT,
                         "%s: %,d calls succeeded, %,d failed",
-                        each.name,
-                        each.recorder.successCount(),
-                        each.recorder.failureCount()));
+                        each.name(),
+                        each.recorder().successCount(),
+                        each.recorder().failureCount()));
             }
-            measurements.addAll(each.workload.measurements());
+            lines.addAll(each.workload().measurements());
         }
         if (plan.program().isJava()) {
             for (Member member : cluster.members()) {
-                measurements.add(LogWarnings.summarize(member.logFile()));
+                lines.add(LogWarnings.summarize(member.logFile()));
             }
         }
-        return new Report(timeline, faults, skipped, elections, verdicts, measurements, directory);
+        return lines;
     }
 
-    private record ActiveWorkload(String name, Workload workload, HistoryRecorder recorder) {
-        /**
-         * Checks the workload's history. The result is undecided if no call succeeded, because such a history proves
-         * nothing.
-         */
-        Verdict checkHistory() throws IOException {
-            return recorder.successCount() == 0
-                    ? new Verdict.Unknown("no call succeeded: " + recorder.lastFailure())
-                    : workload.checkHistory(recorder);
-        }
+    private Report newReport(Load load, List<Fault> faults, long elections, List<String> measurements, Path directory) {
+        List<OperationCounts> operations = active.stream()
+                .flatMap(each -> each.recorder().operations().stream())
+                .toList();
+        Rate rate = load.statistics().rate(plan.rate(), pacedClients());
+        return new Report(
+                load.timeline(),
+                operations,
+                rate,
+                faults,
+                skipped,
+                elections,
+                verdicts,
+                cases,
+                measurements,
+                directory);
+    }
+
+    private int pacedClients() {
+        return workloads.values().stream()
+                .mapToInt(workload -> workload.clientCount(plan.clients()))
+                .sum();
     }
 
     private void prepareNemeses(Cluster cluster) throws Exception {
@@ -167,44 +209,77 @@ public final class Experiment {
         nemeses.keySet().removeAll(skipped.keySet());
     }
 
-    private List<Fault> injectFaultsUnderLoad(Cluster cluster, List<ActiveWorkload> all, Timeline timeline)
-            throws Exception {
-        FaultScheduler scheduler = new FaultScheduler(cluster, nemeses, random.split(), timeline);
+    private List<Fault> injectFaultsUnderLoad(Cluster cluster, Load load) throws Exception {
+        FaultScheduler scheduler = new FaultScheduler(cluster, nemeses, random.split(), load);
         ExecutorService threads = Executors.newCachedThreadPool();
-        List<Future<?>> clients = new ArrayList<>();
-        for (ActiveWorkload each : all) {
-            for (int i = 0; i < each.workload.clientCount(plan.clients()); i++) {
-                ClientSession session = newSession(cluster, each.recorder, i);
-                clients.add(threads.submit(() -> {
-                    each.workload.runClient(session);
+        List<Future<?>> tasks = new ArrayList<>();
+        load.enter(Phase.WARM_UP);
+        for (ActiveWorkload each : active) {
+            Workload workload = each.workload();
+            for (int i = 0; i < workload.clientCount(plan.clients()) + workload.observerCount(); i++) {
+                ClientSession session = newSession(cluster, each, load, i);
+                tasks.add(threads.submit(() -> {
+                    workload.runClient(session);
                     return true;
                 }));
             }
         }
-        Future<?> monitor = threads.submit(() -> {
-            monitorMajority(cluster, timeline);
+        tasks.add(threads.submit(() -> {
+            monitorMajority(cluster, load);
             return true;
-        });
+        }));
         try {
-            timeline.awaitSuccesses(WARM_UP_CALLS, TIMEOUT);
-            scheduler.injectFaultsFor(plan.duration());
+            addVerdict(PROGRESS, injectFaultsAndCheckProgress(scheduler, load, tasks), "calls");
         } catch (NotServingException e) {
             verdicts.put(
                     "the cluster recovers after faults", new Verdict.NotLinearizable(String.valueOf(e.getMessage())));
         } finally {
-            end.countDown();
+            load.stop();
             threads.shutdown();
         }
-        for (Future<?> client : clients) {
-            client.get();
+        for (Future<?> task : tasks) {
+            task.get();
         }
-        monitor.get();
         return scheduler.faults();
     }
 
+    private Verdict injectFaultsAndCheckProgress(FaultScheduler scheduler, Load load, List<Future<?>> tasks)
+            throws Exception {
+        Duration timeout = TIMEOUT.plusSeconds((long) CALLS_PER_CYCLE * pacedClients() / plan.rate());
+        Condition isWarm = () -> load.timeline().countCalls(Outcome.OK) >= WARM_UP_CALLS || hasCrashed(tasks);
+        if (!isWarm.awaitTrue(timeout)) {
+            return new Verdict.NotLinearizable("only " + load.timeline().countCalls(Outcome.OK)
+                    + " calls succeeded within " + timeout.toSeconds() + " s, before any fault was injected");
+        }
+        load.enter(Phase.BETWEEN_FAULTS);
+        scheduler.injectFaultsFor(plan.duration());
+        load.enter(Phase.AFTER_FAULTS);
+        Thread.sleep(MIN_TIME_AFTER_FAULTS.toMillis());
+        long deadline = System.nanoTime() + timeout.toNanos();
+        ProgressChecker progress = checkProgress();
+        while (!progress.hasRecovered() && !hasCrashed(tasks) && System.nanoTime() - deadline < 0) {
+            Thread.sleep(Condition.POLL_MILLIS);
+            progress = checkProgress();
+        }
+        return progress.verdict();
+    }
+
+    /** A task ends before the load only with an exception, which aborts the experiment. */
+    private static boolean hasCrashed(List<Future<?>> tasks) {
+        return tasks.stream().anyMatch(Future::isDone);
+    }
+
+    private ProgressChecker checkProgress() {
+        ProgressChecker progress = new ProgressChecker();
+        active.forEach(each ->
+                progress.add(each.name(), each.workload(), each.recorder().operations()));
+        return progress;
+    }
+
     /** Records on the timeline when a majority of the members is up and connected, until the clients stop. */
-    private void monitorMajority(Cluster cluster, Timeline timeline) throws InterruptedException {
-        while (!end.await(MAJORITY_PROBE_MILLIS, TimeUnit.MILLISECONDS)) {
+    private static void monitorMajority(Cluster cluster, Load load) throws InterruptedException {
+        Timeline timeline = load.timeline();
+        while (load.isRunningAfter(MAJORITY_PROBE_INTERVAL)) {
             long probeStart = timeline.elapsedNanos();
             boolean hasMajority = cluster.hasMajorityUp();
             // A probe can take as long as its timeout, so record a lost majority at the probe's start and a regained
@@ -213,8 +288,8 @@ public final class Experiment {
         }
     }
 
-    private ClientSession newSession(Cluster cluster, HistoryRecorder recorder, int number) {
-        return new ClientSession(
-                cluster, recorder, number, random.split(), plan.requestInterval(workloads.size()), end);
+    private ClientSession newSession(Cluster cluster, ActiveWorkload owner, Load load, int index) {
+        int clients = owner.workload().clientCount(plan.clients());
+        return new ClientSession(cluster, owner.recorder(), load, index, clients, random.split());
     }
 }

@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param program the server that the members start with
  * @param upgrade the server to upgrade to; equal to {@code program} if there is no upgrade
  * @param clients the number of concurrent clients per workload
- * @param rate the maximum number of calls per second of all clients together
+ * @param rate the number of calls per second of all clients together
  * @param duration how long faults are injected
  * @param seed the seed for faults and requests
  * @param isSecure whether TLS and authentication are enabled
@@ -29,8 +29,8 @@ public record ExperimentPlan(
         this(members, program, upgrade, clients, rate, duration, seed, false);
     }
 
-    /** How long a client waits between two calls, if this many workloads share the rate. */
-    Duration requestInterval(int workloads) {
-        return Duration.ofSeconds((long) clients * workloads).dividedBy(rate);
+    /** Returns a number of clients per workload that reaches the rate while calls take 100 ms, from 10 to 200. */
+    public static int clientsFor(int rate, int workloads) {
+        return Math.max(10, Math.min(200, rate / workloads / 10));
     }
 }

@@ -13,22 +13,25 @@ import java.util.SplittableRandom;
  */
 final class FaultScheduler {
     private static final int DOUBLE_FAULT_ODDS = 3;
+    private static final int MAX_EXTRA_ROUNDS = 3;
     private static final int MIN_MILLIS = 300;
     private static final int MAX_MILLIS = 4_000;
 
     private final Cluster cluster;
     private final Map<String, Nemesis> nemeses;
     private final SplittableRandom random;
+    private final Load load;
     private final Timeline timeline;
     private final List<Fault> faults = new ArrayList<>();
 
     private record ActiveFault(String name, Nemesis nemesis, String description, long injectedAt) {}
 
-    FaultScheduler(Cluster cluster, Map<String, Nemesis> nemeses, SplittableRandom random, Timeline timeline) {
+    FaultScheduler(Cluster cluster, Map<String, Nemesis> nemeses, SplittableRandom random, Load load) {
         this.cluster = cluster;
         this.nemeses = nemeses;
         this.random = random;
-        this.timeline = timeline;
+        this.load = load;
+        this.timeline = load.timeline();
     }
 
     /** Returns the faults that have been injected and healed so far. */
@@ -37,25 +40,39 @@ final class FaultScheduler {
     }
 
     /**
-     * Injects faults for the given duration, and returns when all are healed.
+     * Injects faults for the given duration, and then those that a check still needs. Returns when all are healed.
      *
      * @throws NotServingException if the cluster does not recover
      */
     void injectFaultsFor(Duration duration) throws Exception {
         long end = timeline.elapsedNanos() + duration.toNanos();
         while (timeline.elapsedNanos() < end) {
-            injectAndHealOnce();
-            cluster.awaitServing();
-            sleepRandomTime();
+            runRound(new ArrayList<>(nemeses.entrySet()));
+            if (timeline.elapsedNanos() < end) {
+                sleepRandomTime();
+            }
+        }
+        for (Map.Entry<String, Nemesis> nemesis : nemeses.entrySet()) {
+            for (int i = 0; i < MAX_EXTRA_ROUNDS && nemesis.getValue().isStillNeeded(); i++) {
+                runRound(new ArrayList<>(List.of(nemesis)));
+            }
         }
     }
 
-    private void injectAndHealOnce() throws Exception {
-        List<Map.Entry<String, Nemesis>> candidates = new ArrayList<>(nemeses.entrySet());
+    private void runRound(List<Map.Entry<String, Nemesis>> candidates) throws Exception {
+        injectAndHealOnce(candidates);
+        cluster.awaitServing();
+        load.enter(Phase.BETWEEN_FAULTS);
+    }
+
+    private void injectAndHealOnce(List<Map.Entry<String, Nemesis>> candidates) throws Exception {
         List<ActiveFault> active = new ArrayList<>();
         int faultCount = candidates.size() > 1 && random.nextInt(DOUBLE_FAULT_ODDS) == 0 ? 2 : 1;
         for (int i = 0; i < faultCount; i++) {
             Map.Entry<String, Nemesis> chosen = candidates.remove(random.nextInt(candidates.size()));
+            if (chosen.getValue().disturbsClients()) {
+                load.enter(Phase.FAULT);
+            }
             long injectedAt = timeline.elapsedNanos();
             String description = chosen.getValue().inject(cluster, random);
             active.add(new ActiveFault(chosen.getKey(), chosen.getValue(), description, injectedAt));

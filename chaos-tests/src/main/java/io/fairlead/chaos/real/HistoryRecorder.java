@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records the requests and responses of a workload's clients in a history file for {@code chaos check}. See
@@ -23,63 +25,76 @@ public final class HistoryRecorder implements AutoCloseable {
 
     private final Path file;
     private final BufferedWriter lines;
+    private final String workload;
     private final Timeline timeline;
+    private final CallStatistics statistics;
     private long processes;
-    private long successes;
-    private long failures;
-    private String lastFailure = "";
 
-    HistoryRecorder(Path file, Timeline timeline) throws IOException {
+    HistoryRecorder(String workload, Path file, Load load) throws IOException {
+        this.workload = workload;
         this.file = file;
         this.lines = Files.newBufferedWriter(file);
-        this.timeline = timeline;
+        this.timeline = load.timeline();
+        this.statistics = load.statistics();
     }
 
     /** A call that has been invoked and has not completed yet. */
-    record PendingCall(long process, long startedAt) {}
+    record PendingCall(long process, long startedAt, CallStatistics.Call counted) {}
 
     /** Allocates a new logical process ID for the history. */
     synchronized long nextProcessId() {
         return ++processes;
     }
 
-    synchronized PendingCall recordInvocation(long process, Map<String, ?> requestFields) throws IOException {
+    synchronized PendingCall recordInvocation(long process, Map<String, ?> requestFields, boolean isPaced)
+            throws IOException {
         long now = timeline.elapsedNanos();
         writeLine("invoke", process, now, requestFields);
-        return new PendingCall(process, now);
+        Object operation = requestFields.get(requestFields.containsKey("op") ? "op" : "f");
+        return new PendingCall(process, now, statistics.start(workload, String.valueOf(operation), isPaced, now));
     }
 
-    synchronized void recordCompletion(PendingCall call, Outcome outcome, Map<String, ?> responseFields)
-            throws IOException {
+    void recordSuccess(PendingCall call, Map<String, ?> responseFields) throws IOException {
+        recordCompletion(call, Outcome.OK, responseFields, null);
+    }
+
+    void recordFailure(PendingCall call, Outcome outcome, String cause) throws IOException {
+        recordCompletion(call, outcome, Map.of("error", cause), cause);
+    }
+
+    private synchronized void recordCompletion(
+            PendingCall call, Outcome outcome, Map<String, ?> fields, @Nullable String cause) throws IOException {
         long now = timeline.elapsedNanos();
         String type = switch (outcome) {
             case OK -> "ok";
             case FAILED -> "fail";
             case UNKNOWN -> "info";
         };
-        writeLine(type, call.process(), now, responseFields);
+        writeLine(type, call.process(), now, fields);
         timeline.recordCall(call.startedAt(), now, outcome);
-        successes += outcome == Outcome.OK ? 1 : 0;
+        statistics.end(call.counted(), cause, now);
     }
 
-    synchronized void recordFailure(Throwable cause) {
-        failures++;
-        lastFailure = cause.toString();
+    List<OperationCounts> operations() {
+        return statistics.operationsOf(workload);
     }
 
-    /** The number of calls that succeeded. */
-    synchronized long successCount() {
-        return successes;
+    /** Returns the number of calls that succeeded. */
+    long successCount() {
+        return operations().stream().mapToLong(OperationCounts::successes).sum();
     }
 
-    /** The number of calls that failed or timed out. */
-    public synchronized long failureCount() {
-        return failures;
+    /** Returns the number of calls of one operation that succeeded. */
+    long successCount(String operation) {
+        return operations().stream()
+                .filter(counts -> counts.operation().equals(operation))
+                .mapToLong(OperationCounts::successes)
+                .sum();
     }
 
-    /** The cause of the last failed call; empty if there was none. */
-    public synchronized String lastFailure() {
-        return lastFailure;
+    /** Returns the number of calls that failed or timed out. */
+    public long failureCount() {
+        return operations().stream().mapToLong(OperationCounts::failures).sum();
     }
 
     private void writeLine(String type, long process, long now, Map<String, ?> fields) throws IOException {

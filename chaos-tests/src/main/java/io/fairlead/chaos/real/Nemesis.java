@@ -32,6 +32,16 @@ public interface Nemesis {
     /** Heals the fault that the last {@link #inject} caused. Must work in any state of the cluster. */
     void heal(Cluster cluster) throws Exception;
 
+    /** Returns whether calls may fail or be slow until this fault is healed. */
+    default boolean disturbsClients() {
+        return true;
+    }
+
+    /** Returns whether a check has nothing to judge unless this fault is injected once more. */
+    default boolean isStillNeeded() {
+        return false;
+    }
+
     /** Returns the results of checks that this nemesis made itself, by check name. */
     default Map<String, Verdict> verdicts() {
         return Map.of();

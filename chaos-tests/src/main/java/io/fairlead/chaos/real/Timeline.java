@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -97,24 +96,6 @@ public final class Timeline {
             }
             // Several workloads record calls concurrently, so times can arrive slightly out of order.
             lastSuccess = lastSuccess == Long.MAX_VALUE ? ended : Math.max(lastSuccess, ended);
-            notifyAll();
-        }
-    }
-
-    /**
-     * Waits until {@code count} calls have succeeded.
-     *
-     * @throws IllegalStateException if the timeout expires first
-     */
-    synchronized void awaitSuccesses(long count, Duration timeout) throws InterruptedException {
-        long deadline = elapsedNanos() + timeout.toNanos();
-        while (countCalls(Outcome.OK) < count) {
-            long left = deadline - elapsedNanos();
-            if (left <= 0) {
-                throw new IllegalStateException("only " + countCalls(Outcome.OK) + " calls succeeded within " + timeout
-                        + ", before any fault was injected");
-            }
-            TimeUnit.NANOSECONDS.timedWait(this, left);
         }
     }
 

@@ -3,6 +3,8 @@ package io.fairlead.chaos.report;
 import io.fairlead.chaos.check.Operation.Outcome;
 import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.real.Fault;
+import io.fairlead.chaos.real.OperationCounts;
+import io.fairlead.chaos.real.Rate;
 import io.fairlead.chaos.real.Report;
 import io.fairlead.chaos.real.Timeline;
 import java.util.ArrayList;
@@ -10,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Formats the results of an experiment as a short text summary. */
 public final class ExperimentSummary {
@@ -24,11 +27,12 @@ public final class ExperimentSummary {
     public static String of(Report report) {
         ExperimentSummary summary = new ExperimentSummary(report);
         summary.appendCallStatistics();
+        summary.appendRate();
+        report.operations().forEach(summary::appendFailures);
         summary.appendFaults();
         report.measurements().forEach(figure -> summary.appendLine("measured", "%s", figure));
         report.skipped().forEach((nemesis, reason) -> summary.appendLine("skipped", "%s: %s", nemesis, reason));
-        report.verdicts()
-                .forEach((check, verdict) -> summary.appendLine("check", "%s: %s", check, describeVerdict(verdict)));
+        report.verdicts().forEach(summary::appendCheck);
         return summary.text.toString();
     }
 
@@ -47,6 +51,65 @@ public final class ExperimentSummary {
                 timeline.latencyMicros(99) / 1e3,
                 timeline.latencyMicros(100) / 1e3);
         appendLine("elections", "%d", report.elections());
+    }
+
+    private void appendRate() {
+        Rate rate = report.rate();
+        if (rate.time().isZero()) {
+            return;
+        }
+        appendLine(
+                "rate",
+                "%s%,.0f of %,d calls per second, in %,.1f s outside faults",
+                rate.isMissed() ? "MISSED: " : "",
+                rate.reached(),
+                rate.asked(),
+                rate.time().toMillis() / 1e3);
+        if (!rate.isMissed()) {
+            return;
+        }
+        double waiting = rate.waitingShare();
+        if (waiting >= 0.5) {
+            appendLine(
+                    "",
+                    "the %d clients waited for responses %.0f%% of the time, %,d ms per call; use more --clients, or a lower --rate if the cluster is saturated",
+                    rate.clients(),
+                    waiting * 100,
+                    rate.waiting().toMillis() / Math.max(1, rate.calls()));
+        } else {
+            appendLine(
+                    "",
+                    "the %d clients spent %.0f%% of the time between calls: connecting, pausing after failures, or waiting for a processor; use more --clients, or a lower --rate if the machine is busy",
+                    rate.clients(),
+                    (1 - waiting) * 100);
+        }
+    }
+
+    private void appendFailures(OperationCounts counts) {
+        if (counts.failures() > 0) {
+            appendLine(
+                    "failed",
+                    "%s %s: %,d of %,d calls, %,d outside faults",
+                    counts.workload(),
+                    counts.operation(),
+                    counts.failures(),
+                    counts.failures() + counts.successes(),
+                    counts.failuresOutsideFaults());
+            counts.causes().forEach(cause -> appendLine("", "%,d x %s", cause.getValue(), cause.getKey()));
+        }
+    }
+
+    private void appendCheck(String check, Verdict verdict) {
+        appendLine("check", "%s: %s", check, describeVerdict(verdict));
+        Map<String, Long> cases = report.cases().getOrDefault(check, Map.of());
+        if (!cases.isEmpty()) {
+            appendLine(
+                    "",
+                    "cases: %s",
+                    cases.entrySet().stream()
+                            .map(kind -> String.format(Locale.ROOT, "%s %,d", kind.getKey(), kind.getValue()))
+                            .collect(Collectors.joining("; ")));
+        }
     }
 
     /** Appends how often each kind of fault was injected, and the outages during it. */

@@ -7,6 +7,7 @@ import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.real.nemesis.Nemeses;
 import io.fairlead.chaos.real.workload.Workloads;
 import io.fairlead.chaos.report.ExperimentSummary;
+import io.fairlead.kv.rocks.Directories;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -74,6 +75,14 @@ class ExperimentTest {
         return selected;
     }
 
+    /** Returns the results without those of checks for which the run was too short. */
+    private static Map<String, Verdict> appliedChecks(Report report, Map<String, Workload> workloads) {
+        Map<String, Verdict> verdicts = new LinkedHashMap<>(report.verdicts());
+        workloads.forEach((name, workload) ->
+                workload.timedChecks().forEach(check -> verdicts.remove(name + ": " + check.name())));
+        return verdicts;
+    }
+
     @Test
     void several_workloads_run_at_the_same_time_with_tls_and_authentication() throws Exception {
         Map<String, Workload> workloads = new LinkedHashMap<>();
@@ -83,13 +92,14 @@ class ExperimentTest {
 
         Report report = new Experiment(plan, workloads, Map.of("kill-leader", Nemeses.KILL_LEADER.create())).run();
 
-        Map<String, Verdict> verdicts = new LinkedHashMap<>(report.verdicts());
+        Map<String, Verdict> verdicts = appliedChecks(report, workloads);
         assertThat(verdicts).containsKeys(workloads.keySet().toArray(String[]::new));
         verdicts.remove(Workloads.AVAILABILITY.toString()); // The length of an outage depends on the machine's load.
         assertThat(verdicts.values())
                 .as("%skept %s", ExperimentSummary.of(report), report.directory())
                 .allMatch(Verdict::isLinearizable);
         assertThat(report.measurements()).anyMatch(line -> line.startsWith("longest time without a write"));
+        Directories.delete(report.directory());
     }
 
     @ParameterizedTest
@@ -99,8 +109,9 @@ class ExperimentTest {
         Map<String, Nemesis> nemeses = pickTwoNemeses(workload);
         Program program = Program.ofThisBuild().withOptions(LONG_TIMEOUTS);
 
+        Map<String, Workload> workloads = Map.of(workload.toString(), workload.create());
         Report report = new Experiment(
-                        new ExperimentPlan(3, program, program, 6, 120, DURATION, seed), workload.create(), nemeses)
+                        new ExperimentPlan(3, program, program, 6, 120, DURATION, seed), workloads, nemeses)
                 .run();
 
         String summary = String.format(
@@ -108,8 +119,9 @@ class ExperimentTest {
                 workload, String.join(", ", nemeses.keySet()), SEED, ExperimentSummary.of(report));
         System.out.println(summary);
         assumeTrue(report.skipped().size() < nemeses.size(), "this machine cannot inject either fault");
-        assertThat(report.allChecksPassed())
+        assertThat(appliedChecks(report, workloads).values())
                 .as("%skept %s", summary, report.directory())
-                .isTrue();
+                .allMatch(Verdict::isLinearizable);
+        Directories.delete(report.directory());
     }
 }

@@ -56,7 +56,17 @@ class TimelineTest {
     void summary_and_html_report_separate_outages_with_and_without_a_majority() {
         List<Fault> faults = List.of(faultBetween(1_000, 1_200), recordMajorityLoss());
         Map<String, Verdict> verdicts = Map.of("linearizability", new Verdict.Linearizable(5));
-        Report report = new Report(timeline, faults, Map.of(), 2, verdicts, List.of(), Path.of("unused"));
+        Report report = new Report(
+                timeline,
+                List.of(),
+                new CallStatistics().rate(1, 1),
+                faults,
+                Map.of(),
+                2,
+                verdicts,
+                Map.of(),
+                List.of(),
+                Path.of("unused"));
 
         assertThat(ExperimentSummary.of(report))
                 .contains(

@@ -13,4 +13,9 @@ final class NoFaultNemesis implements Nemesis {
 
     @Override
     public void heal(Cluster cluster) {}
+
+    @Override
+    public boolean disturbsClients() {
+        return false;
+    }
 }

@@ -11,6 +11,7 @@ final class ProlongedNemesis implements Nemesis {
     private static final Duration DURATION = Duration.ofSeconds(15);
 
     private final Nemesis fault;
+    private boolean wasInjected;
 
     ProlongedNemesis(Nemesis fault) {
         this.fault = fault;
@@ -25,11 +26,18 @@ final class ProlongedNemesis implements Nemesis {
     public String inject(Cluster cluster, RandomGenerator random) throws Exception {
         String description = fault.inject(cluster, random);
         Thread.sleep(DURATION.toMillis());
+        wasInjected = true;
         return description;
     }
 
     @Override
     public void heal(Cluster cluster) throws Exception {
         fault.heal(cluster);
+    }
+
+    /** Only a long fault makes a running holder lose its lock. */
+    @Override
+    public boolean isStillNeeded() {
+        return !wasInjected;
     }
 }

@@ -139,11 +139,17 @@ final class RestoreNemesis implements Nemesis {
     }
 
     @Override
+    public boolean isStillNeeded() {
+        return compared == 0;
+    }
+
+    @Override
     public Map<String, Verdict> verdicts() {
+        Verdict verdict = differences.isEmpty()
+                ? new Verdict.Linearizable(compared)
+                : new Verdict.NotLinearizable(String.join("; ", differences));
         return Map.of(
                 "restored backups match the original data",
-                differences.isEmpty()
-                        ? new Verdict.Linearizable(compared)
-                        : new Verdict.NotLinearizable(String.join("; ", differences)));
+                compared == 0 ? new Verdict.Unknown("no backup was restored") : verdict);
     }
 }

@@ -49,6 +49,10 @@ final class HoldChecker {
                 : new Verdict.Linearizable(handovers.size());
     }
 
+    long handoverCount() {
+        return handovers.size();
+    }
+
     String summary() {
         LongSummaryStatistics told = gapsAfter(Hold.End.TOLD);
         return String.format(

@@ -3,6 +3,7 @@ package io.fairlead.chaos.real.store;
 import io.fairlead.chaos.history.HistoryModel;
 import io.fairlead.chaos.real.ClientSession;
 import java.util.Map;
+import java.util.Set;
 
 /** Increments and reads one counter. */
 public final class StoreCounterWorkload extends StoreWorkload {
@@ -15,7 +16,7 @@ public final class StoreCounterWorkload extends StoreWorkload {
 
     @Override
     public void runClient(ClientSession session) throws Exception {
-        while (session.awaitNextCall()) {
+        while (session.isRunning()) {
             call(session, session.assignedMember(), session.random().nextInt(4) == 0 ? READ : INCREMENT);
         }
     }
@@ -29,5 +30,10 @@ public final class StoreCounterWorkload extends StoreWorkload {
     @Override
     public String checkedPropertyName() {
         return "every increment counts once";
+    }
+
+    @Override
+    public Set<String> requiredOperations() {
+        return Set.of("increment", "read");
     }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Lets the members compete for locks or singleton tasks, and write as current or former holders. */
@@ -21,7 +22,7 @@ public final class StoreLockWorkload extends StoreWorkload {
 
     private final AtomicLong writes = new AtomicLong();
     private List<Member> members = List.of();
-    private String summary = "";
+    private HoldChecker checker = new HoldChecker(List.of());
 
     private StoreLockWorkload(String kind) {
         super(kind, HistoryModel.FENCES);
@@ -50,7 +51,7 @@ public final class StoreLockWorkload extends StoreWorkload {
 
     @Override
     public void runClient(ClientSession session) throws Exception {
-        while (session.awaitNextCall()) {
+        while (session.isRunning()) {
             int index = session.random().nextInt(members.size() + 1);
             write(
                     session,
@@ -86,19 +87,30 @@ public final class StoreLockWorkload extends StoreWorkload {
                 holds.addAll(Hold.read(journal));
             }
         }
-        HoldChecker checker = new HoldChecker(holds);
-        summary = checker.summary();
+        checker = new HoldChecker(holds);
         Verdict verdict = super.checkHistory(recorder);
         return verdict.isLinearizable() ? checker.check() : verdict;
     }
 
     @Override
     public List<String> measurements() {
-        return List.of(reportedFailures(), "store-" + endpoint + ": " + summary);
+        return List.of(reportedFailures(), "store-" + endpoint + ": " + checker.summary());
     }
 
     @Override
     public String checkedPropertyName() {
         return "one holder at a time, with increasing tokens";
+    }
+
+    @Override
+    public Set<String> requiredOperations() {
+        return Set.of("write");
+    }
+
+    @Override
+    public Map<String, Long> judgedCases(HistoryRecorder recorder) {
+        Map<String, Long> cases = super.judgedCases(recorder);
+        cases.put("handovers", checker.handoverCount());
+        return cases;
     }
 }

@@ -7,6 +7,7 @@ import io.fairlead.chaos.real.ClientSession;
 import io.fairlead.chaos.real.Member;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Reads, writes and removes keys, with and without conditions. It moves on to new keys to keep each history short. */
@@ -23,7 +24,7 @@ public final class StoreMapWorkload extends StoreWorkload {
     @Override
     public void runClient(ClientSession session) throws Exception {
         Member member = session.assignedMember();
-        while (session.awaitNextCall()) {
+        while (session.isRunning()) {
             long value = calls.incrementAndGet();
             long key = value / CALLS_PER_ROTATION * KEYS + session.random().nextInt(KEYS);
             switch (session.random().nextInt(8)) {
@@ -37,7 +38,7 @@ public final class StoreMapWorkload extends StoreWorkload {
 
     private void readAndReplace(ClientSession session, Member member, long key, long value) throws Exception {
         Optional<JsonNode> read = call(session, member, Map.of("f", "read", "key", key));
-        if (read.isPresent() && session.awaitNextCall()) {
+        if (read.isPresent() && session.isRunning()) {
             JsonNode expected = read.get().path("value");
             Object next = !expected.isNull() && session.random().nextInt(4) == 0 ? NullNode.getInstance() : value;
             call(session, member, Map.of("f", "cas", "key", key, "expected", expected, "value", next));
@@ -56,5 +57,10 @@ public final class StoreMapWorkload extends StoreWorkload {
     @Override
     public String checkedPropertyName() {
         return "linearizability";
+    }
+
+    @Override
+    public Set<String> requiredOperations() {
+        return Set.of("read", "write", "delete", "cas");
     }
 }

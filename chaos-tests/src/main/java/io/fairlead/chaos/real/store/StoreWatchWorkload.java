@@ -1,18 +1,19 @@
 package io.fairlead.chaos.real.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.history.HistoryModel;
 import io.fairlead.chaos.real.ClientSession;
 import io.fairlead.chaos.real.Cluster;
 import io.fairlead.chaos.real.HistoryRecorder;
 import io.fairlead.chaos.real.Member;
+import io.fairlead.chaos.real.TimedCheck;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -45,7 +46,7 @@ public final class StoreWatchWorkload extends StoreWorkload {
         Watcher steady = new Watcher(session.assignedMember());
         Watcher rewinding = new Watcher(session.assignedMember());
         watchers.addAll(List.of(steady, rewinding));
-        while (session.awaitNextCall()) {
+        while (session.isRunning()) {
             switch (session.random().nextInt(10)) {
                 case 0, 1 -> steady.poll(session);
                 case 2, 3, 4 -> rewinding.poll(session);
@@ -117,24 +118,25 @@ public final class StoreWatchWorkload extends StoreWorkload {
     }
 
     @Override
-    public Verdict checkHistory(HistoryRecorder recorder) throws IOException {
-        Verdict verdict = super.checkHistory(recorder);
-        return verdict.isLinearizable() && (events.get() == 0 || compactedSnapshots.get() == 0)
-                ? new Verdict.Unknown("the watches received only " + deliveries())
-                : verdict;
-    }
-
-    private String deliveries() {
-        return events + " events and " + compactedSnapshots + " snapshots after a compaction";
+    public Map<String, Long> judgedCases(HistoryRecorder recorder) {
+        Map<String, Long> cases = super.judgedCases(recorder);
+        cases.put("events", events.get());
+        cases.put("snapshots after a compaction", compactedSnapshots.get());
+        return cases;
     }
 
     @Override
-    public List<String> measurements() {
-        return List.of(reportedFailures(), "store-watch: " + deliveries());
+    public List<TimedCheck> timedChecks() {
+        return List.of(new TimedCheck("watches survive a compaction", RETENTION.multipliedBy(5)));
     }
 
     @Override
     public String checkedPropertyName() {
         return "no watch event is lost, duplicated or reordered";
+    }
+
+    @Override
+    public Set<String> requiredOperations() {
+        return Set.of("put", "watch");
     }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Runs transactions that append to and read several lists. The workload regularly moves on to new lists. */
 final class AppendWorkload extends ModelWorkload {
-    private static final int LISTS = 4;
+    private static final int MIN_LISTS = 4;
     private static final int CALLS_PER_ROTATION = 400;
     private static final int MAX_STEPS = 4;
 
@@ -31,7 +31,7 @@ final class AppendWorkload extends ModelWorkload {
     public void runClient(ClientSession session) throws Exception {
         try (Client client = session.connectEtcdClient()) {
             KV kv = client.getKVClient();
-            while (session.awaitNextCall()) {
+            while (session.isRunning()) {
                 List<Step> steps = randomSteps(session);
                 Set<String> lists = new LinkedHashSet<>();
                 steps.forEach(step -> lists.add(step.list));
@@ -45,10 +45,12 @@ final class AppendWorkload extends ModelWorkload {
 
     private List<Step> randomSteps(ClientSession session) {
         long call = calls.incrementAndGet();
+        // With more clients per list, retries after conflicts would limit the rate.
+        int lists = Math.max(MIN_LISTS, session.clientCount() / 2);
         List<Step> steps = new ArrayList<>();
         for (int i = session.random().nextInt(MAX_STEPS); i >= 0; i--) {
             String list =
-                    "a" + (call / CALLS_PER_ROTATION * LISTS + session.random().nextInt(LISTS));
+                    "a" + (call / CALLS_PER_ROTATION * lists + session.random().nextInt(lists));
             steps.add(new Step(list, session.random().nextBoolean() ? call * MAX_STEPS + i : 0));
         }
         return steps;
@@ -86,5 +88,10 @@ final class AppendWorkload extends ModelWorkload {
             values.add(Long.parseLong(value));
         }
         return values;
+    }
+
+    @Override
+    public Set<String> requiredOperations() {
+        return Set.of("txn");
     }
 }

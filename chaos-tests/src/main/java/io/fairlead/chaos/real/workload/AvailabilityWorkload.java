@@ -4,11 +4,13 @@ import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.real.ClientSession;
 import io.fairlead.chaos.real.Cluster;
 import io.fairlead.chaos.real.HistoryRecorder;
+import io.fairlead.chaos.real.TimedCheck;
 import io.fairlead.chaos.real.Workload;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -35,32 +37,43 @@ final class AvailabilityWorkload implements Workload {
         resetOutageTimer();
     }
 
-    /** Returns one writing client per member, plus one client that measures outages. */
+    /** Returns one client per member that writes at a fixed interval whatever the rate, and one that measures outages. */
     @Override
-    public int clientCount(int requested) {
+    public int observerCount() {
         return members + 1;
     }
 
     @Override
     public void runClient(ClientSession session) throws Exception {
-        if (session.clientIndex() == members) {
+        int observer = session.clientIndex() - session.clientCount();
+        if (observer < 0) {
+            ClientSession writer = session.withFailover();
+            while (session.isRunning()) {
+                put(writer);
+            }
+        } else if (observer < members) {
+            ClientSession writer = session.withoutPacing();
+            while (session.isRunningAfter(INTERVAL)) {
+                put(writer);
+            }
+        } else {
             resetOutageTimer();
             trackLongestOutage(session);
-            return;
-        }
-        String put = "{\"key\":\"" + SetWorkload.base64("available/" + session.clientIndex()) + "\"}";
-        while (session.awaitNextCallAfter(INTERVAL)) {
-            // Without a short timeout, a write that waits for a lost leader would hide that others succeed.
-            session.callAndRecord(
-                            Map.of("f", "put"),
-                            () -> HttpCalls.callGateway(session, "kv/put", put).orTimeout(2, TimeUnit.SECONDS),
-                            done -> Map.of())
-                    .ifPresent(done -> resetOutageTimer());
         }
     }
 
+    private void put(ClientSession session) throws Exception {
+        String put = "{\"key\":\"" + SetWorkload.base64("available/" + session.clientIndex()) + "\"}";
+        // Without a short timeout, a write that waits for a lost leader would hide that others succeed.
+        session.callAndRecord(
+                        Map.of("f", "put"),
+                        () -> HttpCalls.callGateway(session, "kv/put", put).orTimeout(2, TimeUnit.SECONDS),
+                        done -> Map.of())
+                .ifPresent(done -> resetOutageTimer());
+    }
+
     private void trackLongestOutage(ClientSession session) throws InterruptedException {
-        while (session.awaitNextCallAfter(INTERVAL)) {
+        while (session.isRunningAfter(INTERVAL)) {
             long now = System.nanoTime();
             Duration gap = Duration.ofNanos(now - gapStartNanos.get());
             if (gap.compareTo(INTERVAL.multipliedBy(2)) < 0) {
@@ -96,5 +109,16 @@ final class AvailabilityWorkload implements Workload {
                 ? new Verdict.Linearizable(0)
                 : new Verdict.NotLinearizable(
                         "no write succeeded for " + longest.toMillis() + " ms until " + longestEnd);
+    }
+
+    @Override
+    public Set<String> requiredOperations() {
+        return Set.of("put");
+    }
+
+    @Override
+    public List<TimedCheck> timedChecks() {
+        return List.of(
+                new TimedCheck("writes stop for at most " + MAX_GAP.toSeconds() + " s", MAX_GAP.multipliedBy(2)));
     }
 }

@@ -7,12 +7,20 @@ import io.fairlead.chaos.real.ClientSession;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Transfers money between accounts, and reads all balances to check the total. */
 final class BankWorkload extends ModelWorkload {
-    private static final List<String> ACCOUNTS = List.of("b0", "b1", "b2", "b3", "b4");
+    private static final int MIN_ACCOUNTS = 5;
+
+    /** One transaction reads all accounts, and may have 128 operations. */
+    private static final int MAX_ACCOUNTS = 100;
+
     private static final int BALANCE = 100;
     private static final int MAX_AMOUNT = 20;
+
+    private List<String> accounts = List.of();
 
     BankWorkload() {
         super(HistoryModel.ACCOUNTS, "the total balance is preserved");
@@ -20,12 +28,15 @@ final class BankWorkload extends ModelWorkload {
 
     @Override
     public void setUp(ClientSession session) throws Exception {
+        // With more clients per account, retries after conflicts would limit the rate.
+        int count = Math.max(MIN_ACCOUNTS, Math.min(MAX_ACCOUNTS, session.clientCount() / 2));
+        accounts = IntStream.range(0, count).mapToObj(i -> "b" + i).toList();
         Map<String, String> balances = new LinkedHashMap<>();
-        ACCOUNTS.forEach(account -> balances.put(account, Integer.toString(BALANCE)));
+        accounts.forEach(account -> balances.put(account, Integer.toString(BALANCE)));
         try (Client client = session.connectEtcdClient()) {
             boolean isOpen = session.callAndRecord(
                             Map.of("f", "open", "value", parseBalances(balances)),
-                            () -> KeySnapshot.readModifyWrite(client.getKVClient(), ACCOUNTS, nothing -> balances),
+                            () -> KeySnapshot.readModifyWrite(client.getKVClient(), accounts, nothing -> balances),
                             done -> Map.of())
                     .isPresent();
             if (!isOpen) {
@@ -38,7 +49,7 @@ final class BankWorkload extends ModelWorkload {
     public void runClient(ClientSession session) throws Exception {
         try (Client client = session.connectEtcdClient()) {
             KV kv = client.getKVClient();
-            while (session.awaitNextCall()) {
+            while (session.isRunning()) {
                 if (session.random().nextBoolean()) {
                     readBalances(session, kv);
                 } else {
@@ -48,16 +59,16 @@ final class BankWorkload extends ModelWorkload {
         }
     }
 
-    private static void readBalances(ClientSession session, KV kv) throws Exception {
+    private void readBalances(ClientSession session, KV kv) throws Exception {
         session.callAndRecord(
                 Map.of("f", "read"),
-                () -> KeySnapshot.read(kv, ACCOUNTS),
+                () -> KeySnapshot.read(kv, accounts),
                 read -> Map.of("value", parseBalances(read.values())));
     }
 
-    private static void transfer(ClientSession session, KV kv) throws Exception {
-        String from = ACCOUNTS.get(session.random().nextInt(ACCOUNTS.size()));
-        String to = ACCOUNTS.get(session.random().nextInt(ACCOUNTS.size()));
+    private void transfer(ClientSession session, KV kv) throws Exception {
+        String from = accounts.get(session.random().nextInt(accounts.size()));
+        String to = accounts.get(session.random().nextInt(accounts.size()));
         int amount = 1 + session.random().nextInt(MAX_AMOUNT);
         if (!from.equals(to)) {
             session.callAndRecord(
@@ -90,5 +101,10 @@ final class BankWorkload extends ModelWorkload {
         try (Client client = session.connectEtcdClient()) {
             readBalances(session, client.getKVClient());
         }
+    }
+
+    @Override
+    public Set<String> requiredOperations() {
+        return Set.of("read", "transfer");
     }
 }

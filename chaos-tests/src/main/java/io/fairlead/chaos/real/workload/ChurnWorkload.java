@@ -4,6 +4,7 @@ import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.real.ClientSession;
 import io.fairlead.chaos.real.Cluster;
 import io.fairlead.chaos.real.HistoryRecorder;
+import io.fairlead.chaos.real.TimedCheck;
 import io.fairlead.chaos.real.Workload;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.Base64;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -29,7 +31,6 @@ final class ChurnWorkload implements Workload {
     private static final int DOCUMENTS_PER_CLIENT = 20;
     private static final int VALUE_BYTES = 24 << 10;
     private static final int ROUNDS_PER_ZOOKEEPER_SESSION = 100;
-    private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(5);
 
     private final List<TtlWorkload> protocols = List.of(
             new NativeRegistrationWorkload(),
@@ -47,21 +48,19 @@ final class ChurnWorkload implements Workload {
 
     /** Adds one client, which only samples resource usage. */
     @Override
-    public int clientCount(int requested) {
-        return requested + 1;
+    public int observerCount() {
+        return 1;
     }
 
     @Override
     public void runClient(ClientSession session) throws Exception {
-        if (session.clientIndex() == 0) {
-            while (session.awaitNextCallAfter(SAMPLE_INTERVAL)) {
-                resources.sample(session.cluster());
-            }
+        if (session.clientIndex() == session.clientCount()) {
+            sampleResources(session);
             return;
         }
         Deque<String> deployed = new ArrayDeque<>();
         long round = 0;
-        while (session.awaitNextCall()) {
+        while (session.isRunning()) {
             ZooKeeper zooKeeper = ZooKeeperClients.connect(session, event -> {});
             try {
                 String node = "/churn" + ids.incrementAndGet();
@@ -69,7 +68,7 @@ final class ChurnWorkload implements Workload {
                         session,
                         "create znode",
                         () -> ZooKeeperClients.createZnodeIfAbsent(zooKeeper, node, new byte[0], CreateMode.EPHEMERAL));
-                for (int i = 0; i < ROUNDS_PER_ZOOKEEPER_SESSION && session.awaitNextCall(); i++) {
+                for (int i = 0; i < ROUNDS_PER_ZOOKEEPER_SESSION && session.isRunning(); i++) {
                     deployInstance(session, deployed, round++);
                     runInstanceLifecycle(session, protocols.get(i % protocols.size()));
                     String name =
@@ -84,6 +83,15 @@ final class ChurnWorkload implements Workload {
             } finally {
                 zooKeeper.close();
             }
+        }
+    }
+
+    /** Samples on a fixed schedule, so that the number of samples does not depend on how long each takes. */
+    private void sampleResources(ClientSession session) throws Exception {
+        long due = System.nanoTime();
+        while (session.isRunningAfter(Duration.ofNanos(due - System.nanoTime()))) {
+            resources.sample(session.cluster());
+            due += ResourceMonitor.SAMPLE_INTERVAL.toNanos();
         }
     }
 
@@ -115,7 +123,7 @@ final class ChurnWorkload implements Workload {
 
     private static void callWhenDue(ClientSession session, String name, Supplier<CompletableFuture<Boolean>> request)
             throws Exception {
-        if (session.awaitNextCall()) {
+        if (session.isRunning()) {
             session.callAndRecord(Map.of("f", name), request, done -> Map.of());
         }
     }
@@ -162,8 +170,24 @@ final class ChurnWorkload implements Workload {
     @Override
     public Verdict checkHistory(HistoryRecorder recorder) {
         return recorder.failureCount() > 0
-                ? new Verdict.NotLinearizable(
-                        recorder.failureCount() + " requests failed; the last: " + recorder.lastFailure())
+                ? new Verdict.NotLinearizable(recorder.failureCount() + " requests failed")
                 : resources.checkUsageStoppedGrowing();
+    }
+
+    @Override
+    public Set<String> requiredOperations() {
+        return Set.of("register", "heartbeat", "deregister", "publish", "write znode");
+    }
+
+    @Override
+    public List<TimedCheck> timedChecks() {
+        return List.of(new TimedCheck("resource usage stops growing", ResourceMonitor.MIN_DURATION));
+    }
+
+    @Override
+    public Map<String, Long> judgedCases(HistoryRecorder recorder) {
+        Map<String, Long> cases = Workload.super.judgedCases(recorder);
+        cases.put("resource samples", resources.sampleCount());
+        return cases;
     }
 }

@@ -6,6 +6,7 @@ import java.net.http.HttpResponse;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,7 @@ final class ConfigurationWorkload extends ModelWorkload {
 
     @Override
     public void runClient(ClientSession session) throws Exception {
-        while (session.awaitNextCall()) {
+        while (session.isRunning()) {
             long call = calls.incrementAndGet();
             String name = "d"
                     + (call / CALLS_PER_ROTATION * DOCUMENTS + session.random().nextInt(DOCUMENTS));
@@ -60,7 +61,7 @@ final class ConfigurationWorkload extends ModelWorkload {
                 .thenApply(response -> {
                     int status = response.statusCode();
                     if (status != 200 && status != 404 && status != CONFLICT) {
-                        throw new IllegalStateException(response + " " + response.body());
+                        throw HttpCalls.unexpectedStatus(response);
                     }
                     return response;
                 });
@@ -81,5 +82,10 @@ final class ConfigurationWorkload extends ModelWorkload {
                 Map.of("f", "cas", "key", name, "expected", known.body(), "value", Long.toString(value)),
                 () -> sendDocumentRequest("PUT", session, name, Long.toString(value), "If-Match", version),
                 response -> Map.of("done", response.statusCode() == 200));
+    }
+
+    @Override
+    public Set<String> requiredOperations() {
+        return Set.of("read", "write", "cas");
     }
 }

@@ -4,12 +4,16 @@ import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.real.ClientSession;
 import io.fairlead.chaos.real.Condition;
 import io.fairlead.chaos.real.HistoryRecorder;
+import io.fairlead.chaos.real.TimedCheck;
 import io.fairlead.chaos.real.Workload;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,11 +36,16 @@ abstract class ConnectionBoundWorkload implements Workload {
      */
     private static final Duration MAX_EXPIRY = Duration.ofSeconds(35);
 
+    /** The time in which the clients register and remove their first instances. */
+    private static final Duration TIME_TO_REGISTER = Duration.ofSeconds(25);
+
     private static final int INSTANCES_PER_CONNECTION = 5;
     private static final int LOOKUPS_PER_INSTANCE = 30;
 
     private final String service;
     private final AtomicLong ids = new AtomicLong();
+    private final AtomicLong listings = new AtomicLong();
+    private final AtomicLong removals = new AtomicLong();
     private final Queue<String> anomalies = new ConcurrentLinkedQueue<>();
 
     /**
@@ -61,8 +70,9 @@ abstract class ConnectionBoundWorkload implements Workload {
     abstract Connection connect(ClientSession session) throws Exception;
 
     @Override
-    public void runClient(ClientSession session) throws Exception {
-        while (session.awaitNextCall()) {
+    public void runClient(ClientSession assigned) throws Exception {
+        ClientSession session = assigned.withFailover();
+        while (session.isRunning()) {
             Connection connection = connect(session);
             String host = newUniqueHostName();
             try {
@@ -102,7 +112,7 @@ abstract class ConnectionBoundWorkload implements Workload {
     private static boolean retryUntilSuccess(
             ClientSession session, Connection connection, String name, Supplier<CompletableFuture<Boolean>> request)
             throws IOException, InterruptedException {
-        while (!connection.isExpired() && session.awaitNextCall()) {
+        while (!connection.isExpired() && session.isRunning()) {
             if (session.callAndRecord(Map.of("f", name), request, done -> Map.of())
                     .isPresent()) {
                 return true;
@@ -117,13 +127,20 @@ abstract class ConnectionBoundWorkload implements Workload {
         long startNanos = System.nanoTime();
         long term = 0;
         long termStartNanos = startNanos;
-        while (session.awaitNextCall() && !(shouldBeListed && connection.isExpired())) {
+        boolean wasMissing = false;
+        // The client of a missing instance stays connected after the end of the run, until it has a result.
+        while ((session.isRunning() || wasMissing) && !(shouldBeListed && connection.isExpired())) {
+            if (!session.isRunning()) {
+                Thread.sleep(Condition.POLL_MILLIS);
+            }
             boolean isLate = System.nanoTime() - startNanos > MAX_DELAY.toNanos();
             Optional<Boolean> isListed =
                     fetchServiceInstances(session).map(instances -> instances.contains('"' + host + '"'));
             if (isListed.isPresent() && isListed.get() == shouldBeListed) {
+                (shouldBeListed ? listings : removals).incrementAndGet();
                 return;
             }
+            wasMissing = shouldBeListed && !isLate && (wasMissing || isListed.isPresent());
             if (!shouldBeListed && System.nanoTime() - startNanos > MAX_EXPIRY.toNanos()) {
                 HttpCalls.endSelfPreservation(session);
             }
@@ -175,5 +192,22 @@ abstract class ConnectionBoundWorkload implements Workload {
         return anomalies.isEmpty()
                 ? new Verdict.Linearizable(ids.intValue())
                 : new Verdict.NotLinearizable(String.join("; ", anomalies));
+    }
+
+    @Override
+    public Set<String> requiredOperations() {
+        return Set.of("register", "deregister", "lookup");
+    }
+
+    @Override
+    public List<TimedCheck> timedChecks() {
+        return List.of(new TimedCheck(
+                "instances are listed and removed in time during the run",
+                MAX_DELAY.plus(MAX_EXPIRY).plus(TIME_TO_REGISTER)));
+    }
+
+    @Override
+    public Map<String, Long> judgedCases(HistoryRecorder recorder) {
+        return new TreeMap<>(Map.of("lookups of a connected instance", listings.get(), "removals", removals.get()));
     }
 }

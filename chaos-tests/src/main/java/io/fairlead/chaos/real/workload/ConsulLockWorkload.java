@@ -1,8 +1,8 @@
 package io.fairlead.chaos.real.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.fairlead.chaos.history.HistoryModel;
 import io.fairlead.chaos.real.ClientSession;
+import io.fairlead.chaos.real.NotAppliedException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -11,23 +11,25 @@ import java.util.concurrent.CompletableFuture;
  * Acquires locks with Consul sessions, and writes the protected keys in transactions that check the session. The key's
  * {@code LockIndex} is the fencing token.
  */
-final class ConsulLockWorkload extends ModelWorkload {
-    private static final int LOCKS = 3;
-    private static final int WRITES = 10;
+final class ConsulLockWorkload extends FencingWorkload<ConsulLockWorkload.HeldLock> {
+
     private static final int CONFLICT = 409;
 
+    /** A lock that a Consul session acquired, and may have lost since. */
+    record HeldLock(String sessionId, long fence) {}
+
     ConsulLockWorkload() {
-        super(HistoryModel.FENCES, "former lock holders cannot write");
+        super("former lock holders cannot write");
     }
 
     @Override
     public void runClient(ClientSession session) throws Exception {
-        while (session.awaitNextCall()) {
-            String lock = "locks/" + session.random().nextInt(LOCKS);
+        while (session.isRunning()) {
+            String lock = "locks/" + randomLock(session);
             // Record the session's creation as a release, which the checker ignores, because the session holds no lock
             // yet.
             Optional<String> id = session.callAndRecord(
-                    Map.of("f", "release", "key", lock),
+                    Map.of("f", "release", "op", "create a session", "key", lock),
                     () -> HttpCalls.send(
                                     session, "PUT", "/v1/session/create", "{\"TTL\":\"10s\",\"LockDelay\":\"1ms\"}")
                             .thenApply(response -> HttpCalls.parseJson(HttpCalls.requireSuccessBody(response))
@@ -45,31 +47,37 @@ final class ConsulLockWorkload extends ModelWorkload {
         }
     }
 
-    private static void acquireAndWrite(ClientSession session, String lock, String id) throws Exception {
+    private void acquireAndWrite(ClientSession session, String lock, String id) throws Exception {
         Optional<Long> fence = session.callAndRecord(
                 Map.of("f", "acquire", "key", lock),
                 () -> sendTransaction(session, kvOperationJson("lock", lock, id))
-                        .thenApply(
-                                result -> result.orElseThrow().path("LockIndex").asLong()),
+                        .thenApply(result -> result.orElseThrow(() -> new NotAppliedException("the lock was refused"))
+                                .path("LockIndex")
+                                .asLong()),
                 index -> Map.of("fence", index));
-        boolean isHolder = fence.isPresent();
-        for (int i = 0; i < WRITES && isHolder && session.awaitNextCall(); i++) {
-            isHolder = session.callAndRecord(
-                            Map.of("f", "write", "key", lock),
-                            () -> sendTransaction(
-                                    session,
-                                    kvOperationJson("check-session", lock, id) + ","
-                                            + kvOperationJson("set", "data/" + lock, "")),
-                            result -> Map.of(
-                                    "done", result.isPresent(),
-                                    "fence", fence.get(),
-                                    "revision",
-                                            result.map(key -> key.path("ModifyIndex")
-                                                            .asLong())
-                                                    .orElse(0L)))
-                    .flatMap(result -> result)
-                    .isPresent();
+        if (fence.isPresent()) {
+            writeAsCurrentAndFormerHolder(
+                    session, lock, new HeldLock(id, fence.get()), (fields, hold) -> write(session, fields, lock, hold));
         }
+    }
+
+    private static boolean write(ClientSession session, Map<String, ?> fields, String lock, HeldLock hold)
+            throws Exception {
+        String operations = kvOperationJson("check-session", lock, hold.sessionId) + ","
+                + kvOperationJson("set", "data/" + lock, "");
+        return session.callAndRecord(
+                        fields,
+                        () -> sendTransaction(session, operations),
+                        result -> Map.of(
+                                "done",
+                                result.isPresent(),
+                                "fence",
+                                hold.fence,
+                                "revision",
+                                result.map(key -> key.path("ModifyIndex").asLong())
+                                        .orElse(0L)))
+                .flatMap(result -> result)
+                .isPresent();
     }
 
     private static String kvOperationJson(String verb, String key, String session) {

@@ -44,7 +44,7 @@ final class HttpCalls {
                     gateway.discardExpiredToken(response);
                     return response.statusCode() < 500
                             ? CompletableFuture.completedFuture(response)
-                            : CompletableFuture.failedFuture(new IOException(response + " " + response.body()));
+                            : CompletableFuture.failedFuture(unexpectedStatus(response));
                 });
     }
 
@@ -83,10 +83,14 @@ final class HttpCalls {
                 .join();
     }
 
+    static IllegalStateException unexpectedStatus(HttpResponse<String> response) {
+        return new IllegalStateException("HTTP " + response.statusCode() + " " + response.body());
+    }
+
     /** Returns false for the status 404, and throws for other errors. */
     static boolean isFound(HttpResponse<String> response) {
         if (response.statusCode() >= 300 && response.statusCode() != 404) {
-            throw new IllegalStateException(response + " " + response.body());
+            throw unexpectedStatus(response);
         }
         return response.statusCode() != 404;
     }
@@ -94,7 +98,7 @@ final class HttpCalls {
     /** Returns the body, and throws for any error. */
     static String requireSuccessBody(HttpResponse<String> response) {
         if (!isFound(response)) {
-            throw new IllegalStateException(response + " " + response.body());
+            throw unexpectedStatus(response);
         }
         return response.body();
     }

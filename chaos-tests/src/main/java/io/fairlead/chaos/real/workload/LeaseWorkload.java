@@ -18,7 +18,8 @@ final class LeaseWorkload extends TtlWorkload {
 
     @Override
     CompletableFuture<?> revoke(ClientSession session, long id) {
-        return HttpCalls.callGateway(session, "lease/revoke", "{\"ID\":" + id + "}");
+        return HttpCalls.send(session, "POST", "/v3/lease/revoke", "{\"ID\":" + id + "}")
+                .thenApply(HttpCalls::isFound);
     }
 
     @Override

@@ -10,7 +10,6 @@ import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.CmpTarget;
 import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.PutOption;
-import io.fairlead.chaos.history.HistoryModel;
 import io.fairlead.chaos.real.ClientSession;
 import java.util.Map;
 import java.util.Optional;
@@ -20,23 +19,22 @@ import java.util.concurrent.CompletableFuture;
  * Acquires etcd locks and writes the keys that they protect. A holder can lose its lease, and so its lock, without
  * knowing it. Each write therefore checks a fencing token: the create revision of the lock key.
  */
-final class LockWorkload extends ModelWorkload {
-    private static final int LOCKS = 3;
-    private static final int WRITES = 10;
+final class LockWorkload extends FencingWorkload<LockWorkload.HeldLock> {
+
     private static final long TTL_SECONDS = 5;
 
     /** A lock that a client acquired, and may have lost since. */
-    private record HeldLock(long lease, ByteSequence key, long fence) {}
+    record HeldLock(long lease, ByteSequence key, long fence) {}
 
     LockWorkload() {
-        super(HistoryModel.FENCES, "former lock holders cannot write");
+        super("former lock holders cannot write");
     }
 
     @Override
     public void runClient(ClientSession session) throws Exception {
         try (Client client = session.connectEtcdClient()) {
-            while (session.awaitNextCall()) {
-                String lock = "l" + session.random().nextInt(LOCKS);
+            while (session.isRunning()) {
+                String lock = "l" + randomLock(session);
                 Optional<HeldLock> acquired = session.callAndRecord(
                         Map.of("f", "acquire", "key", lock),
                         () -> acquire(client, lock),
@@ -61,20 +59,23 @@ final class LockWorkload extends ModelWorkload {
                                         found.getKvs().get(0).getCreateRevision()))));
     }
 
-    private static void writeAndRelease(ClientSession session, Client client, String lock, HeldLock owned)
-            throws Exception {
-        boolean isOwner = true;
-        for (int i = 0; i < WRITES && isOwner && session.awaitNextCall(); i++) {
-            isOwner = session.callAndRecord(
-                            Map.of("f", "write", "key", lock),
-                            () -> writeIfOwner(client.getKVClient(), lock, owned),
-                            response -> Map.of(
-                                    "done", response.isSucceeded(),
-                                    "fence", owned.fence,
-                                    "revision", response.getHeader().getRevision()))
-                    .filter(TxnResponse::isSucceeded)
-                    .isPresent();
-        }
+    private void writeAndRelease(ClientSession session, Client client, String lock, HeldLock owned) throws Exception {
+        writeAsCurrentAndFormerHolder(
+                session,
+                lock,
+                owned,
+                (fields, hold) -> session.callAndRecord(
+                                fields,
+                                () -> writeIfOwner(client.getKVClient(), lock, hold),
+                                response -> Map.of(
+                                        "done",
+                                        response.isSucceeded(),
+                                        "fence",
+                                        hold.fence,
+                                        "revision",
+                                        response.getHeader().getRevision()))
+                        .filter(TxnResponse::isSucceeded)
+                        .isPresent());
         session.callAndRecord(
                 Map.of("f", "release", "key", lock),
                 () -> client.getLeaseClient().revoke(owned.lease),

@@ -8,6 +8,7 @@ import java.net.ServerSocket;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +32,7 @@ final class MembershipWorkload extends ModelWorkload {
 
     @Override
     public void runClient(ClientSession session) throws Exception {
-        while (session.awaitNextCall()) {
+        while (session.isRunning()) {
             Optional<Learner> learner = readLearner(session);
             if (session.clientIndex() == 0 && learner.isPresent()) {
                 addOrRemoveLearner(session, learner.get());
@@ -99,5 +100,16 @@ final class MembershipWorkload extends ModelWorkload {
         if (learner.isPresent() && learner.get().url != null) {
             removeLearner(session, learner.get());
         }
+    }
+
+    @Override
+    public Set<String> requiredOperations() {
+        return Set.of("read", "write");
+    }
+
+    /** A leader refuses a change while it considers the quorum at risk, as etcd does for 5 s after a reconnect. */
+    @Override
+    public Set<String> refusableOperations() {
+        return Set.of("write");
     }
 }

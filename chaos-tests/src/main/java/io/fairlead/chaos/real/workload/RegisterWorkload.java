@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -36,7 +37,7 @@ final class RegisterWorkload extends ModelWorkload {
     public void runClient(ClientSession session) throws Exception {
         try (Client client = session.connectEtcdClient()) {
             KV kv = client.getKVClient();
-            while (session.awaitNextCall()) {
+            while (session.isRunning()) {
                 long call = calls.incrementAndGet();
                 String key = "r"
                         + (call / CALLS_PER_ROTATION * KEYS + session.random().nextInt(KEYS));
@@ -81,5 +82,10 @@ final class RegisterWorkload extends ModelWorkload {
                         .Then(Op.put(bytes(key), bytes(Long.toString(value)), PutOption.DEFAULT))
                         .commit(),
                 response -> Map.of("done", response.isSucceeded()));
+    }
+
+    @Override
+    public Set<String> requiredOperations() {
+        return Set.of("read", "write", "cas");
     }
 }

@@ -26,9 +26,11 @@ final class ResourceMonitor {
     private static final int TOLERANCE_PERCENT = 10;
     private static final int QUARTERS = 4;
 
-    /** The number of samples in ten minutes. Heap and disk usage are cyclic, and a shorter run has too few cycles. */
-    private static final int MIN_SAMPLES = 120;
+    /** Heap and disk usage are cyclic, and a shorter run has too few cycles. */
+    static final Duration MIN_DURATION = Duration.ofMinutes(10);
 
+    static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(5);
+    private static final long MIN_SAMPLES = MIN_DURATION.dividedBy(SAMPLE_INTERVAL);
     private static final double MIB = 1 << 20;
 
     private final Map<String, List<Double>> samples = new LinkedHashMap<>();
@@ -90,8 +92,12 @@ final class ResourceMonitor {
         return lines;
     }
 
+    long sampleCount() {
+        return samples.isEmpty() ? 0 : samples.values().iterator().next().size();
+    }
+
     Verdict checkUsageStoppedGrowing() {
-        if (samples.isEmpty() || samples.values().iterator().next().size() < MIN_SAMPLES) {
+        if (sampleCount() < MIN_SAMPLES) {
             return new Verdict.Unknown("no request failed, but the run is too short to check resource usage");
         }
         List<String> growing = samples.entrySet().stream()

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * role. The last user is never granted a role.
  */
 final class RoleWorkload extends ModelWorkload {
+    private static final String USE_ROLE = "write as a user";
+    private static final String LIST_ROLES = "list roles";
+    private static final String CHANGE_ROLE = "grant or revoke";
     private static final int USERS = 4;
     private static final List<String> ROLES = List.of("role0", "role1");
 
@@ -66,13 +70,14 @@ final class RoleWorkload extends ModelWorkload {
         boolean managesRoles = session.clientIndex() < USERS - 1;
         Client root = session.connectEtcdClient();
         try (Client client = connectAsUser(session, user)) {
-            while (session.awaitNextCall()) {
+            while (session.isRunning()) {
                 String role = ROLES.get(session.random().nextInt(ROLES.size()));
                 if (session.random().nextBoolean()) {
-                    recordRoleRead(session, user, role, () -> tryWrite(client, role));
+                    recordRoleRead(session, USE_ROLE, user, role, () -> tryWrite(client, role));
                 } else {
                     Client current = root;
-                    Boolean hasRole = recordRoleRead(session, user, role, () -> queryUserHasRole(current, user, role));
+                    Boolean hasRole = recordRoleRead(
+                            session, LIST_ROLES, user, role, () -> queryUserHasRole(current, user, role));
                     if (hasRole == null) {
                         // A restart ends old tokens, and jetcd does not log in again for calls of the Auth service.
                         root.close();
@@ -88,10 +93,16 @@ final class RoleWorkload extends ModelWorkload {
     }
 
     private static @Nullable Boolean recordRoleRead(
-            ClientSession session, String user, String role, Supplier<CompletableFuture<Boolean>> hasRole)
+            ClientSession session,
+            String operation,
+            String user,
+            String role,
+            Supplier<CompletableFuture<Boolean>> hasRole)
             throws Exception {
         return session.callAndRecord(
-                        Map.of("f", "read", "key", user + " as " + role), hasRole, RoleWorkload::toHistoryValueField)
+                        Map.of("f", "read", "op", operation, "key", user + " as " + role),
+                        hasRole,
+                        RoleWorkload::toHistoryValueField)
                 .orElse(null);
     }
 
@@ -99,6 +110,7 @@ final class RoleWorkload extends ModelWorkload {
             throws Exception {
         Map<String, @Nullable Object> requestFields = new HashMap<>(toHistoryValueField(grants));
         requestFields.put("f", "write");
+        requestFields.put("op", CHANGE_ROLE);
         requestFields.put("key", user + " as " + role);
         session.callAndRecord(
                 requestFields,
@@ -130,5 +142,10 @@ final class RoleWorkload extends ModelWorkload {
     /** Encodes role membership for the history. A missing role is null, like a register that was never written. */
     private static Map<String, @Nullable Object> toHistoryValueField(boolean hasRole) {
         return Collections.singletonMap("value", hasRole ? true : null);
+    }
+
+    @Override
+    public Set<String> requiredOperations() {
+        return Set.of(USE_ROLE, LIST_ROLES, CHANGE_ROLE);
     }
 }

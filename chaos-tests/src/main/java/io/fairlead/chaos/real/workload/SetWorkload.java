@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -25,7 +26,7 @@ final class SetWorkload extends ModelWorkload {
 
     @Override
     public void runClient(ClientSession session) throws Exception {
-        while (session.awaitNextCall()) {
+        while (session.isRunning()) {
             long call = calls.incrementAndGet();
             if (session.random().nextBoolean()) {
                 addToSet(session, call / CALLS_PER_SET, call);
@@ -70,5 +71,10 @@ final class SetWorkload extends ModelWorkload {
         for (long set = 0; set <= calls.get() / CALLS_PER_SET; set++) {
             readSet(session, set);
         }
+    }
+
+    @Override
+    public Set<String> requiredOperations() {
+        return Set.of("add", "read");
     }
 }

@@ -4,6 +4,7 @@ import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.history.HistoryModel;
 import io.fairlead.chaos.real.ClientSession;
 import io.fairlead.chaos.real.HistoryRecorder;
+import io.fairlead.chaos.real.TimedCheck;
 import io.fairlead.chaos.real.Workload;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,7 +17,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The base class of workloads for leases and registrations with a TTL. Clients create, renew, revoke or abandon them,
@@ -33,11 +34,20 @@ abstract class TtlWorkload implements Workload {
     /** How long a lease may outlive its TTL after all faults are healed. */
     private static final long FINAL_GRACE_SECONDS = 60;
 
+    /** The time in which the clients abandon their first leases. */
+    private static final Duration TIME_TO_ABANDON = Duration.ofSeconds(15);
+
+    private static final Duration FINAL_POLL_INTERVAL = Duration.ofMillis(200);
     private static final int LEASES_PER_CLIENT = 5;
     private static final int ID_STRIDE = 1_000;
 
     private final Set<Long> createdIds = ConcurrentHashMap.newKeySet();
     private final Set<Long> lateIds = ConcurrentHashMap.newKeySet();
+
+    /** The IDs that were neither revoked nor found to have expired. */
+    private final Set<Long> expiringIds = ConcurrentHashMap.newKeySet();
+
+    private final AtomicLong expiries = new AtomicLong();
 
     private record Abandoned(long id, ExpiryDeadline deadline) {}
 
@@ -64,19 +74,22 @@ abstract class TtlWorkload implements Workload {
 
     @Override
     public void runClient(ClientSession session) throws Exception {
+        ClientSession lookups = session.withFailover();
+        ClientSession expiryChecks = lookups.withoutPacing();
         List<Long> known = new ArrayList<>();
         long newest = session.clientIndex() + 1L;
         Queue<Abandoned> abandoned = new ArrayDeque<>();
         long nextCheck = System.nanoTime();
-        while (session.awaitNextCall()) {
+        while (session.isRunning()) {
             if (System.nanoTime() - nextCheck > 0) {
-                checkExpiry(session, abandoned);
+                checkExpiry(expiryChecks, abandoned);
                 nextCheck = System.nanoTime() + SECOND / 2;
             }
             if (known.size() < LEASES_PER_CLIENT) {
                 newest += ID_STRIDE;
                 long id = newest;
-                session.callAndRecord(grantHistoryFields(id), () -> createWithTtl(session, id), done -> Map.of());
+                session.callAndRecord(grantHistoryFields(id), () -> createWithTtl(session, id), done -> Map.of())
+                        .ifPresent(done -> expiringIds.add(id));
                 known.add(id);
                 createdIds.add(id);
                 continue;
@@ -85,6 +98,7 @@ abstract class TtlWorkload implements Workload {
             long id = known.get(index);
             switch (session.random().nextInt(20)) {
                 case 0 -> {
+                    expiringIds.remove(id);
                     session.callAndRecord(
                             requestHistoryFields("revoke", id), () -> revoke(session, id), done -> Map.of());
                     known.remove(index);
@@ -96,24 +110,33 @@ abstract class TtlWorkload implements Workload {
                 case 2, 3, 4, 5 ->
                     session.callAndRecord(
                             requestHistoryFields("renew", id), () -> renew(session, id), done -> Map.of("done", done));
-                default ->
-                    session.callAndRecord(
-                            requestHistoryFields("get", id),
-                            () -> isAlive(session, id),
-                            alive -> Map.of("alive", alive));
+                default -> lookUp(lookups, id);
             }
         }
     }
 
+    /** Returns whether a lease or instance exists, or empty if the call fails. */
+    private Optional<Boolean> lookUp(ClientSession session, long id) throws IOException, InterruptedException {
+        Optional<Boolean> alive = session.callAndRecord(
+                requestHistoryFields("get", id), () -> isAlive(session, id), found -> Map.of("alive", found));
+        if (!alive.orElse(true) && expiringIds.remove(id)) {
+            expiries.incrementAndGet();
+        }
+        return alive;
+    }
+
     /** Drops the oldest abandoned leases that have expired, and checks the deadline of the first one that has not. */
-    private void checkExpiry(ClientSession session, Queue<Abandoned> abandoned) throws InterruptedException {
-        try {
-            while (!abandoned.isEmpty()
-                    && !isAlive(session, abandoned.element().id).get()) {
-                abandoned.remove();
+    private void checkExpiry(ClientSession session, Queue<Abandoned> abandoned)
+            throws IOException, InterruptedException {
+        while (!abandoned.isEmpty()) {
+            Optional<Boolean> alive = lookUp(session, abandoned.element().id);
+            if (alive.isEmpty()) {
+                return;
             }
-        } catch (ExecutionException unavailable) {
-            return;
+            if (alive.get()) {
+                break;
+            }
+            abandoned.remove();
         }
         Abandoned oldest = abandoned.peek();
         if (oldest == null) {
@@ -138,14 +161,11 @@ abstract class TtlWorkload implements Workload {
             isOver = System.nanoTime() > deadline;
             endSelfPreservation(session);
             for (long id : List.copyOf(createdIds)) {
-                Optional<Boolean> alive = session.callAndRecord(
-                        requestHistoryFields("get", id),
-                        () -> isAlive(session, id),
-                        response -> Map.of("alive", response));
-                if (alive.isPresent() && !alive.get()) {
+                if (!lookUp(session, id).orElse(true)) {
                     createdIds.remove(id);
                 }
             }
+            Thread.sleep(FINAL_POLL_INTERVAL.toMillis());
         }
         lateIds.addAll(createdIds);
     }
@@ -170,5 +190,24 @@ abstract class TtlWorkload implements Workload {
         return lateIds.isEmpty()
                 ? recorder.checkHistory(HistoryModel.LEASES)
                 : new Verdict.NotLinearizable("these IDs did not expire in time: " + lateIds);
+    }
+
+    @Override
+    public Set<String> requiredOperations() {
+        return Set.of("grant", "renew", "revoke", "get");
+    }
+
+    /** The final state shows a lease that never expires in a run of any length, but not one that is only late. */
+    @Override
+    public List<TimedCheck> timedChecks() {
+        Duration deadline = ExpiryDeadline.SLACK.plusSeconds(lifetimeSeconds());
+        return List.of(new TimedCheck("abandoned TTLs expire during the run", deadline.plus(TIME_TO_ABANDON)));
+    }
+
+    @Override
+    public Map<String, Long> judgedCases(HistoryRecorder recorder) {
+        Map<String, Long> cases = Workload.super.judgedCases(recorder);
+        cases.put("expiries", expiries.get());
+        return cases;
     }
 }

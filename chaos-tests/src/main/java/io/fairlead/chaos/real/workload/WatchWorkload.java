@@ -14,6 +14,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicLong;
@@ -34,6 +35,12 @@ final class WatchWorkload extends ModelWorkload {
         super(HistoryModel.WATCHES, "no watch event is lost, duplicated or reordered");
     }
 
+    /** Returns at least one writer and one watcher. */
+    @Override
+    public int clientCount(int requested) {
+        return Math.max(2, requested);
+    }
+
     @Override
     public void runClient(ClientSession session) throws Exception {
         if (session.clientIndex() % 2 == 0) {
@@ -45,7 +52,7 @@ final class WatchWorkload extends ModelWorkload {
 
     private void writeKeys(ClientSession session) throws Exception {
         try (Client client = session.connectEtcdClient()) {
-            while (session.awaitNextCall()) {
+            while (session.isRunning()) {
                 String key = "w/" + session.random().nextInt(KEYS);
                 long value = changes.incrementAndGet();
                 session.callAndRecord(
@@ -58,7 +65,7 @@ final class WatchWorkload extends ModelWorkload {
 
     private static void watchMembersInTurn(ClientSession session) throws Exception {
         long next = 1;
-        for (int i = session.clientIndex(); session.awaitNextCall(); i++) {
+        for (int i = session.clientIndex(); session.isRunning(); i++) {
             List<Member> members = session.cluster().members();
             next = watchOneMember(session, members.get(i % members.size()), next);
         }
@@ -75,7 +82,7 @@ final class WatchWorkload extends ModelWorkload {
                 buffer);
         long next = from;
         try {
-            for (int i = 0; i < RESPONSES_PER_WATCH && session.awaitNextCall(); i++) {
+            for (int i = 0; i < RESPONSES_PER_WATCH && session.isRunning(); i++) {
                 Optional<List<List<Long>>> events = session.callAndRecord(
                         Map.of("f", "watch", "from", next), buffer::nextEvents, seen -> Map.of("events", seen));
                 if (events.isEmpty()) {
@@ -169,5 +176,10 @@ final class WatchWorkload extends ModelWorkload {
         public void onComplete() {
             onError(new IOException("the watch has ended"));
         }
+    }
+
+    @Override
+    public Set<String> requiredOperations() {
+        return Set.of("put", "watch");
     }
 }

@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
@@ -42,6 +43,7 @@ final class ZnodeWorkload implements Workload {
     private final Queue<String> violations = new ConcurrentLinkedQueue<>();
     private final Set<Integer> versions = ConcurrentHashMap.newKeySet();
     private final AtomicInteger acknowledged = new AtomicInteger();
+    private final AtomicLong checkedEphemeralNodes = new AtomicLong();
 
     /** The send time of each session's last successful request, by the name of its ephemeral node. */
     private final Map<String, Long> lastSuccessNanos = new ConcurrentHashMap<>();
@@ -53,9 +55,9 @@ final class ZnodeWorkload implements Workload {
 
     @Override
     public void runClient(ClientSession session) throws Exception {
-        while (session.awaitNextCall()) {
+        while (session.isRunning()) {
             Client client = new Client(session);
-            for (int round = 0; round < ROUNDS && client.zk.getState().isAlive() && session.awaitNextCall(); round++) {
+            for (int round = 0; round < ROUNDS && client.zk.getState().isAlive() && session.isRunning(); round++) {
                 client.readWriteAndCheckOnce();
             }
             client.zk.getTestable().injectSessionExpiration();
@@ -90,17 +92,18 @@ final class ZnodeWorkload implements Workload {
 
         private <T> Optional<T> callAndRecord(String operation, Consumer<CompletableFuture<T>> send)
                 throws IOException, InterruptedException {
-            long sentAt = System.nanoTime();
+            AtomicLong sentAt = new AtomicLong();
             Optional<T> result = session.callAndRecord(
                     Map.of("f", operation),
                     () -> {
                         CompletableFuture<T> response = new CompletableFuture<>();
+                        sentAt.set(System.nanoTime());
                         send.accept(response);
                         return response;
                     },
                     any -> Map.of());
             if (result.isPresent() && hasEphemeralNode) {
-                lastSuccessNanos.put(name, sentAt);
+                lastSuccessNanos.put(name, sentAt.get());
             }
             return result;
         }
@@ -144,15 +147,16 @@ final class ZnodeWorkload implements Workload {
             Map<String, Long> alive = Map.copyOf(lastSuccessNanos);
             if (writeSharedNodeAndCheckVersion()) { // After its own write, this session sees all earlier changes.
                 listEphemeralNodes()
-                        .ifPresent(listed -> alive.forEach((other, at) ->
-                                // A client assumes that its session is valid for two thirds of the timeout after a
-                                // successful
-                                // request.
+                        .ifPresent(listed -> alive.forEach((other, at) -> {
+                            // A client assumes that its session is valid for two thirds of the timeout after a
+                            // successful request.
+                            if (System.nanoTime() - at <= TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS) * 2 / 3) {
+                                checkedEphemeralNodes.incrementAndGet();
                                 recordViolationUnless(
-                                        listed.contains(other)
-                                                || System.nanoTime() - at
-                                                        > TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS) * 2 / 3,
-                                        "an ephemeral node was deleted while its session was valid")));
+                                        listed.contains(other),
+                                        "an ephemeral node was deleted while its session was valid");
+                            }
+                        }));
             }
         }
 
@@ -210,5 +214,17 @@ final class ZnodeWorkload implements Workload {
         return violations.isEmpty()
                 ? new Verdict.Linearizable(versions.size())
                 : new Verdict.NotLinearizable(String.join("; ", new TreeSet<>(violations)));
+    }
+
+    @Override
+    public Set<String> requiredOperations() {
+        return Set.of("read", "write", "list");
+    }
+
+    @Override
+    public Map<String, Long> judgedCases(HistoryRecorder recorder) {
+        Map<String, Long> cases = Workload.super.judgedCases(recorder);
+        cases.put("ephemeral nodes of valid sessions", checkedEphemeralNodes.get());
+        return cases;
     }
 }
