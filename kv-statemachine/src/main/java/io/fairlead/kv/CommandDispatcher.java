@@ -26,6 +26,7 @@ import io.fairlead.kv.proto.CompactionRequest;
 import io.fairlead.kv.proto.CompareStoresRequest;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.ExpireLeasesRequest;
+import io.fairlead.kv.proto.LeaseClockRequest;
 import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.LeaseHoldersRequest;
 import io.fairlead.kv.proto.LeaseRevokeRequest;
@@ -120,6 +121,7 @@ final class CommandDispatcher {
             if (refusal != null) {
                 return KvResult.failed(KvError.PERMISSION_DENIED, refusal);
             }
+            store.leaseClock().setCommandTerm(command.term());
             long newest = store.mvccWriter().revision();
             KvResult result = execute(decoded, request, user, command, maxResponseBytes);
             if (store.mvccWriter().revision() > newest) {
@@ -141,6 +143,7 @@ final class CommandDispatcher {
             case ALARM,
                     QUOTA_ALARM,
                     LEASE_CHECKPOINT,
+                    LEASE_CLOCK,
                     TOKEN_USES,
                     MEMBER_PUBLISH,
                     STORE_COMPARE,
@@ -171,6 +174,7 @@ final class CommandDispatcher {
                     QUOTA_ALARM,
                     LEASE_EXPIRE,
                     LEASE_CHECKPOINT,
+                    LEASE_CLOCK,
                     LEASE_HOLDERS,
                     TOKEN_USES,
                     MEMBER_PUBLISH,
@@ -197,6 +201,7 @@ final class CommandDispatcher {
             case LEASE_REVOKE -> leases.revoke(((LeaseRevokeRequest) request).getID());
             case LEASE_EXPIRE -> leases.expire((ExpireLeasesRequest) request, command.term());
             case LEASE_CHECKPOINT -> leases.checkpointRemainingTtls((CheckpointLeasesRequest) request, command.term());
+            case LEASE_CLOCK -> leases.advanceClock((LeaseClockRequest) request, command.term());
             case LEASE_HOLDERS -> leases.changeHolders((LeaseHoldersRequest) request);
             case TOKEN_USES -> {
                 ((TokenUsesRequest) request).getUsesList().forEach(store.auth()::recordUse);

@@ -117,7 +117,12 @@ public enum Feature {
      * An instance that is kept after its heartbeats have stopped is marked as silent. At lower levels, it stays
      * available while it is kept.
      */
-    SILENT_INSTANCES(4);
+    SILENT_INSTANCES(4),
+    /**
+     * Enables {@link KvCommand.Kind#LEASE_CLOCK}, and leases have deadlines on that clock. {@code LeaseRecorder} handles
+     * lower feature levels.
+     */
+    LEASE_CLOCK(4);
 
     private final int level;
 

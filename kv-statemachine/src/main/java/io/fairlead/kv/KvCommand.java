@@ -16,6 +16,7 @@ import io.fairlead.kv.proto.CompactionRequest;
 import io.fairlead.kv.proto.CompareStoresRequest;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.ExpireLeasesRequest;
+import io.fairlead.kv.proto.LeaseClockRequest;
 import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.LeaseHoldersRequest;
 import io.fairlead.kv.proto.LeaseRevokeRequest;
@@ -106,7 +107,9 @@ public final class KvCommand {
         /** A {@code LeaseHoldersRequest}: changes the API tokens that hold a lease, or ends the lease with them. */
         LEASE_HOLDERS(51, LeaseHoldersRequest.parser()),
         /** A {@code SessionRequest}: starts or ends sign-in sessions. */
-        SESSION(45, SessionRequest.parser());
+        SESSION(45, SessionRequest.parser()),
+        /** A {@code LeaseClockRequest}: the leader advances the lease clock, and records deadlines on it. */
+        LEASE_CLOCK(52, LeaseClockRequest.parser());
 
         private static final Kind[] ALL = values();
 
@@ -140,6 +143,7 @@ public final class KvCommand {
                 case SESSION -> Feature.SESSIONS.level();
                 case ADD -> Feature.COUNTERS.level();
                 case TOKEN_USES, LEASE_HOLDERS -> Feature.TOKEN_TRACKING.level();
+                case LEASE_CLOCK -> Feature.LEASE_CLOCK.level();
                 case REVIEWED_WRITE -> Feature.CHANGE_REQUESTS.level();
             };
         }

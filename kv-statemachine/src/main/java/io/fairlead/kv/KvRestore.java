@@ -6,6 +6,7 @@ import io.fairlead.kv.apply.StoreWriter;
 import io.fairlead.kv.backup.EtcdBuckets;
 import io.fairlead.kv.bolt.BoltFile;
 import io.fairlead.kv.bolt.CorruptFileException;
+import io.fairlead.kv.internal.StoredLease;
 import io.fairlead.kv.mvcc.View;
 import io.fairlead.kv.proto.AlarmMember;
 import io.fairlead.kv.proto.AuthState;
@@ -257,7 +258,7 @@ public final class KvRestore {
         for (long lease : attachedLeases) {
             if (store.leases().find(lease) == null
                     && !store.leases().readAttachedKeys(lease, 1, 1).keys().isEmpty()) {
-                store.leases().put(new Lease(lease, ENDED_LEASE_SECONDS, 0));
+                store.leases().put(StoredLease.checkpointed(new Lease(lease, ENDED_LEASE_SECONDS, 0), List.of()));
             }
         }
     }
@@ -291,7 +292,8 @@ public final class KvRestore {
                 holders.add(ByteString.copyFrom(lease, fields.valueOffset(), fields.valueLength()));
             }
         }
-        store.leases().put(new Lease(ByteBuffer.wrap(id).getLong(), seconds, remainingSeconds, owner), holders);
+        Lease imported = new Lease(ByteBuffer.wrap(id).getLong(), Math.max(0, seconds), remainingSeconds, owner);
+        store.leases().put(StoredLease.checkpointed(imported, holders));
         writeBatchIfLarge();
         return true;
     }

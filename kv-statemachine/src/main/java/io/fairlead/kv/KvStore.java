@@ -6,7 +6,9 @@ import io.fairlead.kv.apply.ComparisonExecutor;
 import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.internal.Internal;
+import io.fairlead.kv.internal.LeaseClock;
 import io.fairlead.kv.internal.StoreHistory;
+import io.fairlead.kv.internal.StoredLease;
 import io.fairlead.kv.limit.Limits;
 import io.fairlead.kv.limit.NamespaceUsage;
 import io.fairlead.kv.limit.ProposalCheck;
@@ -639,12 +641,34 @@ public final class KvStore {
 
     /** Returns the lease with this ID, if it exists. */
     public Optional<Lease> lease(long id) {
+        return withCurrentView(view -> Optional.ofNullable(new LeaseReader(view).find(id))
+                .map(view.inMemoryTable(LeaseClock.class)::describe));
+    }
+
+    /** {@return the record of the lease with this ID, if it exists} */
+    @Internal
+    public Optional<StoredLease> storedLease(long id) {
         return withCurrentView(view -> Optional.ofNullable(new LeaseReader(view).find(id)));
+    }
+
+    /** Visits the records of leases, as {@link #leases} does. */
+    @Internal
+    public void storedLeases(long from, Predicate<StoredLease> visitor) {
+        withCurrentView(view -> {
+            new LeaseReader(view).scan(from, visitor);
+            return from;
+        });
+    }
+
+    /** {@return the clock on which leases have their deadlines} */
+    @Internal
+    public LeaseClock leaseClock() {
+        return withCurrentView(view -> view.inMemoryTable(LeaseClock.class));
     }
 
     /** Returns the hashes of the API tokens that hold a lease, if it exists. It ends with the last of them. */
     public Optional<List<ByteString>> leaseHolders(long id) {
-        return withCurrentView(view -> new LeaseReader(view).holders(id));
+        return storedLease(id).map(StoredLease::holders);
     }
 
     /**
@@ -655,7 +679,8 @@ public final class KvStore {
      */
     public void leases(long from, Predicate<Lease> visitor) {
         withCurrentView(view -> {
-            new LeaseReader(view).scan(from, visitor);
+            LeaseClock clock = view.inMemoryTable(LeaseClock.class);
+            new LeaseReader(view).scan(from, stored -> visitor.test(clock.describe(stored)));
             return from;
         });
     }

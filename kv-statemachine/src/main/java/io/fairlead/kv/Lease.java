@@ -5,8 +5,8 @@ package io.fairlead.kv;
  *
  * @param id the lease ID, never 0
  * @param grantedSeconds the time to live (TTL): how long the lease lasts without a renewal
- * @param checkpointSeconds the remaining time at the leader's last checkpoint; 0 if there is no checkpoint or the lease
- *     has been renewed since. It is negative while the remaining keys of an expired lease with many keys are being
+ * @param checkpointSeconds the remaining time according to the log; 0 if that is the whole TTL, for example because the
+ *     lease is renewed regularly. It is negative while the remaining keys of an expired lease with many keys are being
  *     deleted
  * @param owner the user to whom the lease was granted; empty if authentication was disabled
  */

@@ -1,6 +1,7 @@
 package io.fairlead.kv;
 
 import io.fairlead.kv.lease.LeaseKeeper;
+import io.fairlead.kv.proto.RaiseFeatureLevelRequest;
 import io.fairlead.raft.Consistency;
 import io.fairlead.raft.Membership;
 import io.fairlead.raft.NotAcceptedException;
@@ -63,6 +64,19 @@ final class FakeCluster implements AutoCloseable {
         term++;
         leader = member(id);
         log.add(new Command(log.size() + 1, term, ByteBuffer.allocate(0), false));
+        members.forEach(Member::catchUp);
+    }
+
+    /** Raises the feature level on all members. Until then, leases have checkpoints instead of the lease clock. */
+    void enableLeaseClock() {
+        RaiseFeatureLevelRequest request = RaiseFeatureLevelRequest.newBuilder()
+                .setLevel(Feature.LEASE_CLOCK.level())
+                .build();
+        log.add(new Command(
+                log.size() + 1,
+                Math.max(1, term),
+                KvCommand.encode(KvCommand.Kind.RAISE_FEATURE_LEVEL, KvCommand.Origin.NONE, request),
+                false));
         members.forEach(Member::catchUp);
     }
 
@@ -207,8 +221,8 @@ final class FakeCluster implements AutoCloseable {
             proposals++;
             CompletableFuture<KvResult> result = new CompletableFuture<>();
             time.scheduleAfter(HOP_NANOS, process, () -> {
-                if (!canReachLeader()) {
-                    failAfterTimeout(result, new OutcomeUnknownException("the leader is unreachable"));
+                if (!canReachLeader() || uncommitted > 0) {
+                    failAfterTimeout(result, new OutcomeUnknownException("the entry is not committed"));
                     return;
                 }
                 Command entry = new Command(log.size() + 1, term, command, true);

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.apply.StoreWriter;
 import io.fairlead.kv.backup.EtcdBuckets;
+import io.fairlead.kv.internal.StoredLease;
 import io.fairlead.kv.limit.DefaultLimit;
 import io.fairlead.kv.proto.AuthRoleAddRequest;
 import io.fairlead.kv.proto.ChangeAuthRequest;
 import io.fairlead.kv.proto.DeleteRangeRequest;
+import io.fairlead.kv.proto.LeaseClockRequest;
 import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.LeaseRevokeRequest;
 import io.fairlead.kv.proto.PutRequest;
@@ -280,13 +282,44 @@ class KvRestoreTest {
     }
 
     @Test
+    void restored_lease_keeps_the_time_that_remained_on_the_lease_clock() throws IOException {
+        try (TestStore store = new TestStore(directory.resolve("kv"))) {
+            store.apply(
+                    KvCommand.Kind.RAISE_FEATURE_LEVEL,
+                    FeatureLevelTest.raiseLevelRequest(Feature.LEASE_CLOCK.level()));
+            for (long id = 1; id <= 2; id++) {
+                store.apply(
+                        KvCommand.Kind.LEASE_GRANT,
+                        LeaseGrantRequest.newBuilder().setID(id).setTTL(600).build());
+            }
+            store.apply(
+                    KvCommand.Kind.LEASE_CLOCK,
+                    LeaseClockRequest.newBuilder()
+                            .setTerm(1)
+                            .setSequence(1)
+                            .setNowMillis(100_500)
+                            .setHorizonMillis(102_000)
+                            .addOpened(2)
+                            .build());
+            saveBackup(store);
+        }
+
+        KvRestore.restore(file, KvRestore.Terms.EXACT, restored);
+
+        try (TestStore copy = new TestStore(restored)) {
+            assertThat(copy.store().lease(1)).contains(new Lease(1, 600, 500));
+            assertThat(copy.store().lease(2)).as("renewed regularly").contains(new Lease(2, 600, 0));
+        }
+    }
+
+    @Test
     void restored_lease_keeps_its_owner_and_holders() throws IOException {
         List<ByteString> holders = List.of(ByteString.fromHex("ff".repeat(32)), ByteString.fromHex("00".repeat(32)));
         Lease owned = new Lease(7, 600, 0, "zoë");
         KvDatabase db =
                 KvDatabase.open(Directories.open(directory.resolve("kv")).currentDatabasePath(), KvOptions.defaults());
         StoreWriter writer = new StoreWriter(db, KvOptions.defaults());
-        writer.leases().put(owned, holders);
+        writer.leases().put(StoredLease.checkpointed(owned, holders));
         writer.lastWrittenView().release();
         writer.writeBatch().release();
         db.flush(true);

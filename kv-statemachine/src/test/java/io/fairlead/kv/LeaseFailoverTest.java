@@ -17,7 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that a lease lasts for its acknowledged TTL across leader changes, even if an earlier leader checkpointed less.
+ * Tests that a lease lasts for its acknowledged TTL across leader changes, even if an earlier leader recorded less. The
+ * cluster starts without the lease clock.
  */
 class LeaseFailoverTest {
     private static final long LEASE = 7;
@@ -136,7 +137,16 @@ class LeaseFailoverTest {
     }
 
     @Test
-    void stopping_leader_checkpoints_only_idle_leases_and_never_shortens_them() {
+    void lease_checkpoints_are_at_least_5_seconds_apart() {
+        int entries = cluster.log.size();
+
+        cluster.advanceTime(Duration.ofSeconds(TTL - 1));
+
+        assertThat(cluster.log.size() - entries).isBetween(2, 5);
+    }
+
+    @Test
+    void stopping_leader_checkpoints_leases_and_never_shortens_them() {
         cluster.advanceTime(Duration.ofMillis(25_500));
         grantLease(8, TTL);
 
@@ -198,7 +208,7 @@ class LeaseFailoverTest {
         assertThat(leaseExists()).isFalse();
     }
 
-    /** This test uses a TTL long enough to trigger lease checkpoints, which the store simulation does not cover. */
+    /** The cluster gets the lease clock at some step. */
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3})
     void acknowledged_renewals_are_kept_through_random_leader_changes(long seed) {
@@ -207,6 +217,9 @@ class LeaseFailoverTest {
         int[] acknowledged = {0};
         int leader = 1;
         for (int step = 0; step < 400; step++) {
+            if (step == 60 * seed) {
+                cluster.enableLeaseClock();
+            }
             int member = 1 + random.nextInt(3);
             switch (random.nextInt(8)) {
                 case 0, 1 -> {

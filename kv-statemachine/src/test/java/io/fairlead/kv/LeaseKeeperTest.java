@@ -41,6 +41,7 @@ class LeaseKeeperTest {
     @BeforeEach
     void start() {
         cluster = new FakeCluster(directory);
+        cluster.enableLeaseClock();
         cluster.elect(1);
     }
 
@@ -93,6 +94,8 @@ class LeaseKeeperTest {
     @Test
     void lease_can_be_renewed_through_any_member_without_log_entries() {
         grantLease(7, 30);
+        renewLease(1, 7);
+        cluster.advanceTime(SECOND.multipliedBy(2));
         int entries = cluster.log.size();
 
         for (int i = 0; i < 30; i++) {
@@ -168,6 +171,7 @@ class LeaseKeeperTest {
     @ValueSource(booleans = {true, false})
     void renewal_waits_for_the_outcome_of_a_write_for_an_idle_lease(boolean succeeds) {
         grantLease(7, 1000);
+        renewLease(1, 7);
         cluster.advanceTime(Duration.ofSeconds(11));
         CompletableFuture<Boolean> write = new CompletableFuture<>();
         var unused = cluster.member(1).keeper.ifIdle(7, 10_000, () -> write);
@@ -175,12 +179,12 @@ class LeaseKeeperTest {
         cluster.advanceTime(SECOND);
         assertThat(renewal).isNotDone();
 
-        long checkpoints = countEntriesOfKind(9);
+        int entries = cluster.log.size();
         assertThat(succeeds ? write.complete(true) : write.completeExceptionally(new IllegalStateException("timeout")))
                 .isTrue();
         assertThat(cluster.awaitResult(renewal)).isEqualTo(1000);
-        assertThat(countEntriesOfKind(9) - checkpoints)
-                .as("entries that settle an unknown outcome")
+        assertThat(cluster.log.size() - entries)
+                .as("the entry that settles an unknown outcome")
                 .isEqualTo(succeeds ? 0 : 1);
     }
 
@@ -444,7 +448,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void renewal_clears_the_ttl_checkpoint_before_it_is_acknowledged() {
+    void renewal_replaces_a_fixed_deadline_before_it_is_acknowledged() {
         grantLease(7, 60);
         cluster.advanceTime(Duration.ofSeconds(50));
         assertThat(cluster.member(2).machine.store().lease(7).orElseThrow().remainingSeconds())
@@ -455,14 +459,6 @@ class LeaseKeeperTest {
 
         cluster.advanceTime(Duration.ofSeconds(59));
         assertThat(leaseExists(7)).isTrue();
-    }
-
-    @Test
-    void lease_checkpoints_are_at_least_5_seconds_apart() {
-        grantLease(7, 60);
-        cluster.advanceTime(Duration.ofSeconds(61));
-
-        assertThat(countEntriesOfKind(9)).isBetween(2L, 5L);
     }
 
     @Test

@@ -23,6 +23,7 @@ class LeaseOutageTest {
     void start(@TempDir Path directory) {
         cluster = new FakeCluster(directory);
         leader = cluster.member(1);
+        cluster.enableLeaseClock();
         cluster.elect(1);
         cluster.awaitResult(leader.propose(KvCommand.encode(
                 KvCommand.Kind.LEASE_GRANT,
@@ -57,10 +58,10 @@ class LeaseOutageTest {
         assertThat(leaseExists()).isFalse();
     }
 
-    /** A later leader could commit an expiry or checkpoint that was proposed during the outage. */
+    /** A later leader could commit an expiry or clock entry that was proposed during the outage. */
     @ParameterizedTest
     @ValueSource(longs = {4_950, 9_950})
-    void no_checkpoint_or_expiry_is_proposed_without_a_quorum(long startMillis) {
+    void no_clock_entry_or_expiry_is_proposed_without_a_quorum(long startMillis) {
         advanceMillis(startMillis);
         int before = leader.proposals;
         leader.isolate();

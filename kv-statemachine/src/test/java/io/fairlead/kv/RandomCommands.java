@@ -20,7 +20,9 @@ import io.fairlead.kv.proto.CheckpointLeasesRequest;
 import io.fairlead.kv.proto.CompactionRequest;
 import io.fairlead.kv.proto.CompareStoresRequest;
 import io.fairlead.kv.proto.ExpireLeasesRequest;
+import io.fairlead.kv.proto.FixedDeadline;
 import io.fairlead.kv.proto.LeaseCheckpoint;
+import io.fairlead.kv.proto.LeaseClockRequest;
 import io.fairlead.kv.proto.LeaseHoldersRequest;
 import io.fairlead.kv.proto.Member;
 import io.fairlead.kv.proto.Permission;
@@ -134,6 +136,19 @@ final class RandomCommands {
                         .addCheckpoints(LeaseCheckpoint.newBuilder()
                                 .setID(requests.randomLeaseId())
                                 .setRemainingTTL(random.nextInt(3)))
+                        .build();
+            case LEASE_CLOCK ->
+                LeaseClockRequest.newBuilder()
+                        .setTerm(currentOrStaleTerm())
+                        .setSequence(oneIn(5) ? 1 : index)
+                        .setNowMillis(index * 300)
+                        .setHorizonMillis(index * 300 + 1_500)
+                        .addAllOpened(randomLeases())
+                        .addFixed(FixedDeadline.newBuilder()
+                                .setID(requests.randomLeaseId())
+                                .setDeadlineMillis(index * 300 + random.nextInt(5_000)))
+                        .setEndsEpoch(oneIn(5))
+                        .addUnusedEpochs(random.nextInt(5))
                         .build();
             case ALARM -> randomAlarmRequest();
             case QUOTA_ALARM ->

@@ -23,9 +23,13 @@ final class LeaseHolder {
     /** The probability that the client switches to another lease before a renewal. */
     private static final double SWITCH_PROBABILITY = 0.05;
 
+    /** The probability that the client first asks the member to prepare for a leader change, which may not come. */
+    private static final double PREPARE_PROBABILITY = 0.03;
+
     private final SimCluster<KvResult> cluster;
     private final MemberServices services;
     private final StoreOracle oracle;
+    private final LeaseLatenessChecker lateness;
     private final Supplier<@Nullable SimMember<KvResult>> randomMember;
     private final Randomness random;
     private boolean running;
@@ -35,11 +39,13 @@ final class LeaseHolder {
             SimCluster<KvResult> cluster,
             MemberServices services,
             StoreOracle oracle,
+            LeaseLatenessChecker lateness,
             Supplier<@Nullable SimMember<KvResult>> randomMember,
             int number) {
         this.cluster = cluster;
         this.services = services;
         this.oracle = oracle;
+        this.lateness = lateness;
         this.randomMember = randomMember;
         random = Randomness.of(cluster.seed(), "lease holder", number);
     }
@@ -72,6 +78,9 @@ final class LeaseHolder {
         SimMember<KvResult> member = randomMember.get();
         LeaseKeeper keeper = member == null ? null : services.leaseKeeper(member);
         if (member != null && keeper != null) {
+            if (random.chance(PREPARE_PROBABILITY)) {
+                var unused = keeper.prepareToLeave();
+            }
             renew(member, keeper, currentLease);
         }
     }
@@ -80,7 +89,9 @@ final class LeaseHolder {
         int processRun = member.processRun();
         long sentAt = oracle.fastestClockTime();
         long grant = oracle.model().grantNumberOf(lease);
+        Runnable onCompleted = lateness.onRenewalSent(lease);
         keeper.renew(lease).whenComplete((seconds, failure) -> {
+            onCompleted.run();
             boolean isSameProcess = member.processRun() == processRun && member.isUp();
             if (failure == null && isSameProcess && seconds > 0) {
                 oracle.recordRenewal(lease, grant, sentAt, seconds);

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.fairlead.chaos.sim.Randomness;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.proto.CheckpointLeasesRequest;
 import io.fairlead.kv.proto.CompactionRequest;
@@ -14,12 +15,14 @@ import io.fairlead.kv.proto.DeleteRangeResponse;
 import io.fairlead.kv.proto.ExpireLeasesRequest;
 import io.fairlead.kv.proto.ExpireLeasesResponse;
 import io.fairlead.kv.proto.LeaseCheckpointResponse;
+import io.fairlead.kv.proto.LeaseClockRequest;
 import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.LeaseGrantResponse;
 import io.fairlead.kv.proto.LeaseRevokeRequest;
 import io.fairlead.kv.proto.LeaseRevokeResponse;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.PutResponse;
+import io.fairlead.kv.proto.RaiseFeatureLevelRequest;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
@@ -33,9 +36,15 @@ import java.util.List;
  * Every written value is unique.
  */
 final class RequestGenerator {
+    static final int MAX_LONG_TTL_SECONDS = 25;
+
     private static final int REVISION_SPREAD = 30;
     private static final int LEASES = 6;
     private static final int MAX_TTL_SECONDS = 3;
+
+    /** These leases are never revoked, and last long enough for several leader changes. */
+    private static final List<Long> LONG_LEASES = List.of(7L, 8L, -9L);
+
     private static final double LEASE_PROBABILITY = 0.3;
     private static final int KIND_OFFSET = 1;
     private static final int REQUEST_ID_OFFSET = 2;
@@ -44,16 +53,24 @@ final class RequestGenerator {
     private final Randomness random;
     private final int keys;
     private final int maxPadding;
+    private final double upgradeProbability;
     private long nextValue = 1;
 
     RequestGenerator(Randomness random, int keys, int maxPadding) {
         this.random = random;
         this.keys = keys;
         this.maxPadding = maxPadding;
+        upgradeProbability = random.pick(List.of(0.0, 0.01, 1.0, 1.0));
     }
 
-    /** Generates a write request for a store that is near {@code revision}. */
-    Message nextWrite(long revision) {
+    /** Generates a write request for a store that is near the state of {@code model}. */
+    Message nextWrite(StoreModel model, boolean mayGrantLongLease) {
+        if (!model.hasLeaseClock() && random.chance(upgradeProbability)) {
+            return RaiseFeatureLevelRequest.newBuilder()
+                    .setLevel(Feature.LEASE_CLOCK.level())
+                    .build();
+        }
+        long revision = model.revision();
         int kind = random.between(0, 99);
         if (kind < 50) {
             return randomPut(random.chance(0.1));
@@ -61,8 +78,14 @@ final class RequestGenerator {
         if (kind < 65) {
             return randomDelete();
         }
-        if (kind < 86) {
+        if (kind < 83) {
             return randomTxn(revision);
+        }
+        if (kind < 86 && mayGrantLongLease) {
+            return LeaseGrantRequest.newBuilder()
+                    .setID(random.pick(LONG_LEASES))
+                    .setTTL(random.between(MAX_TTL_SECONDS, MAX_LONG_TTL_SECONDS))
+                    .build();
         }
         if (kind < 93) {
             return LeaseGrantRequest.newBuilder()
@@ -116,7 +139,7 @@ final class RequestGenerator {
         return command.getLong(command.position() + REQUEST_ID_OFFSET);
     }
 
-    /** Parses a lease expiry or checkpoint command. The leader proposes these itself, so they have no serial number. */
+    /** Parses a command about the time of leases. The leader proposes these itself, so they have no serial number. */
     static Message parseLeaderCommand(ByteBuffer command) {
         int start = command.position();
         int request = start + USER_LENGTH_OFFSET + Short.BYTES + command.getShort(start + USER_LENGTH_OFFSET);
@@ -125,6 +148,7 @@ final class RequestGenerator {
             return switch (command.get(start + KIND_OFFSET)) {
                 case 8 -> ExpireLeasesRequest.parseFrom(bytes);
                 case 9 -> CheckpointLeasesRequest.parseFrom(bytes);
+                case 52 -> LeaseClockRequest.parseFrom(bytes);
                 default -> throw new IllegalArgumentException("unexpected command without a serial number");
             };
         } catch (InvalidProtocolBufferException e) {
@@ -151,6 +175,12 @@ final class RequestGenerator {
         if (request instanceof ExpireLeasesRequest) {
             return KvCommand.Kind.LEASE_EXPIRE;
         }
+        if (request instanceof LeaseClockRequest) {
+            return KvCommand.Kind.LEASE_CLOCK;
+        }
+        if (request instanceof RaiseFeatureLevelRequest) {
+            return KvCommand.Kind.RAISE_FEATURE_LEVEL;
+        }
         return request instanceof CheckpointLeasesRequest ? KvCommand.Kind.LEASE_CHECKPOINT : KvCommand.Kind.COMPACTION;
     }
 
@@ -163,7 +193,7 @@ final class RequestGenerator {
             case LEASE_GRANT -> LeaseGrantResponse.getDefaultInstance();
             case LEASE_REVOKE -> LeaseRevokeResponse.getDefaultInstance();
             case LEASE_EXPIRE -> ExpireLeasesResponse.getDefaultInstance();
-            case LEASE_CHECKPOINT -> LeaseCheckpointResponse.getDefaultInstance();
+            case LEASE_CHECKPOINT, LEASE_CLOCK, RAISE_FEATURE_LEVEL -> LeaseCheckpointResponse.getDefaultInstance();
             default -> CompactionResponse.getDefaultInstance();
         };
     }

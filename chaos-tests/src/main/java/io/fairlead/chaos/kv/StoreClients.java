@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -78,9 +79,11 @@ final class StoreClients implements Workload<KvResult> {
             watcher.scheduleNextPoll();
         }
         services.start();
+        LeaseLatenessChecker lateness = new LeaseLatenessChecker(cluster, services, oracle);
+        lateness.start();
         for (int i = 0; i < WATCHERS; i++) {
             streams.add(new StreamWatcher(cluster, services, oracle, this::randomMember, i));
-            holders.add(new LeaseHolder(cluster, services, oracle, this::randomMember, i));
+            holders.add(new LeaseHolder(cluster, services, oracle, lateness, this::randomMember, i));
         }
         streams.forEach(StreamWatcher::scheduleNextStallOrReconnect);
         holders.forEach(LeaseHolder::start);
@@ -103,6 +106,12 @@ final class StoreClients implements Workload<KvResult> {
         }
         long behind = streams.stream().filter(watcher -> !watcher.isUpToDate()).count();
         return pending + oracle.model().leases().size() + (int) behind;
+    }
+
+    /** The longest lease must expire, on a slow clock. */
+    @Override
+    public long ownPatience() {
+        return 2 * TimeUnit.SECONDS.toNanos(RequestGenerator.MAX_LONG_TTL_SECONDS);
     }
 
     private void scheduleNextRequest() {
@@ -129,7 +138,7 @@ final class StoreClients implements Workload<KvResult> {
         if (member == null) {
             scheduleNextRequest();
         } else if (!random.chance(load.readShare())) {
-            new Write(member, requests.nextWrite(oracle.model().revision()), true).sendWithTimeout();
+            new Write(member, requests.nextWrite(oracle.model(), running), true).sendWithTimeout();
         } else if (random.chance(LOCAL_READS)) {
             readLocally(member, requests.nextRead(oracle.model().revision()), 1);
             scheduleNextRequest();
@@ -151,7 +160,7 @@ final class StoreClients implements Workload<KvResult> {
     @Override
     public void writeOnce(SimMember<KvResult> member) {
         if (member.group() != null) {
-            new Write(member, requests.nextWrite(oracle.model().revision()), false).sendWithTimeout();
+            new Write(member, requests.nextWrite(oracle.model(), running), false).sendWithTimeout();
         }
     }
 

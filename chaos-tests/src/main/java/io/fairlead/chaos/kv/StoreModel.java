@@ -13,12 +13,14 @@ import io.fairlead.kv.proto.ExpireLeasesRequest;
 import io.fairlead.kv.proto.ExpireLeasesResponse;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.LeaseCheckpointResponse;
+import io.fairlead.kv.proto.LeaseClockRequest;
 import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.LeaseGrantResponse;
 import io.fairlead.kv.proto.LeaseRevokeRequest;
 import io.fairlead.kv.proto.LeaseRevokeResponse;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.PutResponse;
+import io.fairlead.kv.proto.RaiseFeatureLevelRequest;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RangeResponse;
 import io.fairlead.kv.proto.RequestOp;
@@ -29,6 +31,7 @@ import io.fairlead.kv.proto.TxnResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -40,6 +43,7 @@ final class StoreModel {
     private final List<List<Event>> events = new ArrayList<>();
     private final NavigableMap<Long, Lease> leases = new TreeMap<>();
     private long grants;
+    private boolean hasLeaseClock;
     private long compactedRevision = -1;
     private NavigableMap<String, KeyValue> current = new TreeMap<>();
     private List<Event> changes = List.of();
@@ -94,6 +98,16 @@ final class StoreModel {
         return found == null ? 0 : found.grant;
     }
 
+    /** Returns the time to live of an existing lease. */
+    long ttlSecondsOf(long lease) {
+        return Objects.requireNonNull(leases.get(lease)).seconds;
+    }
+
+    /** Returns whether the feature level has been raised. */
+    boolean hasLeaseClock() {
+        return hasLeaseClock;
+    }
+
     /** Executes the next request in the log, whose entry has the given term. */
     StoreResult execute(Message request, long term) {
         beginRevision();
@@ -145,11 +159,16 @@ final class StoreModel {
         }
         if (request instanceof CheckpointLeasesRequest checkpoint) {
             rejectIfTermChanged(checkpoint.getTerm(), term);
-            return LeaseCheckpointResponse.newBuilder()
-                    .setHeader(responseHeader(revision()))
-                    .build();
+        } else if (request instanceof LeaseClockRequest clock) {
+            rejectIfTermChanged(clock.getTerm(), term);
+        } else if (request instanceof RaiseFeatureLevelRequest) {
+            hasLeaseClock = true;
+        } else {
+            throw new IllegalArgumentException("the model does not know " + request);
         }
-        throw new IllegalArgumentException("the model does not know " + request);
+        return LeaseCheckpointResponse.newBuilder()
+                .setHeader(responseHeader(revision()))
+                .build();
     }
 
     private LeaseGrantResponse grantLease(LeaseGrantRequest request) throws RejectedException {

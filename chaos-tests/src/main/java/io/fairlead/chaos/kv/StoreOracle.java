@@ -7,6 +7,7 @@ import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.ExpireLeasesRequest;
+import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RangeResponse;
 import io.fairlead.raft.spi.Command;
@@ -52,6 +53,7 @@ final class StoreOracle {
     /** For each lease grant, the {@link #fastestClockTime} before which it must not expire. */
     private final Map<Long, Long> promises = new HashMap<>();
 
+    private final Map<Long, Long> grantSendTimes = new HashMap<>();
     private final Map<Long, Long> expiryTimes = new HashMap<>();
     private @Nullable SimCluster<?> cluster;
 
@@ -71,6 +73,9 @@ final class StoreOracle {
     long recordRequest(Message request) {
         long serial = requests.size() + 1L;
         requests.put(serial, request);
+        if (request instanceof LeaseGrantRequest) {
+            grantSendTimes.put(serial, fastestClockTime());
+        }
         return serial;
     }
 
@@ -94,7 +99,12 @@ final class StoreOracle {
             if (request instanceof ExpireLeasesRequest expiry && expiry.getTerm() == command.term()) {
                 expiry.getIDsList().forEach(this::recordAndCheckLeaseExpiry);
             }
+            boolean isNewLease = request instanceof LeaseGrantRequest grant && model.grantNumberOf(grant.getID()) == 0;
             effect = new Effect(command.index(), model.execute(request, command.term()));
+            if (isNewLease && request instanceof LeaseGrantRequest grant) {
+                long sentAt = Objects.requireNonNull(grantSendTimes.get(serial));
+                recordRenewal(grant.getID(), model.grantNumberOf(grant.getID()), sentAt, grant.getTTL());
+            }
             effects.put(serial, effect);
             states.put(command.index(), new State(model.revision(), model.compactedRevision()));
         }

@@ -17,7 +17,7 @@ public final class StoreSimulation {
      * Runs a scenario; {@code echo} prints every event. In addition to Raft's invariants, it reports these failures:
      * S1, a result differs from the model's; S2, a command took effect twice or after it was rejected; S3, a history is
      * not linearizable; S4, two stores differ; S5, a store recovered the wrong state; S6, a watcher missed an event;
-     * S7, a renewed lease expired early.
+     * S7, a renewed lease expired early; S8, a lease expired late.
      */
     public static SimulationResult run(Scenario scenario, boolean echo) {
         try (ModelledStoreFactory stores = new ModelledStoreFactory(scenario.seed())) {

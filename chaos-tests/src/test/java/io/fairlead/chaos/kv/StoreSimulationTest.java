@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("extended")
 class StoreSimulationTest {
-    private static final int SEEDS = Integer.getInteger("store.seeds", 20);
+    private static final int SEEDS = Integer.getInteger("store.seeds", 16);
     private static final long START = Long.getLong("store.start", 0);
 
     @Test

@@ -26,10 +26,12 @@ class BugFilesTest {
         ProductionSources sources = ProductionSources.readModules(
                 List.of(Path.of("../raft-core"), Path.of("../kv-statemachine"), Path.of("../kv-server")));
 
-        assertThat(BugFile.read(List.of("server", "registry"))).isNotEmpty().allSatisfy(bug -> {
-            Path classes = Files.createDirectory(directory.resolve(bug.id()));
-            MutantCompiler.compile(sources.applyBug(bug), classes);
-            assertThat(classes).isDirectoryRecursivelyContaining("glob:**.class");
-        });
+        assertThat(BugFile.read(List.of("server", "registry", "leases")))
+                .isNotEmpty()
+                .allSatisfy(bug -> {
+                    Path classes = Files.createDirectory(directory.resolve(bug.id()));
+                    MutantCompiler.compile(sources.applyBug(bug), classes);
+                    assertThat(classes).isDirectoryRecursivelyContaining("glob:**.class");
+                });
     }
 }

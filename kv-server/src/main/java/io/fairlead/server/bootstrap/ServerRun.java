@@ -24,6 +24,9 @@ public final class ServerRun implements AutoCloseable {
     // Operators configure the start and stop messages by this name.
     private static final Logger LOG = LoggerFactory.getLogger("io.fairlead.server.Server");
 
+    /** How long a stopping leader may take to write the deadlines of renewed leases to the log. */
+    private static final long LEASE_RECORDING_SECONDS = 5;
+
     private final ServerConfig config;
     private final ConsensusLayer consensus;
     private final StoreServices storeServices;
@@ -199,7 +202,7 @@ public final class ServerRun implements AutoCloseable {
         replica()
                 .prepareToLeave()
                 .toCompletableFuture()
-                .completeOnTimeout(false, config.electionTimeout().toMillis(), TimeUnit.MILLISECONDS)
+                .completeOnTimeout(false, LEASE_RECORDING_SECONDS, TimeUnit.SECONDS)
                 .join();
         closeStore(replica().hasCaughtUp() && !consensus.group().isStopped());
         LOG.info("stopped: name={}", config.name());

@@ -7,6 +7,9 @@ import io.fairlead.kv.KvResult;
 import io.fairlead.kv.Lease;
 import io.fairlead.kv.StoreCounters;
 import io.fairlead.kv.auth.Accounts;
+import io.fairlead.kv.internal.LeaseClock;
+import io.fairlead.kv.internal.StoredLease;
+import io.fairlead.kv.internal.StoredLease.Mode;
 import io.fairlead.kv.limit.DefaultLimit;
 import io.fairlead.kv.limit.Limit;
 import io.fairlead.kv.limit.Limit.Kind;
@@ -15,10 +18,12 @@ import io.fairlead.kv.mvcc.MvccWriter;
 import io.fairlead.kv.proto.CheckpointLeasesRequest;
 import io.fairlead.kv.proto.ExpireLeasesRequest;
 import io.fairlead.kv.proto.LeaseCheckpoint;
+import io.fairlead.kv.proto.LeaseClockRequest;
 import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.LeaseHoldersRequest;
 import io.fairlead.kv.proto.User;
 import io.fairlead.kv.table.FeatureLevelTable;
+import io.fairlead.kv.table.LeaseClockTable;
 import io.fairlead.kv.table.LeaseTable;
 import io.fairlead.kv.table.LimitTable;
 import io.fairlead.kv.table.LimitTable.Exemption;
@@ -28,8 +33,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Grants, revokes, expires and checkpoints leases. All keys of a lease are deleted in one revision, with two
- * exceptions.
+ * Grants, revokes and expires leases, and records their times. All keys of a lease are deleted in one revision, with
+ * two exceptions.
  *
  * <p>A lease that expires with more than {@value #MAX_EXPIRING_KEYS} keys is deleted in parts, so that it does not
  * delay other writes. A revocation uses one revision per {@value #MAX_KEYS} ZooKeeper nodes, because their parents are
@@ -69,6 +74,7 @@ public final class LeaseExecutor {
     private final Accounts accounts;
     private final FeatureLevelTable featureLevel;
     private final LeaseTable leases;
+    private final LeaseClockTable clock;
     private final LimitTable limits;
     private final TreeExecutor tree;
     private final Runnable writeBatch;
@@ -83,6 +89,7 @@ public final class LeaseExecutor {
         accounts = store.auth().accounts();
         featureLevel = store.featureLevel();
         leases = store.leases();
+        clock = store.leaseClock();
         limits = store.limits();
         tree = new TreeExecutor(store);
         this.writeBatch = writeBatch;
@@ -137,14 +144,14 @@ public final class LeaseExecutor {
 
     /** Adds a holder to a lease, or ends a lease whose holders have ended. */
     public KvResult changeHolders(LeaseHoldersRequest request) {
-        Lease lease = leases.find(request.getLease());
+        StoredLease lease = leases.find(request.getLease());
         if (lease == null) {
             return KvResult.failed(KvError.LEASE_NOT_FOUND);
         }
-        List<ByteString> holders = new ArrayList<>(leases.holders(lease.id()));
+        List<ByteString> holders = new ArrayList<>(lease.holders());
         if (request.getEndedCount() > 0) {
             return !holders.isEmpty() && request.getEndedList().containsAll(holders)
-                    ? revoke(lease.id())
+                    ? revoke(request.getLease())
                     : KvResult.failed(KvError.LEASE_EXISTS);
         }
         ByteString renewer = request.getRenewer();
@@ -154,7 +161,7 @@ public final class LeaseExecutor {
         if (!holders.isEmpty() && !holders.contains(renewer)) {
             holders.removeIf(holder -> !isToken(holder));
             holders.add(renewer);
-            leases.put(lease, renewer.isEmpty() || holders.size() > MAX_HOLDERS ? List.of() : holders);
+            leases.put(lease.withHolders(renewer.isEmpty() || holders.size() > MAX_HOLDERS ? List.of() : holders));
         }
         return KvResult.of(keys.revision());
     }
@@ -226,15 +233,16 @@ public final class LeaseExecutor {
         int expired = 0;
         int deleted = 0;
         for (int i = 0; i < request.getIDsCount() && deleted < EXPIRY_KEY_BUDGET; i++) {
-            Lease lease = leases.find(request.getIDs(i));
-            if (lease != null) {
+            StoredLease stored = leases.find(request.getIDs(i));
+            if (stored != null) {
+                Lease lease = stored.lease();
                 LeaseTable.KeyPage attached = nextKeysToExpire(lease);
                 keys.beginWrite();
                 deleteAttachedKeys(lease.id(), attached);
                 keys.endWrite();
                 deleted += attached.keys().size();
                 if (!attached.isLastPage()) {
-                    leases.put(lease.withCheckpoint(-1));
+                    leases.put(stored.asExpired());
                     break;
                 }
                 leases.remove(lease.id());
@@ -269,7 +277,7 @@ public final class LeaseExecutor {
     }
 
     /**
-     * Records the remaining TTL of leases.
+     * Records the remaining TTL of leases that are not on the lease clock.
      *
      * @param term the term of the command's log entry
      */
@@ -278,13 +286,49 @@ public final class LeaseExecutor {
             return KvResult.failed(KvError.LEADER_CHANGED);
         }
         for (LeaseCheckpoint checkpoint : request.getCheckpointsList()) {
-            Lease lease = leases.find(checkpoint.getID());
-            if (lease != null && !lease.isExpired()) {
-                long granted = lease.grantedSeconds();
-                long remainingSeconds = Math.min(granted, Math.max(0, checkpoint.getRemainingTTL()));
-                leases.put(lease.withCheckpoint(remainingSeconds));
+            StoredLease stored = leases.find(checkpoint.getID());
+            if (stored != null
+                    && stored.mode() == Mode.CHECKPOINTED
+                    && !stored.lease().isExpired()) {
+                Lease lease = stored.lease();
+                long remainingSeconds = Math.min(lease.grantedSeconds(), Math.max(0, checkpoint.getRemainingTTL()));
+                leases.put(StoredLease.checkpointed(lease.withCheckpoint(remainingSeconds), stored.holders()));
             }
         }
         return KvResult.of(keys.revision());
+    }
+
+    /**
+     * Advances the lease clock, and records which leases are open and which have a fixed deadline.
+     *
+     * @param term the term of the command's log entry
+     */
+    public KvResult advanceClock(LeaseClockRequest request, long term) {
+        if (request.getTerm() != term) {
+            return KvResult.failed(KvError.LEADER_CHANGED);
+        }
+        if (request.getSequence() > clock.current().sequence()) {
+            clock.advance(request);
+            request.getOpenedList().forEach(id -> setMode(id, Mode.OPEN, 0));
+            request.getFixedList().forEach(fixed -> setMode(fixed.getID(), Mode.FIXED, fixed.getDeadlineMillis()));
+        }
+        return KvResult.of(keys.revision());
+    }
+
+    /**
+     * The leader may have meant an earlier lease with this ID, so the deadline of a grant is never shortened. That of an
+     * open or checkpointed lease is only an upper bound.
+     */
+    private void setMode(long id, Mode mode, long deadlineMillis) {
+        StoredLease stored = leases.find(id);
+        if (stored != null && !stored.lease().isExpired()) {
+            LeaseClock current = clock.current();
+            boolean mayBeFromGrant = stored.mode() == Mode.NEW || stored.mode() == Mode.FIXED;
+            long deadline = Math.min(
+                    current.horizonMillis() + stored.lease().grantedSeconds() * 1000,
+                    mayBeFromGrant ? Math.max(stored.deadlineMillis(), deadlineMillis) : deadlineMillis);
+            leases.put(new StoredLease(
+                    stored.lease().withCheckpoint(0), stored.holders(), mode, deadline, current.epoch()));
+        }
     }
 }

@@ -14,6 +14,7 @@ import io.fairlead.kv.table.AuthTable;
 import io.fairlead.kv.table.ComparisonTable;
 import io.fairlead.kv.table.FeatureLevelTable;
 import io.fairlead.kv.table.HistoryTable;
+import io.fairlead.kv.table.LeaseClockTable;
 import io.fairlead.kv.table.LeaseTable;
 import io.fairlead.kv.table.LimitTable;
 import io.fairlead.kv.table.MemberTable;
@@ -29,6 +30,7 @@ public final class StoreWriter {
     private final KvDatabase db;
     private final BatchBuffer batch;
     private final MvccWriter keys;
+    private final LeaseClockTable leaseClock;
     private final LeaseTable leases;
     private final AlarmTable alarms;
     private final MemberTable members;
@@ -48,7 +50,8 @@ public final class StoreWriter {
         featureLevel = new FeatureLevelTable(db, batch);
         history = new HistoryTable(db, batch);
         limits = new LimitTable(db, batch, featureLevel);
-        leases = new LeaseTable(db, batch, limits);
+        leaseClock = new LeaseClockTable(db, batch);
+        leases = new LeaseTable(db, batch, limits, featureLevel, leaseClock);
         alarms = new AlarmTable(db, batch);
         members = new MemberTable(db, batch);
         comparisons = new ComparisonTable(db, batch);
@@ -73,6 +76,10 @@ public final class StoreWriter {
 
     public LeaseTable leases() {
         return leases;
+    }
+
+    public LeaseClockTable leaseClock() {
+        return leaseClock;
     }
 
     public AlarmTable alarms() {
@@ -171,6 +178,7 @@ public final class StoreWriter {
                 members.publishedMembers(),
                 comparisons.latestComparison(),
                 featureLevel.current(),
+                leaseClock.current(),
                 history.current());
     }
 }

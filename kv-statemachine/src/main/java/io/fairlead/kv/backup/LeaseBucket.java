@@ -2,6 +2,8 @@ package io.fairlead.kv.backup;
 
 import io.fairlead.kv.Lease;
 import io.fairlead.kv.bolt.BoltWriter;
+import io.fairlead.kv.internal.LeaseClock;
+import io.fairlead.kv.internal.StoredLease;
 import io.fairlead.kv.mvcc.View;
 import io.fairlead.kv.table.LeaseReader;
 import io.fairlead.kv.wire.ProtoWriter;
@@ -19,11 +21,13 @@ final class LeaseBucket implements Bucket {
     private static final int USUAL_BYTES = 32;
 
     private final LeaseReader leases;
+    private final LeaseClock clock;
     private long next;
     private boolean hasWrapped;
 
     LeaseBucket(View view) {
         leases = new LeaseReader(view);
+        clock = view.inMemoryTable(LeaseClock.class);
     }
 
     @Override
@@ -34,21 +38,21 @@ final class LeaseBucket implements Bucket {
     @Override
     public boolean writeTo(BoltWriter out, int maxBytes) throws IOException {
         int maxCount = Math.max(1, maxBytes / USUAL_BYTES);
-        List<Lease> batch = new ArrayList<>();
-        leases.scan(next, lease -> {
-            if (hasWrapped && lease.id() >= 0) {
+        List<StoredLease> batch = new ArrayList<>();
+        leases.scan(next, stored -> {
+            if (hasWrapped && stored.lease().id() >= 0) {
                 return false;
             }
-            batch.add(lease);
+            batch.add(stored);
             return batch.size() < maxCount;
         });
-        for (Lease lease : batch) {
-            byte[] value = encodeLease(lease);
-            out.put(ByteBuffer.allocate(8).putLong(lease.id()).array(), value, value.length);
+        for (StoredLease stored : batch) {
+            byte[] value = encodeLease(stored);
+            out.put(ByteBuffer.allocate(8).putLong(stored.lease().id()).array(), value, value.length);
         }
         long last = batch.size() < maxCount
                 ? Long.MAX_VALUE
-                : batch.get(batch.size() - 1).id();
+                : batch.get(batch.size() - 1).lease().id();
         if (last < Long.MAX_VALUE && !(hasWrapped && last == -1)) {
             next = last + 1;
             return true;
@@ -63,16 +67,15 @@ final class LeaseBucket implements Bucket {
      * Encodes a {@code leasepb.Lease}. An expired lease whose keys are still being deleted gets a remaining TTL of 1
      * second.
      */
-    private byte[] encodeLease(Lease lease) {
+    private byte[] encodeLease(StoredLease stored) {
+        Lease lease = clock.describe(stored);
         ProtoWriter out = new ProtoWriter(USUAL_BYTES);
         out.writeInt64(1, lease.id());
         out.writeInt64(2, lease.grantedSeconds());
         out.writeInt64(3, lease.isExpired() ? 1 : lease.checkpointSeconds());
         if (!lease.owner().isEmpty()) {
             out.writeBytes(EtcdBuckets.LEASE_OWNER_FIELD, lease.owner().getBytes(StandardCharsets.UTF_8));
-            leases.holders(lease.id())
-                    .orElseThrow()
-                    .forEach(holder -> out.writeBytes(EtcdBuckets.LEASE_HOLDER_FIELD, holder.toByteArray()));
+            stored.holders().forEach(holder -> out.writeBytes(EtcdBuckets.LEASE_HOLDER_FIELD, holder.toByteArray()));
         }
         return out.toByteArray();
     }

@@ -1,21 +1,29 @@
 package io.fairlead.kv.lease;
 
+import io.fairlead.kv.internal.StoredLease;
 import java.util.Arrays;
+import java.util.function.LongConsumer;
 
 /**
- * Stores the deadlines of millions of leases compactly. Each lease has a slot of three longs in a page, and an
- * open-addressing hash table maps IDs to slots. Each page keeps a lower bound of its earliest due time, so a renewal is
- * a single write and a scan skips almost all pages.
+ * Stores the timers of millions of leases compactly. Each lease has a slot of four longs in a page, and an
+ * open-addressing hash table maps IDs to slots. Each page keeps a lower bound of its earliest due time, so a scan skips
+ * almost all pages.
  *
- * <p>A lease is due when it expires or needs a TTL checkpoint. It needs a checkpoint after half of its remaining time,
- * but after no less than {@value #MIN_CHECKPOINT_SECONDS} s, and at most {@value #MAX_CHECKPOINT_SECONDS} s after its
- * previous checkpoint. A lease that is renewed every third of its TTL never needs one.
+ * <p>A lease is due when it expires, or when it is open and its window has passed without a renewal. Its deadline is
+ * then fixed. The window follows the interval between the lease's renewals, so a regular heartbeat keeps it open.
  *
- * <p><b>Threads:</b> the lease worker thread only. <b>Memory:</b> 24 bytes per lease, plus 5 to 11 in the hash table.
+ * <p>Without the lease clock, a fixed deadline is a checkpoint of the remaining time, and is repeated. A lease then
+ * needs one after half of its remaining time, but after no less than {@value #MIN_CHECKPOINT_SECONDS} s, and at most
+ * {@value #MAX_CHECKPOINT_SECONDS} s after its previous one.
+ *
+ * <p><b>Threads:</b> the lease worker thread only. <b>Memory:</b> 32 bytes per lease, plus 5 to 11 in the hash table.
  */
 final class LeaseDeadlines {
-    static final int MIN_CHECKPOINT_SECONDS = 5;
-    static final int MAX_CHECKPOINT_SECONDS = 300;
+    private static final int MIN_CHECKPOINT_SECONDS = 5;
+    private static final int MAX_CHECKPOINT_SECONDS = 300;
+
+    /** A window is 1/8 longer than the interval between renewals, plus this time. */
+    private static final long WINDOW_MARGIN_MILLIS = 1_000;
 
     private static final int PAGE_BITS = 10;
     private static final int PAGE_SLOTS = 1 << PAGE_BITS;
@@ -23,14 +31,19 @@ final class LeaseDeadlines {
     private static final long NEVER = Long.MAX_VALUE;
 
     /**
-     * A lease's state is packed into a long: granted seconds (34 bits), checkpointed seconds (29), and the ending flag
-     * (1).
+     * A lease's flags are packed into a long: granted seconds (34 bits), the wait (26), the {@link State} (2), and the
+     * changed and ending flags. The wait is the window in milliseconds, which is 0 if renewals are too rare for one.
+     * Without the lease clock, it is the checkpoint in seconds.
      */
     private static final int GRANTED_SHIFT = 30;
 
-    private static final int CHECKPOINT_SHIFT = 1;
-    private static final long CHECKPOINT_MASK = (1L << 29) - 1;
+    private static final int WAIT_SHIFT = 4;
+    private static final long WAIT_MASK = (1L << 26) - 1;
+    private static final int STATE_SHIFT = 2;
+    private static final long STATE_MASK = 3;
+    private static final long CHANGED = 2;
     private static final long ENDING = 1;
+    private static final State[] STATES = State.values();
 
     /**
      * The low bits of an expiry hold the longest recent interval between renewals, in 1/1000 of the TTL. They are 0 if
@@ -51,33 +64,45 @@ final class LeaseDeadlines {
     private int usedSlots;
     private int firstFree = -1;
     private int nextPage;
+    private int openCount;
+    private int changedCount;
+    private boolean usesClock;
+
+    /** Whether a renewal of a lease must be in the log before it is acknowledged. */
+    enum State {
+        /** It must. */
+        FIXED,
+        /** It need not within the first window after the grant, and the lease then becomes open. */
+        NEW,
+        /** It must, until the entry that opens the lease is applied. */
+        OPENING,
+        /** It need not. */
+        OPEN
+    }
 
     /**
      * Creates an empty table. {@code seed} randomizes the hash, so that clients cannot choose lease IDs that collide.
      */
-    LeaseDeadlines(long seed) {
+    LeaseDeadlines(long seed, boolean usesClock) {
         this.seed = seed;
+        this.usesClock = usesClock;
     }
 
     private static final class Page {
         final long[] ids = new long[PAGE_SLOTS];
         final long[] expiries = new long[PAGE_SLOTS];
-        final long[] states = new long[PAGE_SLOTS];
+        final long[] renewals = new long[PAGE_SLOTS];
+        final long[] flags = new long[PAGE_SLOTS];
         /** No lease in this page is due before this time, in milliseconds. */
         long dueMillis = NEVER;
 
-        long expiryMillis(int i) {
-            return expiries[i] >> INTERVAL_BITS;
-        }
+        int changedCount;
     }
 
-    /** Receives the leases that have expired or need a TTL checkpoint. */
+    /** Receives the leases that have expired. */
     interface Visitor {
         /** Called when a lease has expired. The lease is now marked as {@linkplain #isExpiryPending ending}. */
         void onExpired(long id);
-
-        /** Called when the remaining TTL of a lease should be checkpointed in the log. */
-        void onCheckpointDue(long id, long remainingSeconds);
 
         /** Returns whether the visitor accepts more leases. */
         boolean hasCapacity();
@@ -87,35 +112,55 @@ final class LeaseDeadlines {
         return size;
     }
 
+    boolean usesClock() {
+        return usesClock;
+    }
+
+    /** Returns whether any lease's remaining time, as the next leader would see it, depends on the lease clock. */
+    boolean needsClock() {
+        return openCount < size;
+    }
+
+    /** Returns whether a change of a lease has not been {@linkplain #takeChanges taken} for the log. */
+    boolean hasChanges() {
+        return changedCount > 0;
+    }
+
     /** The slot of a lease, valid until the next lease is removed; negative if there is none. */
     int findSlot(long id) {
         int bucket = bucketOf(id);
         return slots[bucket] - 1;
     }
 
+    /** Adds a lease that has just been granted, which counts as its first renewal. */
+    void grant(long id, long grantedSeconds, long nowMillis, State state, boolean isChanged) {
+        int slot = put(id, grantedSeconds, 0, nowMillis + grantedSeconds * 1000);
+        pageOf(slot).expiries[slot & PAGE_MASK] |= 1;
+        setState(slot, state);
+        setChanged(slot, isChanged);
+    }
+
     /**
-     * Adds a lease, or resets an existing one.
+     * Adds a lease of an earlier leader, or resets an existing one.
      *
      * @param checkpointSeconds the checkpointed remaining TTL; 0 if there is no checkpoint
      * @return the lease's slot
      */
     int put(long id, long grantedSeconds, long checkpointSeconds, long expiryMillis) {
-        int bucket = bucketOf(id);
-        if (slots[bucket] == 0) {
-            if (size >= slots.length / 4 * 3) {
-                growHashTable();
-                bucket = bucketOf(id);
-            }
-            slots[bucket] = newSlot() + 1;
-            size++;
+        remove(id);
+        if (size >= slots.length / 4 * 3) {
+            growHashTable();
         }
-        int slot = slots[bucket] - 1;
-        Page page = pages[slot >> PAGE_BITS];
+        int slot = newSlot();
+        slots[bucketOf(id)] = slot + 1;
+        size++;
+        Page page = pageOf(slot);
         page.ids[slot & PAGE_MASK] = id;
         page.expiries[slot & PAGE_MASK] = expiryMillis << INTERVAL_BITS;
-        page.states[slot & PAGE_MASK] =
-                (grantedSeconds << GRANTED_SHIFT) | (Math.min(checkpointSeconds, CHECKPOINT_MASK) << CHECKPOINT_SHIFT);
-        updatePageDueTime(page, slot & PAGE_MASK);
+        page.renewals[slot & PAGE_MASK] = expiryMillis - grantedSeconds * 1000;
+        page.flags[slot & PAGE_MASK] = grantedSeconds << GRANTED_SHIFT;
+        setWait(slot, usesClock ? StoredLease.firstWindowMillis(grantedSeconds) : checkpointSeconds);
+        setState(slot, usesClock || checkpointSeconds != 0 ? State.FIXED : State.OPEN);
         return slot;
     }
 
@@ -126,7 +171,9 @@ final class LeaseDeadlines {
         if (slot < 0) {
             return;
         }
-        Page page = pages[slot >> PAGE_BITS];
+        setState(slot, State.FIXED);
+        setChanged(slot, false);
+        Page page = pageOf(slot);
         page.ids[slot & PAGE_MASK] = 0;
         page.expiries[slot & PAGE_MASK] = firstFree;
         firstFree = slot;
@@ -135,25 +182,35 @@ final class LeaseDeadlines {
     }
 
     long grantedSeconds(int slot) {
-        return packedState(slot) >>> GRANTED_SHIFT;
+        return flags(slot) >>> GRANTED_SHIFT;
     }
 
-    /** Returns the last checkpointed TTL of a lease, or 0 if there has been no checkpoint since its renewal. */
-    long checkpointSeconds(int slot) {
-        return (packedState(slot) >>> CHECKPOINT_SHIFT) & CHECKPOINT_MASK;
+    State state(int slot) {
+        return STATES[(int) ((flags(slot) >>> STATE_SHIFT) & STATE_MASK)];
     }
 
     /** Returns whether the lease has been reported to a visitor as expired. */
     boolean isExpiryPending(int slot) {
-        return (packedState(slot) & ENDING) != 0;
+        return (flags(slot) & ENDING) != 0;
     }
 
+    /** Returns when the lease expires, or when the suspension of its expiry ends. */
     long expiryMillis(int slot) {
-        return pages[slot >> PAGE_BITS].expiryMillis(slot & PAGE_MASK);
+        return pageOf(slot).expiries[slot & PAGE_MASK] >> INTERVAL_BITS;
+    }
+
+    /** Returns the latest time at which the lease may have been renewed. A suspension of expiry does not change it. */
+    long renewedMillis(int slot) {
+        return pageOf(slot).renewals[slot & PAGE_MASK];
+    }
+
+    /** Returns the value for a checkpoint. It is rounded up, because a checkpoint must not shorten the lease. */
+    long remainingSeconds(int slot, long nowMillis) {
+        return Math.max(1, grantedSeconds(slot) - Math.floorDiv(nowMillis - renewedMillis(slot), 1000));
     }
 
     private long interval(int slot) {
-        return pages[slot >> PAGE_BITS].expiries[slot & PAGE_MASK] & INTERVAL_MASK;
+        return pageOf(slot).expiries[slot & PAGE_MASK] & INTERVAL_MASK;
     }
 
     LeaseTimers.Timer timer(int slot) {
@@ -164,24 +221,103 @@ final class LeaseDeadlines {
         return new LeaseTimers.Timer(interval(slot) == 0 ? Long.MIN_VALUE : start, Math.min(late, expiry), expiry);
     }
 
-    /** Records a renewal. An earlier expiry than the present one has no effect. */
-    void extendExpiry(int slot, long expiryMillis) {
+    /** Records a renewal that arrived at {@code receivedMillis}. It never shortens the lease. */
+    void renew(int slot, long receivedMillis, long nowMillis) {
+        State state = state(slot);
+        if (state == State.NEW) {
+            boolean isInWindow = nowMillis < renewedMillis(slot) + waitOf(slot);
+            setState(slot, isInWindow ? State.OPEN : State.FIXED);
+            setChanged(slot, isInWindow);
+        }
+        long idleMillis = receivedMillis - renewedMillis(slot);
+        if (idleMillis > 0) {
+            pageOf(slot).renewals[slot & PAGE_MASK] = receivedMillis;
+            if (usesClock) {
+                setWait(slot, nextWindowMillis(waitOf(slot), idleMillis, state == State.OPEN));
+            }
+        }
         long before = expiryMillis(slot);
-        long after = Math.max(before, expiryMillis);
+        long after = Math.max(before, receivedMillis + grantedSeconds(slot) * 1000);
         long longest = interval(slot);
         long latest = longest == 0 ? 1 : Math.min(1000, (after - before) / Math.max(1, grantedSeconds(slot)));
         // The longest interval decays with time, so an extra renewal in between does not replace it.
-        pages[slot >> PAGE_BITS].expiries[slot & PAGE_MASK] =
-                (after << INTERVAL_BITS) | Math.max(latest, longest - latest / 2);
+        pageOf(slot).expiries[slot & PAGE_MASK] = (after << INTERVAL_BITS) | Math.max(latest, longest - latest / 2);
+        updatePageDueTime(slot);
     }
 
-    /** Clears the TTL checkpoint of a lease, unless a checkpoint with a different value has replaced it. */
-    void clearCheckpoint(long id, long checkpointSeconds) {
+    /** The window shrinks only gradually, and not after a grant or an election, which come between two heartbeats. */
+    private static long nextWindowMillis(long window, long idleMillis, boolean mayShrink) {
+        if (idleMillis > StoredLease.MAX_WINDOW_MILLIS) {
+            return 0;
+        }
+        long needed = Math.max(StoredLease.MIN_WINDOW_MILLIS, idleMillis + idleMillis / 8 + WINDOW_MARGIN_MILLIS);
+        return Math.min(StoredLease.MAX_WINDOW_MILLIS, Math.max(needed, mayShrink ? window - idleMillis / 2 : window));
+    }
+
+    /** Decides that the entry for a renewal opens the lease, unless its renewals are too rare for that. */
+    void startOpening(long id) {
         int slot = findSlot(id);
-        if (slot >= 0 && checkpointSeconds(slot) == checkpointSeconds) {
-            Page page = pages[slot >> PAGE_BITS];
-            page.states[slot & PAGE_MASK] &= ~(CHECKPOINT_MASK << CHECKPOINT_SHIFT);
-            updatePageDueTime(page, slot & PAGE_MASK);
+        if (slot >= 0 && state(slot) == State.FIXED && (!usesClock || waitOf(slot) != 0)) {
+            setState(slot, State.OPENING);
+        }
+    }
+
+    /** Reports that an entry that opens a lease has been applied. */
+    void finishOpening(long id) {
+        int slot = findSlot(id);
+        if (slot >= 0 && state(slot) == State.OPENING) {
+            setState(slot, State.OPEN);
+        }
+    }
+
+    /** Returns whether an entry must list a lease as open. Otherwise, its deadline is fixed from now on. */
+    boolean prepareToRecord(int slot) {
+        if (state(slot) == State.NEW) {
+            setState(slot, State.FIXED);
+        }
+        return state(slot) != State.FIXED;
+    }
+
+    /** Fixes all deadlines. Those that the log lacks become changes. */
+    void fixAll(long nowMillis) {
+        for (int slot = 0; slot < usedSlots; slot++) {
+            if (isUsed(slot) && (prepareToRecord(slot) || !usesClock)) {
+                fix(slot, nowMillis);
+            }
+        }
+    }
+
+    private void fix(int slot, long nowMillis) {
+        if (!usesClock) {
+            setWait(slot, remainingSeconds(slot, nowMillis));
+        }
+        setState(slot, State.FIXED);
+        setChanged(slot, true);
+    }
+
+    /** Replaces checkpoints with the lease clock. All leases become changes, because only these timers are exact. */
+    void startUsingClock() {
+        usesClock = true;
+        for (int slot = 0; slot < usedSlots; slot++) {
+            if (isUsed(slot)) {
+                setWait(slot, StoredLease.firstWindowMillis(grantedSeconds(slot)));
+                setChanged(slot, true);
+                updatePageDueTime(slot);
+            }
+        }
+    }
+
+    /** Passes on up to {@code maxCount} leases whose change must be written to the log. */
+    void takeChanges(int maxCount, LongConsumer changes) {
+        int remaining = Math.min(maxCount, changedCount);
+        for (int slot = 0; remaining > 0; slot++) {
+            if (pageOf(slot).changedCount == 0) {
+                slot |= PAGE_MASK;
+            } else if ((flags(slot) & CHANGED) != 0) {
+                setChanged(slot, false);
+                changes.accept(pageOf(slot).ids[slot & PAGE_MASK]);
+                remaining--;
+            }
         }
     }
 
@@ -189,9 +325,8 @@ final class LeaseDeadlines {
     void retryExpiry(long id) {
         int slot = findSlot(id);
         if (slot >= 0) {
-            Page page = pages[slot >> PAGE_BITS];
-            page.states[slot & PAGE_MASK] &= ~ENDING;
-            updatePageDueTime(page, slot & PAGE_MASK);
+            pageOf(slot).flags[slot & PAGE_MASK] &= ~ENDING;
+            updatePageDueTime(slot);
         }
     }
 
@@ -199,94 +334,112 @@ final class LeaseDeadlines {
     void suspendExpiry(long id, long untilMillis) {
         int slot = findSlot(id);
         if (slot >= 0) {
-            pages[slot >> PAGE_BITS].expiries[slot & PAGE_MASK] = untilMillis << INTERVAL_BITS;
+            pageOf(slot).expiries[slot & PAGE_MASK] = untilMillis << INTERVAL_BITS;
             retryExpiry(id);
         }
     }
 
-    /** Reports due expiries and checkpoints until the visitor is full. The next call resumes at the same page. */
+    /**
+     * Fixes the deadlines that are due, and reports expiries until the visitor is full. The next call resumes at the
+     * same page.
+     */
     void visitDueLeases(long nowMillis, Visitor visitor) {
         for (int passed = 0; passed < pageCount && visitor.hasCapacity(); passed++) {
             nextPage = nextPage < pageCount ? nextPage : 0;
-            Page page = pages[nextPage];
-            if (page.dueMillis <= nowMillis && !visitDueLeases(page, nowMillis, visitor)) {
+            if (pages[nextPage].dueMillis <= nowMillis && !visitPage(nextPage, nowMillis, visitor)) {
                 return; // The visitor is full; the next call resumes at this page.
             }
             nextPage++;
         }
     }
 
-    /**
-     * Reports a checkpoint for up to {@code maxCount} leases that have not been renewed for more than a third of their
-     * TTL.
-     */
-    void visitIdleLeases(long nowMillis, int maxCount, Visitor visitor) {
-        int reported = 0;
-        for (int slot = 0; slot < usedSlots && reported < maxCount; slot++) {
-            Page page = pages[slot >> PAGE_BITS];
-            int i = slot & PAGE_MASK;
-            long remainingMillis = page.expiryMillis(i) - nowMillis;
-            if (page.ids[i] != 0
-                    && !isExpiryPending(slot)
-                    && remainingMillis > 0
-                    && 3 * remainingMillis < 2_000 * grantedSeconds(slot)) {
-                reportExpiryOrCheckpoint(page, i, nowMillis, visitor);
-                reported++;
-            }
-        }
-    }
-
-    /** Reports the due leases of one page. Returns false if the visitor became full before the end. */
-    private static boolean visitDueLeases(Page page, long now, Visitor visitor) {
+    /** Handles the due leases of one page. Returns false if the visitor became full before the end. */
+    private boolean visitPage(int number, long now, Visitor visitor) {
+        Page page = pages[number];
         long dueMillis = NEVER;
         for (int i = 0; i < PAGE_SLOTS; i++) {
-            if (page.ids[i] == 0) {
+            int slot = (number << PAGE_BITS) | i;
+            if (page.ids[i] == 0 || isExpiryPending(slot)) {
                 continue;
             }
-            if (nextDueMillis(page, i) <= now) {
+            if (expiryMillis(slot) <= now) {
                 if (!visitor.hasCapacity()) {
                     return false;
                 }
-                reportExpiryOrCheckpoint(page, i, now, visitor);
+                page.flags[i] |= ENDING;
+                visitor.onExpired(page.ids[i]);
             }
-            dueMillis = Math.min(dueMillis, nextDueMillis(page, i));
+            if (fixDueMillis(slot) <= now && !isExpiryPending(slot)) {
+                fix(slot, now);
+            }
+            dueMillis = Math.min(dueMillis, nextDueMillis(slot));
         }
         page.dueMillis = dueMillis;
         return true;
     }
 
-    private static void reportExpiryOrCheckpoint(Page page, int i, long now, Visitor visitor) {
-        long remainingMillis = page.expiryMillis(i) - now;
-        if (remainingMillis <= 0) {
-            page.states[i] |= ENDING;
-            visitor.onExpired(page.ids[i]);
-        } else {
-            long seconds = (remainingMillis + 999) / 1000; // Round up: a checkpoint must not shorten the lease.
-            page.states[i] = (page.states[i] & ~(CHECKPOINT_MASK << CHECKPOINT_SHIFT))
-                    | (Math.min(seconds, CHECKPOINT_MASK) << CHECKPOINT_SHIFT);
-            visitor.onCheckpointDue(page.ids[i], seconds);
-        }
+    private void updatePageDueTime(int slot) {
+        Page page = pageOf(slot);
+        page.dueMillis = Math.min(page.dueMillis, nextDueMillis(slot));
     }
 
-    private static void updatePageDueTime(Page page, int i) {
-        page.dueMillis = Math.min(page.dueMillis, nextDueMillis(page, i));
+    private long nextDueMillis(int slot) {
+        return isExpiryPending(slot) ? NEVER : Math.min(expiryMillis(slot), fixDueMillis(slot));
     }
 
-    private static long nextDueMillis(Page page, int i) {
-        long state = page.states[i];
-        if ((state & ENDING) != 0) {
-            return NEVER;
+    private long fixDueMillis(int slot) {
+        State state = state(slot);
+        if (usesClock || state == State.OPENING) {
+            return state == State.OPEN ? renewedMillis(slot) + waitOf(slot) : NEVER;
         }
-        long checkpoint = (state >>> CHECKPOINT_SHIFT) & CHECKPOINT_MASK;
-        long startSeconds = checkpoint == 0 ? state >>> GRANTED_SHIFT : checkpoint;
+        long granted = grantedSeconds(slot);
+        long startSeconds = state == State.OPEN ? granted : waitOf(slot);
         long intervalSeconds = Math.max(
                 MIN_CHECKPOINT_SECONDS,
-                checkpoint == 0 ? startSeconds / 2 : Math.min(MAX_CHECKPOINT_SECONDS, startSeconds / 2));
-        return page.expiryMillis(i) - 1000 * Math.max(0, startSeconds - intervalSeconds);
+                state == State.OPEN ? startSeconds / 2 : Math.min(MAX_CHECKPOINT_SECONDS, startSeconds / 2));
+        return startSeconds > intervalSeconds
+                ? renewedMillis(slot) + 1000 * (granted - startSeconds + intervalSeconds)
+                : NEVER;
     }
 
-    private long packedState(int slot) {
-        return pages[slot >> PAGE_BITS].states[slot & PAGE_MASK];
+    private long waitOf(int slot) {
+        return (flags(slot) >>> WAIT_SHIFT) & WAIT_MASK;
+    }
+
+    private void setWait(int slot, long value) {
+        setBits(slot, WAIT_SHIFT, WAIT_MASK, Math.min(value, WAIT_MASK));
+    }
+
+    @SuppressWarnings("EnumOrdinal") // The number is only kept in memory.
+    private void setState(int slot, State state) {
+        openCount += (state == State.OPEN ? 1 : 0) - (state(slot) == State.OPEN ? 1 : 0);
+        setBits(slot, STATE_SHIFT, STATE_MASK, state.ordinal());
+        updatePageDueTime(slot);
+    }
+
+    private void setChanged(int slot, boolean isChanged) {
+        if (isChanged != ((flags(slot) & CHANGED) != 0)) {
+            Page page = pageOf(slot);
+            page.flags[slot & PAGE_MASK] ^= CHANGED;
+            page.changedCount += isChanged ? 1 : -1;
+            changedCount += isChanged ? 1 : -1;
+        }
+    }
+
+    private void setBits(int slot, int shift, long mask, long value) {
+        pageOf(slot).flags[slot & PAGE_MASK] = (flags(slot) & ~(mask << shift)) | (value << shift);
+    }
+
+    private long flags(int slot) {
+        return pageOf(slot).flags[slot & PAGE_MASK];
+    }
+
+    private boolean isUsed(int slot) {
+        return pageOf(slot).ids[slot & PAGE_MASK] != 0;
+    }
+
+    private Page pageOf(int slot) {
+        return pages[slot >> PAGE_BITS];
     }
 
     private int newSlot() {

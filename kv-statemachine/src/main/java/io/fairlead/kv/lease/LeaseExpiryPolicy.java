@@ -35,8 +35,8 @@ public interface LeaseExpiryPolicy extends LeaseBrake {
     default void onLeadershipLost() {}
 
     /**
-     * Returns an upper bound of the remaining time of a lease in milliseconds, or {@link #UNKNOWN} to give it its full
-     * time again. It is called once, on the worker thread of the {@link LeaseKeeper}, when this member becomes the
+     * Returns an upper bound of the remaining time of a lease in milliseconds, or {@link #UNKNOWN} to rely on the
+     * log alone. It is called once, on the worker thread of the {@link LeaseKeeper}, when this member becomes the
      * leader. A time that was sampled from the previous leader is not a valid bound, because that leader may have
      * acknowledged a renewal after the sample.
      */

@@ -1,28 +1,20 @@
 package io.fairlead.kv.lease;
 
-import com.google.protobuf.MessageLite;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
-import io.fairlead.kv.proto.CheckpointLeasesRequest;
 import io.fairlead.kv.proto.ExpireLeasesRequest;
 import io.fairlead.kv.proto.ExpireLeasesResponse;
-import io.fairlead.kv.proto.LeaseCheckpoint;
 import io.fairlead.kv.proto.ResponseHeader;
-import io.fairlead.raft.NotAcceptedException;
 import io.fairlead.raft.RaftGroup;
-import io.fairlead.raft.message.Refusal;
 import io.fairlead.raft.spi.Clock;
 import io.fairlead.raft.spi.Worker;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes lease expiries and checkpoints of remaining TTLs on the leader. One batch is in flight at a time, and takes
- * about 1 ms to apply. Each batch is followed by a pause as long as it took, or up to three times as long while clients
- * are writing, so that a mass expiry cannot starve other writes.
+ * Proposes lease expiries on the leader. One batch is in flight at a time, and takes about 1 ms to apply. Each batch is
+ * followed by a pause as long as it took, or up to three times as long while clients are writing, so that a mass expiry
+ * cannot starve other writes.
  *
  * <p><b>Threads:</b> the lease worker thread only.
  */
@@ -44,8 +36,6 @@ final class LeaseExpiryProposer implements LeaseDeadlines.Visitor {
     private static final long MAX_EXTRA_PAUSE_NANOS = 10_000_000;
 
     private static final int MAX_EXPIRED = 50;
-    private static final int MAX_CHECKPOINTS = 250;
-    private static final int MAX_IDLE_CHECKPOINTS = 10_000;
 
     private final RaftGroup<KvResult> group;
     private final KvStore store;
@@ -56,7 +46,6 @@ final class LeaseExpiryProposer implements LeaseDeadlines.Visitor {
     private final long term;
     private final LeaseExpiryPolicy expiryPolicy;
     private ExpireLeasesRequest.Builder expired = ExpireLeasesRequest.newBuilder();
-    private CheckpointLeasesRequest.Builder checkpoints = CheckpointLeasesRequest.newBuilder();
     /** The applied index to expect if no client has written since the last batch. */
     private long expectedIndex;
 
@@ -82,7 +71,7 @@ final class LeaseExpiryProposer implements LeaseDeadlines.Visitor {
         this.expiryPolicy = expiryPolicy;
     }
 
-    /** Proposes the expiries and checkpoints that are due, unless a batch is in flight. */
+    /** Proposes the expiries that are due, unless a batch is in flight. */
     void proposeDueExpiries() {
         if (!isStopped && !inFlight && store.isOpen()) {
             proposeBatch(leaseClock.confirmedMillis());
@@ -95,24 +84,18 @@ final class LeaseExpiryProposer implements LeaseDeadlines.Visitor {
 
     private void proposeBatch(long nowMillis) {
         expired = ExpireLeasesRequest.newBuilder().setTerm(term);
-        checkpoints = CheckpointLeasesRequest.newBuilder().setTerm(term);
         deadlines.visitDueLeases(nowMillis, this);
-        CompletionStage<KvResult> last = null;
-        if (checkpoints.getCheckpointsCount() > 0) {
-            // A later checkpoint replaces a failed one.
-            last = propose(KvCommand.Kind.LEASE_CHECKPOINT, checkpoints.build());
-        }
         ExpireLeasesRequest expiries = expired.build();
         if (expiries.getIDsCount() > 0) {
-            last = propose(KvCommand.Kind.LEASE_EXPIRE, expiries);
-        }
-        if (last != null) {
             inFlight = true;
+            expectedIndex++;
             long startNanos = clock.nanoTime();
-            var unused = last.handle((result, failure) -> {
-                worker.execute(() -> onBatchCompleted(expiries, result, clock.nanoTime() - startNanos));
-                return true;
-            });
+            KvCommand.Origin origin = new KvCommand.Origin(0, clock.wallMillis(), "", 0);
+            var unused = group.propose(KvCommand.encode(KvCommand.Kind.LEASE_EXPIRE, origin, expiries))
+                    .handle((result, failure) -> {
+                        worker.execute(() -> onBatchCompleted(expiries, result, clock.nanoTime() - startNanos));
+                        return true;
+                    });
         }
     }
 
@@ -122,7 +105,7 @@ final class LeaseExpiryProposer implements LeaseDeadlines.Visitor {
             return;
         }
         boolean isDone = result != null && !result.isError();
-        int expiredCount = isDone && expiries.getIDsCount() > 0 ? parseExpiredCount(result) : 0;
+        int expiredCount = isDone ? parseExpiredCount(result) : 0;
         expiries.getIDsList().subList(expiredCount, expiries.getIDsCount()).forEach(deadlines::retryExpiry);
         long applied = store.appliedIndex();
         long pauseNanos =
@@ -141,18 +124,6 @@ final class LeaseExpiryProposer implements LeaseDeadlines.Visitor {
                         .getExpired();
     }
 
-    /**
-     * Checkpoints the remaining TTL of leases that were not renewed recently, for the next leader. Completes when the
-     * entry is applied.
-     */
-    CompletionStage<Boolean> checkpointIdleLeases() {
-        checkpoints = CheckpointLeasesRequest.newBuilder().setTerm(term);
-        deadlines.visitIdleLeases(leaseClock.confirmedMillis(), MAX_IDLE_CHECKPOINTS, this);
-        return checkpoints.getCheckpointsCount() == 0
-                ? CompletableFuture.completedFuture(true)
-                : propose(KvCommand.Kind.LEASE_CHECKPOINT, checkpoints.build()).thenApply(result -> !result.isError());
-    }
-
     @Override
     public void onExpired(long id) {
         if (expiryPolicy.suspendsExpiry(id)) {
@@ -163,40 +134,7 @@ final class LeaseExpiryProposer implements LeaseDeadlines.Visitor {
     }
 
     @Override
-    public void onCheckpointDue(long id, long remainingSeconds) {
-        checkpoints.addCheckpoints(LeaseCheckpoint.newBuilder().setID(id).setRemainingTTL(remainingSeconds));
-    }
-
-    @Override
     public boolean hasCapacity() {
-        return expired.getIDsCount() < MAX_EXPIRED && checkpoints.getCheckpointsCount() < MAX_CHECKPOINTS;
-    }
-
-    /**
-     * Clears the TTL checkpoints of leases that have since been renewed.
-     *
-     * @param obsolete the checkpoints as recorded in the log
-     * @return a stage that completes when this member has applied the change
-     */
-    CompletionStage<Boolean> clearCheckpoints(List<LeaseCheckpoint> obsolete) {
-        CheckpointLeasesRequest.Builder cleared =
-                CheckpointLeasesRequest.newBuilder().setTerm(term);
-        for (LeaseCheckpoint checkpoint : obsolete) {
-            cleared.addCheckpoints(LeaseCheckpoint.newBuilder().setID(checkpoint.getID()));
-        }
-        return propose(KvCommand.Kind.LEASE_CHECKPOINT, cleared.build()).thenApply(result -> {
-            if (result.isError()) {
-                throw new NotAcceptedException(
-                        Refusal.NOT_LEADER, 0, result.error().message());
-            }
-            worker.execute(() -> obsolete.forEach(
-                    checkpoint -> deadlines.clearCheckpoint(checkpoint.getID(), checkpoint.getRemainingTTL())));
-            return true;
-        });
-    }
-
-    private CompletionStage<KvResult> propose(KvCommand.Kind kind, MessageLite request) {
-        expectedIndex++;
-        return group.propose(KvCommand.encode(kind, new KvCommand.Origin(0, clock.wallMillis(), "", 0), request));
+        return expired.getIDsCount() < MAX_EXPIRED;
     }
 }

@@ -22,34 +22,49 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Renews and expires leases. Only the leader runs lease timers. Every member has a {@code LeaseKeeper}, which forwards
- * the requests of its clients to the leader. Renewals are not written to the log.
+ * the requests of its clients to the leader.
+ *
+ * <p>The log has one lease clock, which the leader advances every second while a deadline depends on it. Each lease is
+ * in one of three modes:
+ *
+ * <ul>
+ *   <li><i>Fixed:</i> the log has its deadline on that clock. A renewal is acknowledged only once it is in the log.
+ *   <li><i>Open:</i> its renewals are not written to the log. If they stop for a little longer than their usual
+ *       interval, or for 35 seconds, the leader fixes the deadline.
+ *   <li><i>New:</i> it is open for up to 35 seconds after its grant, and then fixed, without an entry of its own. If it
+ *       is renewed in that time, the leader lists it as open before it advances the clock any further.
+ * </ul>
  *
  * <p><b>A lease that is kept alive does not expire.</b> After a renewal is acknowledged, the client can rely on the
- * lease for its full time to live <i>T</i>, counted from when it sent the request. Suppose that the request reaches the
- * leader at time <i>t</i>.
+ * lease for its full time to live <i>T</i>, counted from when it sent the request. The same holds for a grant. Suppose
+ * that the request reaches the leader at time <i>t</i>.
  *
  * <ul>
  *   <li>As long as that member remains the leader, the lease expires at <i>t + T</i> or later.
- *   <li>A later leader does not know of the renewal. Once it has applied all entries of earlier terms, it gives each
- *       lease <i>T</i>, plus one election timeout, plus a margin <i>e</i> of 1/8 of an election timeout. That is
- *       sufficient if it was elected after <i>t - e</i>. The response therefore requires a read barrier that started
+ *   <li>A deadline in the log is at least <i>T</i> after the clock's reading at <i>t</i>. The clock never runs faster
+ *       than time, and a later leader continues from its last entry, so it reaches the deadline at <i>t + T</i> or later.
+ *   <li>If the lease is open, a later leader does not know of the renewal. It takes the lease as renewed at the reading
+ *       from which it continues, and adds one election timeout plus a margin <i>e</i> of 1/8 of an election timeout. That
+ *       is sufficient if it was elected after <i>t - e</i>. The response therefore requires a read barrier that started
  *       after <i>t - e</i>, and waits for one if necessary. Either a quorum confirms that no other leader was elected
  *       before then, or the request fails and is sent to the new leader. This holds even if the old leader was paused,
  *       partitioned or has transferred leadership. It is not a leader lease: it does not assume that there is no other
  *       leader at <i>t</i>. Every other response, in particular that the lease does not exist, waits for a barrier that
  *       started after <i>t</i>.
- *   <li>If a checkpoint in the log records less than <i>T</i> as the remaining time, the next leader would use that
- *       value. The checkpoint is therefore cleared through the log before the response is sent.
- *   <li>An expiry includes the term of the leader that decided it, and has no effect in another term.
+ *   <li>Expiries and clock entries include the term of the leader that decided them, and have no effect in another term.
  *   <li>Lease time advances only while a quorum confirms the leader (see {@link QuorumClock}), and not during a process
- *       pause. Expiries and checkpoints use only confirmed time, so they are correct whenever they are committed. The
+ *       pause. Expiries and clock entries use only confirmed time, so they are correct whenever they are committed. The
  *       members' clocks do not need to be synchronized, but must not drift apart by more than one election timeout
  *       during <i>T</i>.
  * </ul>
  *
- * <p><b>A lease that is not renewed expires</b>, even if the leader changes, because its remaining time is periodically
- * checkpointed in the log. A leader failure extends the lease by an election timeout plus the time since the last
- * checkpoint, or by less if {@link LeaseExpiryPolicy#remainingMillis} provides a tighter bound.
+ * <p><b>A lease that is not renewed expires</b>, however often the leader changes. A leader's crash loses up to a second
+ * of the clock. It also restarts the time to live of the leases that are open, but only once, because a lease is open
+ * under one leader only. {@link #prepareToLeave} avoids both. {@link LeaseExpiryPolicy#remainingMillis} can provide a
+ * tighter bound.
+ *
+ * <p>Below feature level 4 there is no clock. A lease is then open until half of its time to live has passed, and its
+ * remaining time is checkpointed from then on.
  *
  * <p><b>Threads:</b> any thread may call {@link #renew}, {@link #timeToLive} and {@link #close}. The returned stages
  * complete on this object's worker thread, which must not be blocked.
@@ -143,8 +158,8 @@ public final class LeaseKeeper implements AutoCloseable {
     /**
      * Performs a write if a lease has not been renewed for {@code idleMillis}. Renewals of the lease wait for the
      * outcome. A client whose renewal is acknowledged has therefore either prevented the write, or sees it in a
-     * linearizable read. The write must include this leader's term. A new leader measures the idle time from the start
-     * of its term, unless the log shows a longer one.
+     * linearizable read. The write must include this leader's term. A suspension of expiry does not affect the idle
+     * time. A new leader measures it from the latest renewal that the log allows.
      *
      * @param write called on the keeper's worker thread; must not block
      * @return the number of milliseconds until the lease can have been idle for that long; 0 after the write was
@@ -164,21 +179,18 @@ public final class LeaseKeeper implements AutoCloseable {
     }
 
     /**
-     * Checkpoints the remaining time of leases that have not been renewed recently, so that the next leader continues
-     * from there. Call it before the leader stops. The stage completes when the checkpoint is done, or immediately if
-     * this member is not the leader.
+     * Writes the lease clock and all renewals to the log, so that the next leader continues from there. Call it before
+     * the leader stops. The stage completes with true when that is done, or with false if it fails or this member is not
+     * the leader.
      */
     public CompletionStage<Boolean> prepareToLeave() {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         worker.execute(() -> {
-            LeaseLeader leading = leader;
-            if (leading == null) {
+            if (leader == null) {
                 done.complete(false);
-                return;
+            } else {
+                leader.prepareToLeave(done);
             }
-            var unused = leading.checkpointIdleLeases()
-                    .handle((isCheckpointed, failure) ->
-                            done.complete(failure == null && Boolean.TRUE.equals(isCheckpointed)));
         });
         return done;
     }

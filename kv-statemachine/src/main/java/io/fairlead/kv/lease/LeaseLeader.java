@@ -1,10 +1,11 @@
 package io.fairlead.kv.lease;
 
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.Lease;
 import io.fairlead.kv.LeaseChange;
-import io.fairlead.kv.proto.LeaseCheckpoint;
+import io.fairlead.kv.internal.StoredLease;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.spi.Clock;
 import io.fairlead.raft.spi.Worker;
@@ -35,6 +36,8 @@ final class LeaseLeader implements LeaseTimers {
     private final Worker worker;
     private final QuorumClock clock;
     private final LeaseDeadlines deadlines;
+    private final LeaseClockDriver driver;
+    private final LeaseRecorder recorder;
     private final LeaseExpiryProposer expiryProposer;
     private final LeadershipConfirmation confirmation;
     private final long term;
@@ -47,7 +50,7 @@ final class LeaseLeader implements LeaseTimers {
     private boolean isStopped;
 
     /**
-     * Starts the lease timers of a new leader. Each lease gets its remaining TTL plus slightly more than one election
+     * Starts the lease timers of a new leader. Each lease gets its remaining time plus slightly more than one election
      * timeout.
      */
     LeaseLeader(
@@ -62,7 +65,9 @@ final class LeaseLeader implements LeaseTimers {
         this.store = store;
         this.worker = worker;
         this.clock = leaseClock;
-        deadlines = new LeaseDeadlines(clock.nanoTime());
+        deadlines = new LeaseDeadlines(clock.nanoTime(), isClockAvailable());
+        driver = new LeaseClockDriver(store.leaseClock(), leaseClock.millis());
+        recorder = new LeaseRecorder(group, worker, leaseClock, driver, deadlines, term);
         long recentMillis = electionMillis / RECENT_DIVISOR;
         confirmation = new LeadershipConfirmation(group, worker, clock, leaseClock, term, recentMillis * 1_000_000);
         graceMillis = electionMillis + recentMillis;
@@ -75,19 +80,29 @@ final class LeaseLeader implements LeaseTimers {
     }
 
     /**
-     * Confirms leadership, then proposes due expiries. Ticks may overlap, so that even a distant quorum responds once
-     * per tick.
+     * Confirms leadership, then proposes what is due. Ticks may overlap, so that even a distant quorum responds once per
+     * tick.
      */
     private void confirmLeadershipAndExpire() {
         if (!isStopped) {
             worker.schedule(LeaseExpiryProposer.TICK_NANOS, this::confirmLeadershipAndExpire);
+            // Read before the barrier, so that all grants from before the clock have been handled after it.
+            boolean startsClock = isClockAvailable();
             confirmation.confirmLeadership(failure -> {
                 if (failure == null && !isStopped && store.isOpen()) {
+                    if (startsClock && !deadlines.usesClock()) {
+                        deadlines.startUsingClock();
+                    }
                     expiryPolicy.onTick(this);
                     expiryProposer.proposeDueExpiries();
+                    recorder.onTick();
                 }
             });
         }
+    }
+
+    private boolean isClockAvailable() {
+        return Feature.LEASE_CLOCK.isAvailableAt(store.featureLevel());
     }
 
     /** Stops the lease timers when this member loses leadership. */
@@ -95,6 +110,7 @@ final class LeaseLeader implements LeaseTimers {
         isStopped = true;
         confirmation.stop();
         expiryProposer.stop();
+        recorder.stop();
         expiryPolicy.onLeadershipLost();
     }
 
@@ -114,9 +130,19 @@ final class LeaseLeader implements LeaseTimers {
         return slot < 0 ? null : deadlines.timer(slot);
     }
 
-    /** Checkpoints the remaining TTL of leases that were not renewed recently, for the next leader. */
-    CompletionStage<Boolean> checkpointIdleLeases() {
-        return expiryProposer.checkpointIdleLeases();
+    /** Records the time and all renewals for the next leader. See {@link LeaseKeeper#prepareToLeave}. */
+    void prepareToLeave(CompletableFuture<Boolean> done) {
+        if (deadlines.size() == 0) {
+            done.complete(true);
+            return;
+        }
+        // A leader without a quorum must not delay its member's shutdown.
+        CompletableFuture<Boolean> isConfirmed = new CompletableFuture<>();
+        worker.schedule(2 * LeaseExpiryProposer.TICK_NANOS, () -> isConfirmed.complete(false));
+        confirmation.confirmLeadership(failure -> isConfirmed.complete(failure == null));
+        var unused = isConfirmed
+                .thenCompose(hasQuorum -> hasQuorum ? recorder.recordAllRenewals() : isConfirmed)
+                .handle((isRecorded, failure) -> done.complete(Boolean.TRUE.equals(isRecorded)));
     }
 
     private void loadLeases(long from) {
@@ -125,27 +151,37 @@ final class LeaseLeader implements LeaseTimers {
         }
         long[] last = {0};
         int[] count = {0};
-        store.leases(from, lease -> {
-            if (deadlines.findSlot(lease.id()) < 0) {
-                startTimer(lease);
+        store.storedLeases(from, stored -> {
+            last[0] = stored.lease().id();
+            if (deadlines.findSlot(last[0]) < 0) {
+                startTimer(stored);
             }
-            last[0] = lease.id();
             return ++count[0] < LOAD_BATCH_SIZE;
         });
         if (count[0] == LOAD_BATCH_SIZE && last[0] != Long.MAX_VALUE) {
             worker.execute(() -> loadLeases(last[0] + 1));
+        } else {
+            driver.onAllLeasesSeen();
         }
     }
 
+    /** Returns the slot of a lease, which is loaded if necessary; negative if the lease does not exist. */
+    private int findOrLoad(long id) {
+        int slot = deadlines.findSlot(id);
+        return slot >= 0 ? slot : store.storedLease(id).map(this::startTimer).orElse(-1);
+    }
+
     /**
-     * Starts the timer of a stored lease and returns its slot. Assumes that the previous leader may have renewed the
-     * lease just now.
+     * Starts the timer of a stored lease and returns its slot. The grace period is not added to the deadline in the log,
+     * so it does not add up over leader changes.
      */
-    private int startTimer(Lease lease) {
-        long maxMillis = lease.isExpired() ? 0 : lease.remainingSeconds() * 1000 + graceMillis;
+    private int startTimer(StoredLease stored) {
+        Lease lease = stored.lease();
+        long now = clock.millis();
+        long maxMillis = lease.isExpired() ? 0 : driver.takeOver(stored, now) + graceMillis;
         long remaining = Math.min(maxMillis, expiryPolicy.remainingMillis(lease.id()));
-        long checkpointSeconds = Math.max(0, lease.checkpointSeconds());
-        return deadlines.put(lease.id(), lease.grantedSeconds(), checkpointSeconds, clock.millis() + remaining);
+        return deadlines.put(
+                lease.id(), lease.grantedSeconds(), Math.max(0, lease.checkpointSeconds()), now + remaining);
     }
 
     /** Starts the timers of granted leases and removes those of ended leases, in order. */
@@ -154,10 +190,7 @@ final class LeaseLeader implements LeaseTimers {
             if (change.isEnd()) {
                 deadlines.remove(change.id());
             } else {
-                long seconds = change.grantedSeconds();
-                long expiryMillis = clock.millis() + seconds * 1000;
-                // A grant counts as the first renewal.
-                deadlines.extendExpiry(deadlines.put(change.id(), seconds, 0, expiryMillis), expiryMillis);
+                recorder.onGranted(change.id(), change.grantedSeconds());
             }
         }
     }
@@ -183,16 +216,12 @@ final class LeaseLeader implements LeaseTimers {
      * Otherwise completes {@code result} and returns true.
      */
     private boolean completeUnlessLeaseIdle(long id, long sinceMillis, CompletableFuture<Long> result) {
-        int slot = deadlines.findSlot(id);
-        if (slot < 0) {
-            slot = store.lease(id).map(this::startTimer).orElse(-1);
-        }
+        int slot = findOrLoad(id);
         if (slot < 0 || fenced.contains(id)) {
             result.complete(0L);
             return true;
         }
-        long renewedMillis = deadlines.expiryMillis(slot) - deadlines.grantedSeconds(slot) * 1000;
-        long remaining = renewedMillis - sinceMillis;
+        long remaining = deadlines.renewedMillis(slot) - sinceMillis;
         if (remaining > 0) {
             // While the clock is stopped, a short remainder would make the caller poll in a tight loop.
             result.complete(
@@ -213,7 +242,7 @@ final class LeaseLeader implements LeaseTimers {
             } else {
                 worker.schedule(
                         LeaseExpiryProposer.TICK_NANOS,
-                        () -> unblockRenewalsAfterWrite(expiryProposer.clearCheckpoints(List.of()), id, result));
+                        () -> unblockRenewalsAfterWrite(recorder.recordRenewals(List.of()), id, result));
             }
         }));
     }
@@ -254,7 +283,7 @@ final class LeaseLeader implements LeaseTimers {
 
     private void renew(int slot, long now) {
         if (!hasExpired(slot, now)) {
-            deadlines.extendExpiry(slot, now + deadlines.grantedSeconds(slot) * 1000);
+            deadlines.renew(slot, now, now);
         }
     }
 
@@ -263,31 +292,27 @@ final class LeaseLeader implements LeaseTimers {
     }
 
     private void respond(LeaseBatchRequest request, long receivedMillis, CompletableFuture<ByteBuffer> response) {
-        List<LeaseCheckpoint> obsolete = new ArrayList<>();
+        List<Long> unrecorded = new ArrayList<>();
         ByteBuffer bytes = request.allocateResponse();
         for (int i = 0; i < request.size(); i++) {
             LeaseBatchRequest.writeTimeToLive(
-                    bytes, renewOrQuery(request.leaseIdAt(i), request.isRenewal(i), receivedMillis, obsolete));
+                    bytes, renewOrQuery(request.leaseIdAt(i), request.isRenewal(i), receivedMillis, unrecorded));
         }
         bytes.flip();
-        if (obsolete.isEmpty()) {
+        if (unrecorded.isEmpty()) {
             response.complete(bytes);
             return;
         }
-        var unused = expiryProposer.clearCheckpoints(obsolete).handle((done, problem) -> {
+        var unused = recorder.recordRenewals(unrecorded).handle((done, problem) -> {
             return problem == null ? response.complete(bytes) : response.completeExceptionally(problem);
         });
     }
 
-    /** Renews or queries one lease. If a renewed lease has a TTL checkpoint, adds it to {@code obsolete}. */
-    private TimeToLive renewOrQuery(long id, boolean isRenewal, long receivedMillis, List<LeaseCheckpoint> obsolete) {
-        int slot = deadlines.findSlot(id);
+    /** Renews or queries one lease. If the renewal must be in the log, adds the lease to {@code unrecorded}. */
+    private TimeToLive renewOrQuery(long id, boolean isRenewal, long receivedMillis, List<Long> unrecorded) {
+        int slot = findOrLoad(id);
         if (slot < 0) {
-            Lease lease = store.lease(id).orElse(null);
-            if (lease == null) {
-                return isRenewal ? new TimeToLive(0, 0) : TimeToLive.UNKNOWN;
-            }
-            slot = startTimer(lease);
+            return isRenewal ? new TimeToLive(0, 0) : TimeToLive.UNKNOWN;
         }
         long granted = deadlines.grantedSeconds(slot);
         long now = clock.millis();
@@ -300,13 +325,9 @@ final class LeaseLeader implements LeaseTimers {
         }
         // Renew again: when the request arrived, the lease may not have been loaded yet, or its expiry not yet
         // suspended. It may also have looked expired by time that the clock has since discarded as an outage.
-        deadlines.extendExpiry(slot, receivedMillis + granted * 1000);
-        long checkpointSeconds = deadlines.checkpointSeconds(slot);
-        if (checkpointSeconds != 0) {
-            obsolete.add(LeaseCheckpoint.newBuilder()
-                    .setID(id)
-                    .setRemainingTTL(checkpointSeconds)
-                    .build());
+        deadlines.renew(slot, receivedMillis, now);
+        if (deadlines.state(slot) != LeaseDeadlines.State.OPEN) {
+            unrecorded.add(id);
         }
         return new TimeToLive(granted, granted);
     }

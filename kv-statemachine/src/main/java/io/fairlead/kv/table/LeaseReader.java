@@ -1,15 +1,12 @@
 package io.fairlead.kv.table;
 
-import com.google.protobuf.ByteString;
-import io.fairlead.kv.Lease;
 import io.fairlead.kv.auth.AttachedKeys;
+import io.fairlead.kv.internal.StoredLease;
 import io.fairlead.kv.mvcc.View;
 import io.fairlead.kv.rocks.BoundedIterator;
 import io.fairlead.kv.rocks.Family;
 import io.fairlead.kv.rocks.KvDatabase;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -37,14 +34,9 @@ public final class LeaseReader implements AttachedKeys {
     }
 
     /** Finds a lease; null if there is none. */
-    public @Nullable Lease find(long id) {
+    public @Nullable StoredLease find(long id) {
         byte[] value = read(id);
-        return value == null ? null : LeaseRecords.decodeLease(id, value);
-    }
-
-    /** Returns the hashes of the API tokens that hold a lease; empty if there is no such lease. */
-    public Optional<List<ByteString>> holders(long id) {
-        return Optional.ofNullable(read(id)).map(LeaseRecords::decodeHolders);
+        return value == null ? null : LeaseRecords.decodeValue(id, value);
     }
 
     private byte @Nullable [] read(long id) {
@@ -58,10 +50,10 @@ public final class LeaseReader implements AttachedKeys {
     }
 
     /** Visits leases in ID order, starting at {@code from}, until the visitor returns false. */
-    public void scan(long from, Predicate<Lease> visitor) {
+    public void scan(long from, Predicate<StoredLease> visitor) {
         try (RocksIterator leases = db.iterator(Family.LEASE, readOptions)) {
             for (leases.seek(LeaseRecords.encodeKey(from)); db.isIteratorValid(leases); leases.next()) {
-                if (!visitor.test(LeaseRecords.decodeLease(LeaseRecords.decodeId(leases.key()), leases.value()))) {
+                if (!visitor.test(LeaseRecords.decodeValue(LeaseRecords.decodeId(leases.key()), leases.value()))) {
                     return;
                 }
             }

@@ -2,6 +2,8 @@ package io.fairlead.kv.table;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.Lease;
+import io.fairlead.kv.internal.StoredLease;
+import io.fairlead.kv.internal.StoredLease.Mode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -14,11 +16,19 @@ import java.util.List;
 final class LeaseRecords {
     static final int ID_BYTES = 8;
 
+    /** A record starts with the granted and the checkpointed TTL in seconds, 8 bytes each. The owner's name follows. */
+    private static final int CHECKPOINTED_BYTES = 16;
+
     /**
-     * A lease record starts with the granted and the checkpointed TTL in seconds, 8 bytes each. The owner's name
-     * follows.
+     * A record on the lease clock has this bit set in its granted TTL. The deadline (8 bytes), the epoch (8) and the
+     * mode (1) take the place of the checkpoint.
      */
-    static final int TIMES_BYTES = 16;
+    private static final long ON_CLOCK = Long.MIN_VALUE;
+
+    private static final int ON_CLOCK_BYTES = 25;
+
+    /** A mode is stored as its position in this list. */
+    private static final List<Mode> MODES = List.of(Mode.FIXED, Mode.NEW, Mode.OPEN);
 
     /** Precedes the hashes of the lease's holders, if it has any. This byte cannot occur in the owner's UTF-8. */
     private static final byte HOLDERS_MARK = (byte) 0xFF;
@@ -44,13 +54,23 @@ final class LeaseRecords {
         return Arrays.copyOfRange(record, ID_BYTES, record.length);
     }
 
-    static byte[] encodeValue(Lease lease, List<ByteString> holders) {
+    static byte[] encodeValue(StoredLease stored) {
+        Lease lease = stored.lease();
+        List<ByteString> holders = stored.holders();
+        boolean isOnClock = stored.mode() != Mode.CHECKPOINTED;
         byte[] owner = lease.owner().getBytes(StandardCharsets.UTF_8);
         int holderBytes = holders.isEmpty() ? 0 : 1 + holders.size() * LeaseTable.HOLDER_BYTES;
-        ByteBuffer value = ByteBuffer.allocate(TIMES_BYTES + owner.length + holderBytes)
-                .putLong(lease.grantedSeconds())
-                .putLong(lease.checkpointSeconds())
-                .put(owner);
+        ByteBuffer value =
+                ByteBuffer.allocate((isOnClock ? ON_CLOCK_BYTES : CHECKPOINTED_BYTES) + owner.length + holderBytes);
+        if (isOnClock) {
+            value.putLong(lease.grantedSeconds() | ON_CLOCK)
+                    .putLong(stored.deadlineMillis())
+                    .putLong(stored.epoch())
+                    .put((byte) MODES.indexOf(stored.mode()));
+        } else {
+            value.putLong(lease.grantedSeconds()).putLong(lease.checkpointSeconds());
+        }
+        value.put(owner);
         if (!holders.isEmpty()) {
             value.put(HOLDERS_MARK);
             holders.forEach(holder -> holder.copyTo(value));
@@ -58,25 +78,26 @@ final class LeaseRecords {
         return value.array();
     }
 
-    static Lease decodeLease(long id, byte[] value) {
+    static StoredLease decodeValue(long id, byte[] value) {
         ByteBuffer in = ByteBuffer.wrap(value);
-        String owner = new String(value, TIMES_BYTES, endOfOwner(value) - TIMES_BYTES, StandardCharsets.UTF_8);
-        return new Lease(id, in.getLong(), in.getLong(), owner);
-    }
-
-    static List<ByteString> decodeHolders(byte[] value) {
-        List<ByteString> holders = new ArrayList<>();
-        for (int at = endOfOwner(value) + 1; at < value.length; at += LeaseTable.HOLDER_BYTES) {
-            holders.add(ByteString.copyFrom(value, at, LeaseTable.HOLDER_BYTES));
-        }
-        return holders;
-    }
-
-    private static int endOfOwner(byte[] value) {
-        int end = TIMES_BYTES;
+        long granted = in.getLong();
+        boolean isOnClock = (granted & ON_CLOCK) != 0;
+        int start = isOnClock ? ON_CLOCK_BYTES : CHECKPOINTED_BYTES;
+        int end = start;
         while (end < value.length && value[end] != HOLDERS_MARK) {
             end++;
         }
-        return end;
+        String owner = new String(value, start, end - start, StandardCharsets.UTF_8);
+        List<ByteString> holders = new ArrayList<>();
+        for (int at = end + 1; at < value.length; at += LeaseTable.HOLDER_BYTES) {
+            holders.add(ByteString.copyFrom(value, at, LeaseTable.HOLDER_BYTES));
+        }
+        if (!isOnClock) {
+            return StoredLease.checkpointed(new Lease(id, granted, in.getLong(), owner), holders);
+        }
+        long deadline = in.getLong();
+        long epoch = in.getLong();
+        return new StoredLease(
+                new Lease(id, granted & ~ON_CLOCK, 0, owner), holders, MODES.get(in.get()), deadline, epoch);
     }
 }

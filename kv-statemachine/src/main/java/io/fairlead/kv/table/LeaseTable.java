@@ -1,9 +1,13 @@
 package io.fairlead.kv.table;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.Lease;
 import io.fairlead.kv.LeaseChange;
 import io.fairlead.kv.auth.AttachedKeys;
+import io.fairlead.kv.internal.LeaseClock;
+import io.fairlead.kv.internal.StoredLease;
+import io.fairlead.kv.internal.StoredLease.Mode;
 import io.fairlead.kv.mvcc.LeaseAttachmentListener;
 import io.fairlead.kv.rocks.BatchBuffer;
 import io.fairlead.kv.rocks.Family;
@@ -35,8 +39,9 @@ public final class LeaseTable implements LeaseAttachmentListener {
     private final LeaseReader storedLeases;
     private final BatchBuffer batch;
     private final LimitTable limits;
-    private final Map<Long, Optional<Lease>> changed = new HashMap<>();
-    private final Map<Long, List<ByteString>> changedHolders = new HashMap<>();
+    private final FeatureLevelTable featureLevel;
+    private final LeaseClockTable clock;
+    private final Map<Long, Optional<StoredLease>> changed = new HashMap<>();
     private final Set<Long> withChangedKeys = new HashSet<>();
     private boolean countsOwners;
     private List<LeaseChange> leaseChanges = new ArrayList<>();
@@ -48,22 +53,36 @@ public final class LeaseTable implements LeaseAttachmentListener {
     private boolean endsEntryLeases;
 
     /** Opens the table. Changes are written to {@code batch}, and leases are counted in {@code limits}. */
-    public LeaseTable(KvDatabase db, BatchBuffer batch, LimitTable limits) {
+    public LeaseTable(
+            KvDatabase db,
+            BatchBuffer batch,
+            LimitTable limits,
+            FeatureLevelTable featureLevel,
+            LeaseClockTable clock) {
+        this.featureLevel = featureLevel;
+        this.clock = clock;
         this.limits = limits;
         storedLeases = new LeaseReader(db, null);
         this.batch = batch;
     }
 
     /** Finds a lease; null if there is none. */
-    public @Nullable Lease find(long id) {
-        Optional<Lease> change = changed.get(id);
+    public @Nullable StoredLease find(long id) {
+        Optional<StoredLease> change = changed.get(id);
         return change != null ? change.orElse(null) : storedLeases.find(id);
     }
 
     /** Creates a lease, whose ID must not be in use. */
     public void grant(long id, long seconds, String owner, List<ByteString> holders) {
         leaseChanges.add(new LeaseChange(id, seconds));
-        put(new Lease(id, seconds, 0, owner), holders);
+        Lease lease = new Lease(id, seconds, 0, owner);
+        if (featureLevel.supports(Feature.LEASE_CLOCK)) {
+            LeaseClock current = clock.inCommandTerm();
+            Mode mode = StoredLease.isRenewalExpected(id) ? Mode.NEW : Mode.FIXED;
+            put(new StoredLease(lease, holders, mode, current.horizonMillis() + seconds * 1000, current.epoch()));
+        } else {
+            put(StoredLease.checkpointed(lease, holders));
+        }
         limits.adjustLeaseCount(1);
         if (countsOwners) {
             limits.limits().countLease(owner, 1);
@@ -87,41 +106,33 @@ public final class LeaseTable implements LeaseAttachmentListener {
     public long countOwnedBy(String user) {
         if (!countsOwners) {
             countsOwners = true;
-            storedLeases.scan(Long.MIN_VALUE, lease -> {
-                if (!changed.containsKey(lease.id())) {
-                    limits.limits().countLease(lease.owner(), 1);
+            storedLeases.scan(Long.MIN_VALUE, stored -> {
+                if (!changed.containsKey(stored.lease().id())) {
+                    countOwner(stored, 1);
                 }
                 return true;
             });
-            changed.values()
-                    .forEach(change -> change.ifPresent(lease -> limits.limits().countLease(lease.owner(), 1)));
+            changed.values().forEach(change -> change.ifPresent(stored -> countOwner(stored, 1)));
         }
         return limits.limits().leasesOf(user);
     }
 
-    /** Returns the hashes of the API tokens that hold an existing lease. */
-    public List<ByteString> holders(long id) {
-        List<ByteString> pending = changedHolders.get(id);
-        return pending != null ? pending : storedLeases.holders(id).orElse(List.of());
-    }
-
-    /** Writes a lease record, and keeps its holders. */
-    public void put(Lease lease) {
-        put(lease, holders(lease.id()));
+    private void countOwner(StoredLease stored, int change) {
+        limits.limits().countLease(stored.lease().owner(), change);
     }
 
     /** Writes a lease record, replacing any previous one. */
-    public void put(Lease lease, List<ByteString> holders) {
-        changedHolders.put(lease.id(), holders);
-        changed.put(lease.id(), Optional.of(lease));
-        batch.put(Family.LEASE, LeaseRecords.encodeKey(lease.id()), LeaseRecords.encodeValue(lease, holders));
+    public void put(StoredLease stored) {
+        long id = stored.lease().id();
+        changed.put(id, Optional.of(stored));
+        batch.put(Family.LEASE, LeaseRecords.encodeKey(id), LeaseRecords.encodeValue(stored));
     }
 
     /** Removes a lease, whose keys must already be deleted. */
     public void remove(long id) {
-        Lease ended = countsOwners ? find(id) : null;
+        StoredLease ended = countsOwners ? find(id) : null;
         if (ended != null) {
-            limits.limits().countLease(ended.owner(), -1);
+            countOwner(ended, -1);
         }
         leaseChanges.add(new LeaseChange(id, 0));
         limits.adjustLeaseCount(-1);
@@ -240,7 +251,6 @@ public final class LeaseTable implements LeaseAttachmentListener {
     /** Clears the pending changes after their batch was written to the database. */
     public void clearPendingChanges() {
         changed.clear();
-        changedHolders.clear();
         withChangedKeys.clear();
     }
 

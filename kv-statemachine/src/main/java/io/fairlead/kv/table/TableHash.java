@@ -1,6 +1,7 @@
 package io.fairlead.kv.table;
 
 import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.internal.LeaseClock;
 import io.fairlead.kv.mvcc.View;
 import io.fairlead.kv.rocks.Family;
 import java.util.zip.Checksum;
@@ -23,6 +24,10 @@ public final class TableHash {
             hash.update(key);
             hash.update(record);
         });
+        LeaseClock clock = view.inMemoryTable(LeaseClock.class);
+        if (!clock.equals(LeaseClock.UNUSED)) { // Releases without the clock must get the same hash.
+            hash.update(LeaseClockTable.encode(clock));
+        }
         addFamilyToHash(hash, view, Family.LEASE);
         addFamilyToHash(hash, view, Family.ATTACHED);
     }

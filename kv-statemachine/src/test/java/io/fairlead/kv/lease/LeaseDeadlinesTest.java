@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the table that tracks when leases are due for expiry or a checkpoint. */
 class LeaseDeadlinesTest {
-    private final LeaseDeadlines times = new LeaseDeadlines(42);
+    private final LeaseDeadlines times = new LeaseDeadlines(42, false);
 
     /** Records the expiries and checkpoints that the lease table reports. */
     private static final class RecordingVisitor implements LeaseDeadlines.Visitor {
@@ -28,12 +28,6 @@ class LeaseDeadlinesTest {
         }
 
         @Override
-        public void onCheckpointDue(long id, long remainingSeconds) {
-            checkpoints.put(id, remainingSeconds);
-            remainingCapacity--;
-        }
-
-        @Override
         public boolean hasCapacity() {
             return remainingCapacity > 0;
         }
@@ -42,42 +36,31 @@ class LeaseDeadlinesTest {
     private RecordingVisitor visitDueLeases(long now) {
         RecordingVisitor visitor = new RecordingVisitor();
         times.visitDueLeases(now, visitor);
+        times.takeChanges(
+                Integer.MAX_VALUE, id -> visitor.checkpoints.put(id, times.remainingSeconds(times.findSlot(id), now)));
         return visitor;
+    }
+
+    private static void renew(LeaseDeadlines deadlines, int slot, long now) {
+        deadlines.renew(slot, now, now);
     }
 
     @Test
     void renewal_is_late_after_half_of_the_ttl_or_the_recent_interval() {
-        LeaseDeadlines deadlines = new LeaseDeadlines(1);
+        LeaseDeadlines deadlines = new LeaseDeadlines(1, true);
         int slot = deadlines.put(1, 10, 0, 10_000);
         assertThat(deadlines.timer(slot)).isEqualTo(new LeaseTimers.Timer(Long.MIN_VALUE, 5_000, 10_000));
-        deadlines.extendExpiry(slot, 11_000);
-        deadlines.extendExpiry(slot, 19_000);
-        deadlines.extendExpiry(slot, 19_000);
+        renew(deadlines, slot, 1_000);
+        renew(deadlines, slot, 9_000);
+        renew(deadlines, slot, 9_000);
         assertThat(deadlines.timer(slot)).isEqualTo(new LeaseTimers.Timer(9_000, 17_300, 19_000));
-        deadlines.extendExpiry(slot, 23_000);
-        deadlines.extendExpiry(slot, 27_000);
+        renew(deadlines, slot, 13_000);
+        renew(deadlines, slot, 17_000);
         assertThat(deadlines.timer(slot).lateMillis()).isEqualTo(22_000);
         // An outage is not the client's interval.
         deadlines.suspendExpiry(1, 30_000);
-        deadlines.extendExpiry(slot, 39_900);
+        renew(deadlines, slot, 29_900);
         assertThat(deadlines.timer(slot).lateMillis()).isEqualTo(34_900);
-    }
-
-    @Test
-    void final_checkpoint_includes_only_leases_that_missed_a_heartbeat() {
-        times.put(1, 30, 0, 30_000);
-        times.put(2, 30, 0, 20_500);
-        times.put(3, 30, 0, 19_500);
-        times.put(4, 30, 0, 400);
-        times.remove(4);
-
-        RecordingVisitor visitor = new RecordingVisitor();
-        times.visitIdleLeases(0, 10, visitor);
-
-        assertThat(visitor.checkpoints).isEqualTo(Map.of(3L, 20L));
-        assertThat(times.checkpointSeconds(times.findSlot(3)))
-                .as("the checkpoint is recorded, so that a renewal can clear it")
-                .isEqualTo(20);
     }
 
     @ParameterizedTest
@@ -101,7 +84,7 @@ class LeaseDeadlinesTest {
                 }
                 default -> {
                     if (slot >= 0) {
-                        times.extendExpiry(slot, now + 10_000);
+                        renew(times, slot, now);
                         expiries.put(id, now + 10_000);
                     }
                 }
@@ -159,22 +142,24 @@ class LeaseDeadlinesTest {
         List<Long> renewed = List.of(1L, 1_500L);
 
         for (long id : renewed) {
-            times.extendExpiry(times.findSlot(id), 52_000);
-            times.clearCheckpoint(id, 3);
-            assertThat(times.checkpointSeconds(times.findSlot(id))).isZero();
+            renew(times, times.findSlot(id), 0);
+            times.startOpening(id);
+            times.finishOpening(id);
             assertThat(times.grantedSeconds(times.findSlot(id))).isEqualTo(100);
         }
 
-        assertThat(visitDueLeases(2_000).checkpoints).isEqualTo(Map.of(1L, 50L, 1_500L, 50L));
+        assertThat(visitDueLeases(50_000).checkpoints).isEqualTo(Map.of(1L, 50L, 1_500L, 50L));
     }
 
     @Test
-    void clearing_an_older_checkpoint_keeps_the_newer_one() {
-        times.put(1, 100, 25, 25_000);
+    void entry_that_opened_a_lease_has_no_effect_once_its_deadline_is_fixed_again() {
+        int slot = times.put(1, 100, 25, 25_000);
+        times.startOpening(1);
+        times.fixAll(0);
 
-        times.clearCheckpoint(1, 50);
+        times.finishOpening(1);
 
-        assertThat(times.checkpointSeconds(times.findSlot(1))).isEqualTo(25);
+        assertThat(times.state(slot)).isEqualTo(LeaseDeadlines.State.FIXED);
     }
 
     @Test
@@ -182,7 +167,7 @@ class LeaseDeadlinesTest {
         times.put(1, 10, 5, 5_000);
         times.remove(1);
 
-        times.clearCheckpoint(1, 5);
+        times.finishOpening(1);
         times.retryExpiry(1);
         times.suspendExpiry(1, 9_000);
 
@@ -200,23 +185,6 @@ class LeaseDeadlinesTest {
 
         times.retryExpiry(2);
         assertThat(times.isExpiryPending(slot)).isFalse();
-    }
-
-    @Test
-    void final_checkpoint_is_limited_and_omits_expired_and_removed_leases() {
-        long now = 100_000;
-        times.put(1, 30, 0, now);
-        times.put(2, 30, 0, now + 20_000);
-        for (int id = 3; id <= 6; id++) {
-            times.put(id, 30, 0, now + 1_000L * id);
-        }
-        times.remove(3);
-
-        RecordingVisitor visitor = new RecordingVisitor();
-        times.visitIdleLeases(now, 2, visitor);
-
-        assertThat(visitor.checkpoints).isEqualTo(Map.of(4L, 4L, 5L, 5L));
-        assertThat(visitor.expired).isEmpty();
     }
 
     @Test

@@ -22,8 +22,9 @@ public final class Lifetime {
     }
 
     /**
-     * {@return a lifetime that ends some time after the write} The entry never expires early. It expires late if the
-     * leader changes or the cluster is down in the meantime, and can be read until then.
+     * {@return a lifetime that ends some time after the write} The entry never expires early. Time in which the
+     * store is closed or has no quorum does not count. Apart from that, the entry expires up to about 3 seconds late, plus
+     * a second for each crash of a leader, and can be read until then.
      *
      * @param ttl the time to live, which is rounded up to whole seconds
      * @throws IllegalArgumentException if the time is not positive, or is more than 9 billion seconds

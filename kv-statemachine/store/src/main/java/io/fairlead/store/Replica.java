@@ -279,7 +279,7 @@ final class Replica implements AutoCloseable {
 
     private void closeGroup() {
         try {
-            maintenance.leases().prepareToLeave().toCompletableFuture().get(500, TimeUnit.MILLISECONDS);
+            maintenance.leases().prepareToLeave().toCompletableFuture().get(2, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {

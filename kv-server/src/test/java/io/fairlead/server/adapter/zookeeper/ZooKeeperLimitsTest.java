@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fairlead.kv.tree.TreeException.Reason;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
+import io.fairlead.server.LogEntries;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.embedded.KvCluster;
@@ -241,14 +242,13 @@ class ZooKeeperLimitsTest {
             AdapterSupport.enableAuthentication(
                     AdapterSupport.httpClientFor(firstMember(kv)), "@sys/zookeeper/tree/app");
             try (Client client = Client.connectWithSession(kv)) {
-                long index = firstMember(kv).server().replica().raftStatus().commitIndex();
+                long index = LogEntries.count(firstMember(kv).server().replica());
                 assertThat(client.sendAndReadErrorCode(encodeSetWatchesRequest("/app")))
                         .isZero();
                 assertThat(memoryBudgetOf(kv).bytes(Use.SUBSCRIPTIONS)).isZero();
                 assertThat(client.sendAndReadErrorCode(encodeCreateRequest("/app", 10)))
                         .isEqualTo(Reason.NO_AUTH.code());
-                assertThat(firstMember(kv).server().replica().raftStatus().commitIndex())
-                        .isEqualTo(index);
+                assertThat(LogEntries.count(firstMember(kv).server().replica())).isEqualTo(index);
 
                 ByteBuf large = encodeCreateRequest("/app", 100_000);
                 assertThat(client.sendAndReadErrorCode(large.readSlice(100))).isEqualTo(Reason.NO_AUTH.code());

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvCommand;
-import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AlarmRequest;
 import io.fairlead.kv.proto.AlarmType;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.tree.TreePaths;
+import io.fairlead.server.LogEntries;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
 import io.fairlead.server.replica.Caller;
@@ -43,21 +43,9 @@ class RegistryWritesTest {
     }
 
     private long sendAndCountLogEntries(String method, String path, String body) {
-        long before = appliedIndex();
+        long before = LogEntries.count(client.replica);
         client.sendExpectingOk(method, path, body);
-        return appliedIndex() - before;
-    }
-
-    private long appliedIndex() {
-        return client.replica
-                .read(
-                        Caller.SERVER,
-                        Need.NOTHING,
-                        Replica.Freshness.LINEARIZABLE,
-                        Replica.Length.SHORT,
-                        KvStore::appliedIndex)
-                .toCompletableFuture()
-                .join();
+        return LogEntries.count(client.replica) - before;
     }
 
     private long countLeases() {
