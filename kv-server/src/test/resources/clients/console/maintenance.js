@@ -58,12 +58,24 @@ async function dismiss(user) {
   assert.equal(await user.link('orders').count(), 0);
 }
 
+async function seeUnreachedCallers(user) {
+  await send('POST', '/znodes/v1/services/stock/a', { address: '127.0.0.4', port: 80, payload: { metadata: { 'dubbo.endpoints': '[]' } } });
+  await user.link('stock').click();
+  await user.sees('1 of 1');
+  await openDialog(user, 'Drain');
+  await user.sees(/^Dubbo callers can still find a provider/);
+  await user.sees(/^The callers that this change reaches will find no instance/);
+  await user.confirm('Cancel');
+  await openDialog(user, 'Deregister');
+  await user.sees(/registered again at once while its znode exists/);
+}
+
 run(async (browser) => {
   await send('PUT', `${ORDERS}/a`, REPORT);
   await send('PUT', `${ORDERS}/b`, { ...REPORT, host: '127.0.0.3' });
   await send('PUT', '/registry/v1/services/cart/instances/a?namespace=prod', { ...REPORT, port: 81 });
   const user = await User.open(browser, `${base}/ui/#/services`, pictures);
-  for (const task of [drainHost, editInstances, dismiss]) {
+  for (const task of [drainHost, editInstances, dismiss, seeUnreachedCallers]) {
     await task(user);
     console.log(task.name);
   }

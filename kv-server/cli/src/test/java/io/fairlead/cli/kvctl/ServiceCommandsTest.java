@@ -3,6 +3,7 @@ package io.fairlead.cli.kvctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.cli.kvctl.output.Terminal;
+import io.fairlead.server.HttpTester;
 import io.fairlead.server.TestMember;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -95,6 +96,32 @@ class ServiceCommandsTest {
             runServiceCommand(member, "deregister orders a -n prod");
             assertThat(runServiceCommand(member, "dismiss orders -n prod")).contains("Dismissed");
             assertThat(runServiceCommand(member, "list -A --unhealthy")).isEmpty();
+        }
+    }
+
+    @Test
+    void drain_names_the_callers_that_it_does_not_reach() throws IOException {
+        try (TestMember peer = new TestMember();
+                TestMember member = new TestMember("--eureka-peers=http://127.0.0.1:" + peer.port() + "/eureka")) {
+            String instance =
+                    "{'instance':{'instanceId':'a','app':'CART','hostName':'h','ipAddr':'127.0.0.1','dataCenterInfo':{'name':'MyOwn'}}}";
+            assertThat(new HttpTester(member.port())
+                            .send(
+                                    "POST",
+                                    "/eureka/apps/CART",
+                                    instance.replace('\'', '"'),
+                                    "Content-Type",
+                                    "application/json")
+                            .status())
+                    .isEqualTo(204);
+
+            assertThat(runKvctl(member, "service weight cart a --to 2").err()).isEmpty();
+            for (String selection : List.of("cart a", "--host 127.0.0.1")) {
+                assertThat(runKvctl(member, "service drain " + selection).err())
+                        .contains("callers of the peered Eureka servers", "this change reaches")
+                        .doesNotContain("will be available");
+                runServiceCommand(member, "undrain cart a");
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package io.fairlead.server.adapter.consul;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fairlead.kv.auth.Rights;
+import io.fairlead.server.adapter.shared.UnreachedCallers;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
@@ -34,7 +35,12 @@ import java.util.stream.Stream;
  * host that makes it, whichever member it reaches.
  */
 record AgentRoutes(
-        Replica replica, Registry registry, CatalogWriter writer, CallingHosts hosts, ConsulNamespaces namespaces) {
+        Replica replica,
+        Registry registry,
+        CatalogWriter writer,
+        CallingHosts hosts,
+        ConsulNamespaces namespaces,
+        UnreachedCallers unreached) {
     private static final Set<String> UPDATE_FIELDS = UnsupportedInput.normalized("Status Output");
 
     void addTo(ConsulRouter routes) {
@@ -121,6 +127,7 @@ record AgentRoutes(
             Instance instance = requireService(request, changes, host);
             if (isEnabled) {
                 changes.startMaintenance(instance, reason(request, "service"));
+                unreached.warn(instance, request.warnings());
             } else {
                 changes.endMaintenance(instance);
             }

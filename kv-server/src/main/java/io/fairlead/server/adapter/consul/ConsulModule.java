@@ -2,6 +2,7 @@ package io.fairlead.server.adapter.consul;
 
 import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.server.adapter.shared.Datacenter;
+import io.fairlead.server.adapter.shared.UnreachedCallers;
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterModule;
 import io.fairlead.server.api.http.WebResponse;
@@ -63,7 +64,8 @@ public final class ConsulModule implements AdapterModule {
                 context.replica(),
                 Datacenter.name(context.options()),
                 context.config().adapterOptions().containsKey(Datacenter.OPTION.label()));
-        ConsulRoutes consul = new ConsulRoutes(context.registry(), context.replica(), context.worker(), rules);
+        ConsulRoutes consul = new ConsulRoutes(
+                context.registry(), context.replica(), context.worker(), rules, UnreachedCallers.in(context));
         consul.addTo(routes);
         consul.startJobs(context.jobs(), context.clock());
         new AutopilotRoutes(context.replica(), context.peers()).addTo(routes);

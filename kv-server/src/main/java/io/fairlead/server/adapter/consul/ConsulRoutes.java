@@ -2,6 +2,7 @@ package io.fairlead.server.adapter.consul;
 
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.adapter.shared.Datacenter;
+import io.fairlead.server.adapter.shared.UnreachedCallers;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.consul.ConsulRules;
 import io.fairlead.server.replica.LeaderJobs;
@@ -19,6 +20,7 @@ public final class ConsulRoutes {
     private final Registry registry;
     private final Replica replica;
     private final Worker worker;
+    private final UnreachedCallers unreached;
     private final KvLayout layout;
     private final ConsulSessionStore sessions;
     private final SessionInvalidator invalidator;
@@ -29,6 +31,11 @@ public final class ConsulRoutes {
      * @param worker resumes blocking queries
      */
     public ConsulRoutes(Registry registry, Replica replica, Worker worker, ConsulRules rules) {
+        this(registry, replica, worker, rules, new UnreachedCallers(replica, false));
+    }
+
+    ConsulRoutes(Registry registry, Replica replica, Worker worker, ConsulRules rules, UnreachedCallers unreached) {
+        this.unreached = unreached;
         this.registry = registry;
         this.replica = replica;
         this.worker = worker;
@@ -57,7 +64,7 @@ public final class ConsulRoutes {
         CatalogQueries queries = new CatalogQueries(replica, registry, blockingQueries, hosts, namespaces);
         ConsulCatalogJson format = new ConsulCatalogJson(routes.datacenter());
         ConsulRouter registryWrites = routes.awaiting(invalidator::settled);
-        new AgentRoutes(replica, registry, catalog, hosts, namespaces).addTo(registryWrites);
+        new AgentRoutes(replica, registry, catalog, hosts, namespaces, unreached).addTo(registryWrites);
         new AgentQueryRoutes(queries, routes.datacenter()).addTo(routes);
         new CatalogWriteRoutes(catalog, invalidator, namespaces).addTo(registryWrites);
         new ConsulCatalogRoutes(queries, format).addTo(routes);

@@ -5,6 +5,7 @@ import static io.fairlead.server.api.http.WebException.validated;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.server.adapter.shared.RequestScopes;
+import io.fairlead.server.adapter.shared.UnreachedCallers;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.RoutePolicy;
 import io.fairlead.server.api.http.WebErrors;
@@ -23,6 +24,7 @@ import io.fairlead.server.service.registry.Alias;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.InstanceStatus;
+import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.RegistryScope;
 import java.time.Clock;
@@ -42,6 +44,7 @@ public final class EurekaRoutes {
     private static final String DIRTY_TIMESTAMP = "lastDirtyTimestamp";
 
     private final Replica replica;
+    private final Registry registry;
     private final EurekaRegistrar registrations;
     private final EurekaQueryHandler queries;
     private final ReplicationBatchHandler replicationHandler;
@@ -50,6 +53,7 @@ public final class EurekaRoutes {
     /** Creates routes backed by {@code registry}. */
     public EurekaRoutes(Replica replica, Registry registry, Clock clock, EurekaRules rules) {
         this.replica = replica;
+        this.registry = registry;
         RenewalTimes renewals = new RenewalTimes(
                 lease -> replica.timeToLive(Caller.SERVER, lease),
                 clock,
@@ -187,12 +191,18 @@ public final class EurekaRoutes {
     }
 
     private CompletionStage<WebResponse> overrideStatus(WebRequest request, InstanceKey key) {
-        return replicateAndRespond(
-                request,
-                key,
-                ReplicationAction.STATUS_UPDATE,
-                registrations.overrideStatus(
-                        request.caller(), key, requestedStatus(request, ""), dirtyTimestamp(request)));
+        InstanceStatus status = requestedStatus(request, "");
+        CompletionStage<Boolean> changed = registrations
+                .overrideStatus(request.caller(), key, status, dirtyTimestamp(request))
+                .thenApply(existed -> {
+                    RegisteredInstance registered = registry.peek(key);
+                    if (registered != null && status != InstanceStatus.UP) {
+                        // The peers get this change.
+                        new UnreachedCallers(replica, false).warn(registered.instance(), request.warnings());
+                    }
+                    return existed;
+                });
+        return replicateAndRespond(request, key, ReplicationAction.STATUS_UPDATE, changed);
     }
 
     private CompletionStage<WebResponse> deleteStatusOverride(WebRequest request, InstanceKey key) {

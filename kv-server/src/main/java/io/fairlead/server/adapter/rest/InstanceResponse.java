@@ -3,6 +3,7 @@ package io.fairlead.server.adapter.rest;
 import static io.fairlead.server.adapter.rest.RegistryJson.object;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.server.adapter.shared.UnreachedCallers.Callers;
 import io.fairlead.server.service.registry.ChangeInfo;
 import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.CheckSpec;
@@ -16,12 +17,23 @@ import io.fairlead.server.service.registry.NodeLink;
 import io.fairlead.server.service.registry.Overrides;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.ReportedValues;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The fields of an instance in a response, as in openapi.yaml. A stored field is private until it is listed here. */
 final class InstanceResponse {
     private InstanceResponse() {}
+
+    /** An instance with the callers that taking it out of service does not reach. */
+    static ObjectNode of(RegisteredInstance registered, List<Callers> unreached) {
+        ObjectNode json = of(registered);
+        unreached.forEach(callers -> json.withArrayProperty("unreachedCallers")
+                .addObject()
+                .put("kind", callers.kind())
+                .put("message", callers.message()));
+        return json;
+    }
 
     static ObjectNode of(RegisteredInstance registered) {
         Instance instance = registered.instance();

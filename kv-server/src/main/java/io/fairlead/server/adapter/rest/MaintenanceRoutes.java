@@ -7,6 +7,7 @@ import static io.fairlead.server.api.http.WebException.validated;
 import io.fairlead.kv.Feature;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.server.adapter.shared.JsonStream;
+import io.fairlead.server.adapter.shared.UnreachedCallers;
 import io.fairlead.server.api.http.BodySource;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
@@ -31,9 +32,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The routes that take instances out of service, find those of a host, and dismiss a retired service. */
-record MaintenanceRoutes(Registry registry, Replica replica, RequestBodies bodies) {
+record MaintenanceRoutes(Registry registry, Replica replica, RequestBodies bodies, UnreachedCallers unreached) {
     private static final String NEEDS_UPGRADE =
             " needs feature level " + Feature.SERVICE_MAINTENANCE.level() + "; upgrade all members";
 
@@ -99,7 +101,24 @@ record MaintenanceRoutes(Registry registry, Replica replica, RequestBodies bodie
         InstanceKey key = keyOf(request);
         String why = reasonOf(request);
         return registry.change(request.caller(), key, why.isEmpty() ? what : what + ": " + why, change)
-                .thenApply(changed -> instanceOrNotFound(changed, key));
+                .thenApply(changed -> toChangeResponse(request, changed));
+    }
+
+    /** Responds with a changed instance. If it is not available now, warns of the callers that do not learn of that. */
+    WebResponse toChangeResponse(WebRequest request, @Nullable RegisteredInstance changed) {
+        if (changed != null
+                && changed.instance().overrides() != null
+                && !changed.instance().isAvailable()) {
+            unreached.warn(changed.instance(), request.warnings());
+        }
+        return toResponse(changed, keyOf(request));
+    }
+
+    /** Responds with an instance, and the callers that taking it out of service does not reach. */
+    WebResponse toResponse(@Nullable RegisteredInstance registered, InstanceKey key) {
+        return registered == null
+                ? instanceOrNotFound(null, key)
+                : RegistryJson.response(InstanceResponse.of(registered, unreached.of(registered.instance())));
     }
 
     private CompletionStage<WebResponse> returnToService(WebRequest request) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.adapter.shared.ResponseCache;
+import io.fairlead.server.adapter.shared.UnreachedCallers;
 import io.fairlead.server.api.http.BodySource;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebException;
@@ -60,14 +61,18 @@ public final class RegistryRoutes {
     private final RequestBodies bodies;
     private final MaintenanceRoutes maintenance;
 
-    /** Routes to {@code registry}. */
+    /** Routes to {@code registry}, for a cluster without Eureka peers. */
     public RegistryRoutes(Registry registry, Replica replica) {
+        this(registry, replica, new UnreachedCallers(replica, false));
+    }
+
+    RegistryRoutes(Registry registry, Replica replica, UnreachedCallers unreached) {
         this.memory = replica.memory();
         this.quorum = replica.staleReads().quorum();
         this.responseCache = new ResponseCache(memory);
         this.renderedServices = new RenderedServices(memory);
         this.bodies = new RequestBodies(replica);
-        this.maintenance = new MaintenanceRoutes(registry, replica, bodies);
+        this.maintenance = new MaintenanceRoutes(registry, replica, bodies, unreached);
         this.registry = registry;
         this.pointInTime = new PointInTimeParser(registry);
     }
@@ -236,7 +241,7 @@ public final class RegistryRoutes {
 
     private CompletionStage<WebResponse> instance(WebRequest request) {
         InstanceKey key = keyOf(request);
-        return read(request, key.range(), snapshot -> instanceOrNotFound(snapshot.find(key), key));
+        return read(request, key.range(), snapshot -> maintenance.toResponse(snapshot.find(key), key));
     }
 
     static WebResponse instanceOrNotFound(@Nullable RegisteredInstance instance, InstanceKey key) {
@@ -350,9 +355,8 @@ public final class RegistryRoutes {
     }
 
     private CompletionStage<WebResponse> change(WebRequest request, String reason, UnaryOperator<Instance> change) {
-        InstanceKey key = keyOf(request);
-        return registry.change(request.caller(), key, reason, change)
-                .thenApply(changed -> instanceOrNotFound(changed, key));
+        return registry.change(request.caller(), keyOf(request), reason, change)
+                .thenApply(changed -> maintenance.toChangeResponse(request, changed));
     }
 
     private CompletionStage<WebResponse> deregister(WebRequest request) {

@@ -1,6 +1,7 @@
 package io.fairlead.server.adapter.rest;
 
 import io.fairlead.server.adapter.shared.TrustedProxiesOption;
+import io.fairlead.server.adapter.shared.UnreachedCallers;
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterModule;
 import io.fairlead.server.api.http.SessionCookie;
@@ -78,7 +79,7 @@ public final class RestModule implements AdapterModule {
     @Override
     public void start(AdapterContext context) {
         WebRoutes routes = context.routes().checkedBy(UnknownInput::checkAnyRequest);
-        new RegistryRoutes(context.registry(), context.replica()).addTo(routes);
+        new RegistryRoutes(context.registry(), context.replica(), UnreachedCallers.in(context)).addTo(routes);
         new PrometheusRoutes(context.registry()).addTo(routes);
         new ConfigRoutes(context.configCenter(), context.replica()).addTo(routes);
         ReleaseService releases = new ReleaseService(context.replica(), context.registry(), context.configCenter());

@@ -1,8 +1,8 @@
 // What an operator does with selected instances. Each dialog says the effect first.
 import { html, useState } from 'htm/preact';
-import { path, request } from './api.js';
+import { json, path, request } from './api.js';
 import { MetadataFields, metadataPatch } from './metadata.js';
-import { Check, DEFAULT_GROUP, Dialog, Field, wordsOf } from './parts.js';
+import { Check, DEFAULT_GROUP, Dialog, Field, useData, wordsOf } from './parts.js';
 import { number, t } from './text.js';
 
 const AT_ONCE = 4;
@@ -86,11 +86,41 @@ export const ChangeButtons = ({ instances, ask }) => Object.values(CHANGES).map(
     onClick=${() => ask({ change, instances: affected })}>${change.action()}</button>`;
 });
 
-/** Says what stays available when the `stopped` instances no longer are. */
-function Outcome({ stopped, services, isOfHost }) {
+const UNREACHED = {
+  zookeeper: () => t('This does not reach ZooKeeper callers until all members are upgraded and the store has no alarm.'),
+  eureka: () => t('This does not reach the callers of the peered Eureka servers. Set the status OUT_OF_SERVICE through the Eureka API.'),
+  dubbo: () => t('Dubbo callers can still find a provider through its other registrations. Change all instances on its host.'),
+  znode: () => t('An instance of a ZooKeeper client is registered again at once while its znode exists.'),
+};
+
+const instancePath = (one, below = [], query = {}) =>
+  path(['registry', 'v1', 'services', one.service, 'instances', one.id, ...below], { namespace: one.namespace, group: one.group, ...query });
+
+/** The kinds of callers that keep calling the `stopped` instances. They are the same for a service's instances of one protocol. */
+function useUnreached(stopped, isOfHost, deregisters) {
+  const samples = [...new Map(stopped.filter(({ protocol }) => ['zookeeper', 'eureka', 'nacos'].includes(protocol))
+    .map((one) => [serviceKeyOf(one) + one.protocol, one])).values()];
+  const { data = [] } = useData(() => Promise.all(deregisters ? [] : samples.map((one) => json('GET', instancePath(one)))),
+    [samples.map(instanceKeyOf).join()]);
+  const kinds = data.flatMap((one) => one.unreachedCallers ?? []).map(({ kind }) => kind);
+  const returns = deregisters && samples.some(({ protocol }) => protocol === 'zookeeper');
+  return [...new Set(returns ? ['znode'] : kinds)].filter((kind) => UNREACHED[kind] && !(isOfHost && kind === 'dubbo'));
+}
+
+/** Says what stays available when the `stopped` instances no longer are, and who keeps calling them. */
+function Outcome({ stopped, services, isOfHost, deregisters }) {
+  const unreached = useUnreached(stopped, isOfHost, deregisters);
+  return html`<${Remaining} stopped=${stopped} services=${services} isOfHost=${isOfHost} reachesAll=${unreached.length === 0} />
+    ${unreached.map((kind) => html`<p class="notice bad" role="alert">${UNREACHED[kind]()}</p>`)}`;
+}
+
+function Remaining({ stopped, services, isOfHost, reachesAll }) {
   const keys = stopped.map(serviceKeyOf);
   const remaining = (service) => service.available - keys.filter((key) => key === serviceKeyOf(service)).length;
   const emptied = services.filter((service) => service.available > 0 && remaining(service) === 0);
+  if (emptied.length > 0 && !reachesAll) {
+    return html`<p class="notice bad" role="alert">${t('The callers that this change reaches will find no instance of: {0}', emptied.map(serviceNameOf).join(', '))}</p>`;
+  }
   if (emptied.length > 0) {
     return html`<p class="notice bad" role="alert">${isOfHost
       ? t('No instance of these services will be available: {0}', emptied.map(serviceNameOf).join(', ')) : t('No instance of this service will be available.')}</p>`;
@@ -110,8 +140,7 @@ export function ChangeDialog({ change, instances, all, services, place, host, on
     const failures = [];
     await Promise.all(Array.from({ length: AT_ONCE }, async () => {
       for (let one = waiting.shift(); one; one = waiting.shift()) {
-        const target = path(['registry', 'v1', 'services', one.service, 'instances', one.id, ...below], { namespace: one.namespace, group: one.group, ...query });
-        await request(method, target, { body: body && JSON.stringify(body) })
+        await request(method, instancePath(one, below, query), { body: body && JSON.stringify(body) })
           .catch((problem) => (method === 'DELETE' && below.length === 0 && problem.status === 404) || failures.push(`${nameOf(one)}: ${wordsOf(problem)}`));
       }
     }));
@@ -126,6 +155,6 @@ export function ChangeDialog({ change, instances, all, services, place, host, on
     <p>${instances.slice(0, MOST_NAMED).map((one) => html`<span class="chip">${nameOf(one)}</span>`)}${ids.size > MOST_NAMED && '…'}</p>
     <p>${change.says()}</p>
     <div onInput=${({ target }) => setTyped(Object.fromEntries(new FormData(target.form)))}>${change.fields?.(instances, typed)}</div>
-    <${Outcome} stopped=${stopped} services=${services} isOfHost=${Boolean(host)} />
+    <${Outcome} stopped=${stopped} services=${services} isOfHost=${Boolean(host)} deregisters=${change === CHANGES.delete} />
   <//>`;
 }

@@ -3317,6 +3317,13 @@ components:
           description: >-
             Whether the instance can receive requests: its effective status is `UP` and its weight is above
             0.
+        unreachedCallers:
+          type: array
+          description: >-
+            The callers that keep calling the instance when it is drained, out of service or has weight 0. Only a
+            request that reads or changes this one instance returns it, and only if there are any.
+          items:
+            $ref: '#/components/schemas/UnreachedCallers'
         registeredMillis:
           type: integer
           format: int64
@@ -3352,6 +3359,12 @@ components:
         group: {type: string, description: The group.}
         service: {type: string, description: The name in lower case.}
         available: {type: integer, format: int32, description: The number of available instances on all hosts.}
+    UnreachedCallers:
+      type: object
+      description: Callers that do not learn that an instance is out of service.
+      properties:
+        kind: {type: string, description: '`zookeeper`, `eureka` or `dubbo`.'}
+        message: {type: string, description: 'Who they are, and how to reach them.'}
     Overrides:
       type: object
       description: The values that an operator has set for an instance.

@@ -182,12 +182,15 @@ class ConsoleTest {
 
     @Test
     void operator_drains_a_host_edits_instances_and_dismisses_a_service() throws Exception {
-        runBrowserScriptOnOneMember("maintenance.js", "drainHost editInstances dismiss done");
+        runBrowserScriptOnOneMember(
+                "maintenance.js",
+                "drainHost editInstances dismiss seeUnreachedCallers done",
+                "--zookeeper-port=" + FreePort.next());
     }
 
-    private void runBrowserScriptOnOneMember(String script, String tasks) throws Exception {
+    private void runBrowserScriptOnOneMember(String script, String tasks, String... options) throws Exception {
         Map<String, String> environment = browserEnvironmentOrSkip();
-        try (TestMember member = new TestMember()) {
+        try (TestMember member = new TestMember(options)) {
             List<String> command = new ArrayList<>(
                     List.of("node", SCRIPTS.resolve(script).toString(), "http://127.0.0.1:" + member.port()));
             Stream.ofNullable(System.getProperty("pictures")).forEach(command::add);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.server.adapter.shared.UnreachedCallers.Callers;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.service.registry.CheckSpec;
 import io.fairlead.server.service.registry.InstanceJson;
@@ -11,6 +12,7 @@ import io.fairlead.server.service.registry.RegisteredInstance;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.RecordComponent;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -35,8 +37,9 @@ class InstanceResponseTest {
              "nodeDown":true,"extras":{"consul.tags":"[\\"t\\"]","other":"hidden"},"future":"hidden"}
             """;
 
-    private final JsonNode response =
-            InstanceResponse.of(new RegisteredInstance(InstanceJson.read(RECORD.getBytes(UTF_8)), 1, 1));
+    private final JsonNode response = InstanceResponse.of(
+            new RegisteredInstance(InstanceJson.read(RECORD.getBytes(UTF_8)), 1, 1),
+            List.of(new Callers("dubbo", "m")));
     private final JsonNode api;
 
     InstanceResponseTest() throws IOException {

@@ -12,10 +12,12 @@ import io.fairlead.cli.kvctl.output.ConfirmationPrompt;
 import io.fairlead.cli.kvctl.output.Terminal;
 import io.fairlead.server.common.Json;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -250,10 +252,13 @@ final class RegistryApi {
         if (ids.size() > 1) {
             checkIds(service, ids);
         }
+        List<Target> targets =
+                ids.stream().distinct().map(id -> new Target(service, id)).toList();
+        Set<String> stillCalled = warnOfUnreachedCallers(targets, change, false);
         if (change.stopsRequests != null && leavesNoInstance(service, ids, change)) {
-            confirmOutage(List.of(service), isConfirmed);
+            confirmOutage(List.of(service), stillCalled, isConfirmed);
         }
-        apply(ids.stream().distinct().map(id -> new Target(service, id)).toList(), change);
+        apply(targets, change);
     }
 
     private void checkIds(ServiceRef service, List<String> ids) {
@@ -267,6 +272,55 @@ final class RegistryApi {
             // The limit refuses lookups, but no deregistration.
             terminal.warn("Warning: cannot check the IDs first: " + e.reason());
         }
+    }
+
+    /** Names the callers that keep calling instances that a change stops. Returns the services of those instances. */
+    private Set<String> warnOfUnreachedCallers(List<Target> targets, Change change, boolean isWholeHost) {
+        Set<String> services = new HashSet<>();
+        for (Target target : targets) {
+            for (String message : unreachedCallers(target, change, isWholeHost)) {
+                terminal.warn("Warning: " + replaceControlCharacters(target.id) + " of " + target.service + ": "
+                        + replaceControlCharacters(message));
+                services.add(nameOf(target.service));
+            }
+        }
+        return services;
+    }
+
+    /** A list of instances and a list of services can spell a name in different cases. */
+    private static String nameOf(ServiceRef service) {
+        return service.toString().toLowerCase(Locale.ROOT);
+    }
+
+    private List<String> unreachedCallers(Target target, Change change, boolean isWholeHost) {
+        if (change.stopsRequests == null) {
+            return List.of();
+        }
+        JsonNode instance;
+        try {
+            instance = api.get(target.service.instancePath(target.id, ""));
+        } catch (CallException e) {
+            if (e.canFailOver(true)) {
+                throw e;
+            }
+            return List.of(); // The change itself reports a wrong ID or a missing permission.
+        }
+        if (!change.stopsRequests.test(instance)) {
+            return List.of();
+        }
+        if (change.method.equals("DELETE") && change.suffix.isEmpty()) {
+            return instance.path("protocol").asText().equals("zookeeper")
+                    ? List.of(
+                            "it is registered again at once while its znode exists; drain it, or stop the application")
+                    : List.of();
+        }
+        return instance.path("unreachedCallers")
+                .valueStream()
+                // All registrations of a Dubbo provider are on its host.
+                .filter(callers ->
+                        !isWholeHost || !callers.path("kind").asText().equals("dubbo"))
+                .map(callers -> callers.path("message").asText())
+                .toList();
     }
 
     private boolean leavesNoInstance(ServiceRef service, List<String> ids, Change change) {
@@ -293,6 +347,11 @@ final class RegistryApi {
         JsonNode found = fetchHost(host, location.toQueryString() + "&consistent");
         Map<List<String>, List<JsonNode>> byService =
                 found.path("instances").valueStream().collect(Collectors.groupingBy(RegistryApi::serviceKey));
+        List<Target> targets = found.path("instances")
+                .valueStream()
+                .map(one -> new Target(serviceOf(one), one.path("id").asText()))
+                .toList();
+        Set<String> stillCalled = warnOfUnreachedCallers(targets, change, true);
         confirmOutage(
                 found.path("services")
                         .valueStream()
@@ -301,13 +360,9 @@ final class RegistryApi {
                                 one.path("available").asInt()))
                         .map(RegistryApi::serviceOf)
                         .toList(),
+                stillCalled,
                 isConfirmed);
-        apply(
-                found.path("instances")
-                        .valueStream()
-                        .map(one -> new Target(serviceOf(one), one.path("id").asText()))
-                        .toList(),
-                change);
+        apply(targets, change);
     }
 
     private static List<String> serviceKey(JsonNode item) {
@@ -325,8 +380,11 @@ final class RegistryApi {
                 group.equals("DEFAULT_GROUP") ? null : group);
     }
 
-    private void confirmOutage(List<ServiceRef> services, boolean isConfirmed) {
-        services.forEach(service -> terminal.warn("Warning: no instance of " + service + " will be available"));
+    private void confirmOutage(List<ServiceRef> services, Set<String> stillCalled, boolean isConfirmed) {
+        services.forEach(service -> terminal.warn(
+                stillCalled.contains(nameOf(service))
+                        ? "Warning: the callers that this change reaches will find no instance of " + service
+                        : "Warning: no instance of " + service + " will be available"));
         if (!services.isEmpty() && terminal.isInteractive()) {
             ConfirmationPrompt.confirm(terminal, isConfirmed, "Continue?");
         }
